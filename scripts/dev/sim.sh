@@ -19,7 +19,8 @@
 #                 all of these seeds compact, and remove tombstones and markers from the start; from 9000000000 on,
 #                 the balancer moves replicas, and deleted topics are restored; from 10000000000 on, brokers also have
 #                 several disks; from 11000000000 on, these are of unequal size and fill up; from 12000000000 on, the
-#                 clusters of the last five ranges are backed up, and topics are restored from the backups
+#                 clusters of the last five ranges are backed up, and topics are restored from the backups;
+#                 from 13000000000 on, such a cluster mirrors a model of Kafka (even seeds) or a twin (odd seeds)
 #   --transactions  the same as --from 4000000000
 #   --mixed       the same as --from 7000000000
 #   --each        prints a line for each seed

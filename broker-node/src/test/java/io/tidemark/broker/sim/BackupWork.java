@@ -97,7 +97,8 @@ final class BackupWork {
 
     /** Returns why the commands are not at rest; null if they are. */
     String unfinished() {
-        boolean restores = restoring != null || sim.topics().stream().anyMatch(TopicState::copied);
+        boolean restores =
+                restoring != null || sim.topics().stream().anyMatch(topic -> topic.copied() && topic.hidden());
         return finished && !restores
                 ? null
                 : (restores ? "a restore" : "the last backup") + " has not ended; last error: " + lastError;
@@ -181,7 +182,7 @@ final class BackupWork {
         }
         BackupRun.create(
                 new BackupRun.Ports(backups, ports, ports, ports, new Meter(ports::nowMs), this::note),
-                new BackupRun.Choices(name -> false, rate, sizes));
+                new BackupRun.Choices(MirrorWork::covers, rate, sizes));
     }
 
     private void pruneLater() {
@@ -226,7 +227,9 @@ final class BackupWork {
     private void tendRestores() {
         ClusterImage image = sim.controllers().newest();
         for (TopicState topic : image.allTopics()) {
-            if (topic.copied() && !image.backups().restores().get(topic.id()).equals(restoring)) {
+            if (topic.copied()
+                    && topic.hidden()
+                    && !image.backups().restores().get(topic.id()).equals(restoring)) {
                 quorum.submit(new QuorumCommand.PurgeTopics(
                         List.of(image.undo().deletion(topic.id()).ref()), "", "operator"));
             }

@@ -38,7 +38,7 @@ sealed interface BatchContent {
 
     record End(boolean commit, int coordinatorEpoch) implements BatchContent {}
 
-    /** Records of {@code __transaction_state}, without those that only prove leadership (T2.28). */
+    /** Records of {@code __transaction_state}, without those that only prove leadership (T2.28), and those of a {@link MirrorWriter}. */
     record States(List<State> records) implements BatchContent {}
 
     /** @param state null for a tombstone */
@@ -88,7 +88,7 @@ sealed interface BatchContent {
         if (topic.equals(TransactionContext.TOPIC)) {
             List<State> records = new ArrayList<>();
             batch.forEach(record -> records.add(State.of(record)));
-            records.removeIf(record -> record.id().isEmpty());
+            records.removeIf(record -> record.id().isEmpty() || record.id().equals(MirrorWriter.TRANSACTIONAL_ID));
             return new States(records);
         } else if (batch.isControlBatch()) {
             EndTransactionMarker marker =

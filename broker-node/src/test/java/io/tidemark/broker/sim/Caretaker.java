@@ -67,7 +67,7 @@ final class Caretaker {
     private void step() {
         ClusterImage image = sim.controllers().newest();
         List<Deletion> hidden = image.undo().deletions().stream()
-                .filter(one -> image.topic(one.topicId()) == null)
+                .filter(one -> image.topic(one.topicId()) == null && !MirrorWork.covers(one.name()))
                 .toList();
         if (sim.faultsGoOn()) {
             balance(image);
@@ -147,7 +147,7 @@ final class Caretaker {
         int broker = chance.between(1, sim.profile().brokers());
         int draw = chance.between(0, 49);
         // Restores from backups add topics too.
-        int mostTopics = sim.backups() == null ? 6 : sim.transactions() == null ? 2 : 4;
+        int mostTopics = sim.mirrors() != null ? 7 : sim.backups() == null ? 6 : sim.transactions() == null ? 2 : 4;
         if (draw < 5 && (sim.topics().size() < mostTopics || image.topic(TopicChanges.NAME) != null)) {
             sim.operator().changeTopic();
         } else if (draw < 11 && !hidden.isEmpty()) {

@@ -66,6 +66,9 @@ final class Checks implements Controllers.Observer {
         if (breach == null) {
             breach = what;
             sim.trace().note("BREACH", String.valueOf(what.getMessage()));
+            if (sim.mirrors() != null) {
+                sim.mirrors().first.clusters().forEach(one -> one.checks().breach = what);
+            }
         }
     }
 
@@ -195,6 +198,9 @@ final class Checks implements Controllers.Observer {
                                 entry.cause().reason(),
                                 effective);
                 topics(imageBefore, after);
+                if (sim.mirrors() != null) {
+                    sim.mirrors().checks.applied(sim, imageBefore, after);
+                }
                 if (sim.backups() != null) {
                     sim.backups().copies.applied(imageBefore, after);
                 }
@@ -258,6 +264,9 @@ final class Checks implements Controllers.Observer {
      */
     void errorLogged(String message, Throwable cause) {
         if (cause instanceof IOException) {
+            return;
+        }
+        if (sim.mirrors() != null && sim.mirrors().checks.isOfRewind(message)) {
             return;
         }
         if (message.contains("They were set aside in")) {

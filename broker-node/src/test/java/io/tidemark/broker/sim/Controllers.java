@@ -1,10 +1,13 @@
 package io.tidemark.broker.sim;
 
+import io.tidemark.model.TopicId;
 import io.tidemark.model.WallTime;
 import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.CopyState;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.FenceReasons;
 import io.tidemark.model.metadata.MetadataEntry;
+import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumQuery;
 import io.tidemark.model.metadata.QuorumReply;
@@ -50,7 +53,7 @@ final class Controllers {
     private final class Controller {
         final int id;
         final DecisionMaker decisions = new CoreDecisions(
-                new ControllerSettings("sim", 1, 3), SESSION_MS, HEARTBEAT_MS, new BalanceSchedule(7_000, 0));
+                new ControllerSettings(clusterId, 1, 3), SESSION_MS, HEARTBEAT_MS, new BalanceSchedule(7_000, 0));
         final PendingImage pending = new PendingImage();
         final Map<Long, Consumer<QuorumReply.Answer>> waiting = new HashMap<>();
         final List<Runnable> followers = new ArrayList<>();
@@ -199,6 +202,7 @@ final class Controllers {
     private final Trace trace;
     private final Chance chance;
     private final Observer observer;
+    private final String clusterId;
     private final int level;
     private final List<Controller> all = new ArrayList<>();
     private final List<Entry> log = new ArrayList<>();
@@ -214,7 +218,8 @@ final class Controllers {
     private boolean paused;
 
     /** @param level the metadata level at which the cluster begins and stays */
-    Controllers(EventQueue queue, Trace trace, Chance chance, Observer observer, int level) {
+    Controllers(EventQueue queue, Trace trace, Chance chance, Observer observer, String clusterId, int level) {
+        this.clusterId = clusterId;
         this.level = level;
         this.queue = queue;
         this.trace = trace;
@@ -330,6 +335,27 @@ final class Controllers {
                 controller.pending.ghost();
                 trace.note("ghost entry", controller.id);
             }
+        }
+    }
+
+    /** Raises the leader epochs of a writable topic to at least that one, as hundreds of elections would. */
+    void raiseEpochs(TopicId id, int epoch) {
+        if (acting() < 0) {
+            return;
+        }
+        Controller active = controller(acting());
+        ClusterImage image = active.pending.forTerm(active.term, () -> active.applied);
+        if (image.topic(id) != null && image.topic(id).mode() == CopyState.Mode.WRITABLE) {
+            MetadataEntry entry = new MetadataEntry(
+                    image.tip(),
+                    image.timestampMs(),
+                    log.get(0).entry().cause(),
+                    List.of(new MetadataRecord.ModeSet(id, CopyState.Mode.WRITABLE, epoch)),
+                    new QuorumReply.Done());
+            long index = nextIndex();
+            active.pending.appended(index, entry);
+            log.add(new Entry(index, active.term, entry, newCall(), active.id));
+            commitLater();
         }
     }
 

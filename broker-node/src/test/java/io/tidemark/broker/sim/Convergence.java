@@ -145,7 +145,9 @@ final class Convergence {
             if (history.isCopy()) {
                 sim.backups().copies.checkAtRest(sim.machine(id), host, history);
             }
-            if (sim.compacts(host.name().topic())) {
+            if (history.mirrored != null) {
+                history.mirrored.checkFiles(sim.machine(id), host);
+            } else if (sim.compacts(host.name().topic())) {
                 CompactionChecks.Gone gone = history.compaction.check(sim.machine(id), host);
                 sim.compactedAway += gone.records();
                 sim.purged += gone.tombstonesAndMarkers();

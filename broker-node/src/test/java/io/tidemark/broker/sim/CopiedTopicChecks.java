@@ -7,7 +7,6 @@ import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.TopicState;
-import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -38,6 +37,9 @@ final class CopiedTopicChecks {
     void applied(ClusterImage before, ClusterImage after) {
         for (TopicState topic : after.allTopics()) {
             TopicState old = before.anyTopic(topic.id());
+            if (topic.partition(0).copy().mirrored()) {
+                continue;
+            }
             if (topic.copied() && !topic.hidden()) {
                 throw new Violation("hidden", "clients see the unfinished " + topic.name());
             } else if (old == null && topic.copied()) {
@@ -133,12 +135,7 @@ final class CopiedTopicChecks {
         if (start > history.deletedBelow()) {
             throw breach(machine, host, "begins at " + start + ", not at " + history.deletedBelow());
         }
-        Path folder = machine.folder(host);
-        List<StoredRecord> stored = machine.names(folder).stream()
-                .filter(name -> name.endsWith(".log"))
-                .sorted()
-                .flatMap(name -> StoredRecord.of(machine.file(folder.resolve(name))).stream())
-                .toList();
+        List<StoredRecord> stored = StoredRecord.of(machine, host);
         String difference = StoredRecord.difference(
                 history.records(start, end), StoredRecord.within(stored, start, end), compacted);
         if (difference != null) {

@@ -1,5 +1,7 @@
 package io.tidemark.broker.sim;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,6 +37,17 @@ class EachKindOfSeedTest {
     void backupsAndRestoresKeepTheirPromises() {
         try (ErrorLog errors = new ErrorLog()) {
             SimulationTest.keepsItsPromises(errors, Mix.BACKUPS_FROM + 6);
+        }
+    }
+
+    /** The first seed moves in from Kafka, and the second has twins. {@link MirrorSeedsTest} runs more. */
+    @ParameterizedTest
+    @ValueSource(longs = {Mix.MIRRORS_FROM + 2, Mix.MIRRORS_FROM + 13})
+    void mirrorsKeepTheirPromises(long seed) {
+        try (ErrorLog errors = new ErrorLog()) {
+            assertThat(errors.watch(seed).run(0).breach())
+                    .as("scripts/dev/sim.sh --seed %d", seed)
+                    .isNull();
         }
     }
 }

@@ -49,8 +49,9 @@ final class ErrorLog implements AutoCloseable {
     }
 
     void watch(Simulation simulation) {
-        listener =
-                event -> simulation.checks().errorLogged(event.getMessage().getFormattedMessage(), event.getThrown());
+        listener = event -> (simulation.mirrors() == null ? simulation : simulation.mirrors().running)
+                .checks()
+                .errorLogged(event.getMessage().getFormattedMessage(), event.getThrown());
     }
 
     @Override

@@ -32,14 +32,16 @@ final class LogContent {
     private long end;
 
     LogContent(Simulation sim, Machine machine, PartitionHost host) {
+        this.history = sim.checks().history(host.id());
         this.compaction = sim.compacts(host.name().topic()) ? sim.checks().history(host.id()).compaction : null;
-        this.transactions =
-                sim.transactions() == null ? null : sim.transactions().checks().scan(host);
+        this.transactions = sim.transactions() == null || history.mirrored != null
+                ? null
+                : sim.transactions().checks().scan(host);
         this.machine = machine;
         this.host = host;
-        this.history = sim.checks().history(host.id());
-        this.keepsRecords =
-                sim.backups() != null && !Topic.isInternal(host.name().topic());
+        this.keepsRecords = sim.backups() != null
+                && history.mirrored == null
+                && !Topic.isInternal(host.name().topic());
         this.end = Math.max(host.replica().logStart(), history.copiedTo());
     }
 
@@ -83,9 +85,11 @@ final class LogContent {
                     throw new Violation("log", "broker " + machine.id() + " " + host.name() + " is damaged at " + end);
                 }
                 PartitionHistory.Batch batch = batch(header, file.getInt(position + 17));
-                for (PartitionHistory.Batch original : compaction == null
-                        ? List.of(batch)
-                        : compaction.originals(batch, file.slice(position, header.sizeInBytes()), end)) {
+                for (PartitionHistory.Batch original : history.mirrored != null
+                        ? history.mirrored.originals(batch, file.slice(position, header.sizeInBytes()), end)
+                        : compaction == null
+                                ? List.of(batch)
+                                : compaction.originals(batch, file.slice(position, header.sizeInBytes()), end)) {
                     if (original.next() > end) {
                         batches.put(original.base(), original);
                         news.add(original);

@@ -275,7 +275,7 @@ public final class Machine {
     Path folder(PartitionHost host) {
         Path root = sim.hasDisks() ? host.directory().path() : Path.of("");
         Path named = root.resolve(host.name().toString());
-        return !sim.tended() || holds(named, host.id())
+        return !sim.renames() || holds(named, host.id())
                 ? named
                 : folder(root, host.id(), "-" + host.id().partition())
                         .or(() -> folder(root, host.id(), "-moved"))

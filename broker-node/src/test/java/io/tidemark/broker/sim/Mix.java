@@ -29,11 +29,14 @@ record Mix(boolean slow, boolean transactions, boolean compacted, boolean snapsh
     /** From this seed on, an operator backs up and restores ({@link BackupWork}) in the clusters of all these ranges. */
     static final long BACKUPS_FROM = 12_000_000_000L;
 
-    /** The seeds with backups take turns in these ranges. Only those with a caretaker restore topics. */
+    /** From this seed on, a cluster of these ranges mirrors the model of Kafka, or a second cluster ({@link MirrorWork}). */
+    static final long MIRRORS_FROM = 13_000_000_000L;
+
+    /** The seeds with backups or mirrors take turns in these ranges. Only those with a caretaker restore topics. */
     private static final List<Long> UNDER_BACKUPS =
             List.of(TENDED_FROM, DISKS_FROM, FIRST_SEED, TENDED_FROM, FILLING_FROM, SETTLED_FROM, TENDED_FROM);
 
-    /** Returns the seed itself or, for one with backups, the first seed of the range whose features it draws. */
+    /** Returns the seed itself or, for one with backups or mirrors, the first seed of the range whose features it draws. */
     static long range(long seed) {
         return seed < BACKUPS_FROM ? seed : UNDER_BACKUPS.get((int) ((seed - BACKUPS_FROM) % UNDER_BACKUPS.size()));
     }
@@ -55,6 +58,11 @@ record Mix(boolean slow, boolean transactions, boolean compacted, boolean snapsh
         return chance.oneIn(4)
                 ? new Mix(false, false, true, false, true)
                 : new Mix(chance.oneIn(6), chance.oneIn(2), true, chance.oneIn(2), false);
+    }
+
+    /** Returns these features for a cluster with mirrors, whose switches need transactions to be of interest. */
+    Mix underMirrors() {
+        return new Mix(slow, !decays, compacted, snapshots, decays);
     }
 
     /** Adapts the drawn profile to these features. Transactions replace most other clients in two of three seeds. */

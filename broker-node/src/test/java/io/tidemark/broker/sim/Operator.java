@@ -381,7 +381,7 @@ final class Operator {
         }
         TopicState topic = sim.controllers().newest().anyTopic(id.topicId());
         TopicState named = leader.image().topic(topic.name());
-        if (sim.tended() && (named == null || !named.id().equals(topic.id()))) {
+        if (sim.renames() && (named == null || !named.id().equals(topic.id()))) {
             // The request names its topic, and would trim another one.
             return;
         }

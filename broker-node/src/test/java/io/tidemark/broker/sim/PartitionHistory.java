@@ -34,6 +34,9 @@ final class PartitionHistory {
     private record Producer(long id, int epoch) {}
 
     final CompactionChecks compaction = new CompactionChecks();
+    /** Null unless the topic is one that mirrors copy. Each of its offsets then counts as one batch. */
+    MirroredRecords mirrored;
+
     private final PartitionId id;
     private final Map<Place, Long> written = new HashMap<>();
     /** Checksums of all batches that producers have sent to this partition. */
@@ -109,6 +112,9 @@ final class PartitionHistory {
 
     /** Returns the copied and the exposed records in [from, to), as they were written. */
     List<StoredRecord> records(long from, long to) {
+        if (mirrored != null) {
+            return mirrored.records(from, to);
+        }
         List<StoredRecord> all = new ArrayList<>(isCopy() ? copied : List.of());
         // An unclean leader whose empty log starts inside a batch writes the rest of its offsets anew.
         exposed.headMap(to)
@@ -244,6 +250,10 @@ final class PartitionHistory {
      * this topic, and not to an earlier one of the same name.
      */
     void written(int broker, Batch batch) {
+        if (mirrored != null) {
+            // The records were compared when they were read.
+            return;
+        }
         if (!sent.contains(batch.checksum())) {
             throw new Violation("own records", "broker " + broker + " has what nobody sent there, at " + at(batch));
         }
@@ -279,6 +289,9 @@ final class PartitionHistory {
      * @param epoch leader epoch in which the replica leads or follows
      */
     void exposes(int broker, boolean leads, int epoch, Batch batch) {
+        if (mirrored != null && leads) {
+            mirrored.exposed(batch);
+        }
         if (epoch < lastLossEpoch) {
             // The replica does not know yet of the unclean election that lost this batch.
             abandoned.add(batch);

@@ -85,11 +85,13 @@ public final class Process {
 
     private MetadataPublisher publisher;
     private OutOfServiceReports failures;
-    /** Null unless the seed has transactions. */
+    /** Null unless the seed has transactions or mirrors. */
     private SimCoordinators coordinators;
 
     /** Null unless the seed has backups. */
     private SimCuts cuts;
+    /** Null unless the seed has mirrors. */
+    private SimMirrors mirrors;
 
     private long connections;
     private List<OpenedLog> recovered;
@@ -138,6 +140,10 @@ public final class Process {
 
     SimDrives drives() {
         return drives;
+    }
+
+    SimMirrors mirrors() {
+        return mirrors;
     }
 
     SimCuts cuts() {
@@ -226,6 +232,9 @@ public final class Process {
         if (sim.queue().now() < machine.pausedUntil()) {
             sim.queue().at(machine.pausedUntil(), () -> run(task, turned));
             return;
+        }
+        if (sim.mirrors() != null) {
+            sim.mirrors().running = sim;
         }
         ProcessEnd end = null;
         try {
@@ -369,7 +378,7 @@ public final class Process {
         handlers.put(ApiKeys.LIST_OFFSETS, new ListOffsetsHandler(publisher::image, partitions));
         handlers.put(ApiKeys.DELETE_RECORDS, new DeleteRecordsHandler(publisher::image, partitions));
         handlers.put(ApiKeys.OFFSET_FOR_LEADER_EPOCH, new EpochEndHandler(publisher::image, partitions));
-        if (sim.transactions() != null) {
+        if (sim.transactions() != null || sim.mirrors() != null) {
             coordinators = new SimCoordinators(sim, this, partitions, quorum, chance.fork());
             handlers.putAll(coordinators.handlers());
         }
@@ -379,6 +388,9 @@ public final class Process {
                     : new SimCoordinators(sim, this, partitions, quorum, chance.fork());
             cuts = new SimCuts(sim, this, asked.localCuts(), quorum, chance.fork());
         }
+        if (sim.mirrors() != null) {
+            mirrors = new SimMirrors(sim, this, loops, quorum, chance.fork());
+        }
         if (drives != null) {
             drives.keep(quorum, partitions, chance);
         }
@@ -387,7 +399,7 @@ public final class Process {
 
     /** A failed rename fails no partition, so only the end of the process, as in production, gets past it. */
     private void directoryFailed() {
-        if (sim.tended()) {
+        if (sim.renames()) {
             later(chance.delay(10, 50_000), () -> sim.operator().crash(machine, Machine.Crash.PROCESS));
         }
     }
@@ -400,9 +412,9 @@ public final class Process {
         quorum.submit(
                         drives != null
                                 ? QuorumCommand.RegisterBroker.of(
-                                        "sim", id(), incarnation, endpoints, "", drives.found())
+                                        sim.clusterId(), id(), incarnation, endpoints, "", drives.found())
                                 : new QuorumCommand.RegisterBroker(
-                                        "sim",
+                                        sim.clusterId(),
                                         id(),
                                         incarnation,
                                         List.of("directory-" + id()),
@@ -511,6 +523,9 @@ public final class Process {
                 drives.keeper.onImage(image);
             }
             publishToCoordinators();
+            if (mirrors != null) {
+                mirrors.published(image);
+            }
             if (!caughtUp) {
                 caughtUp = true;
                 publisher.removeStrays(host -> Removal.DELETE);
@@ -524,7 +539,9 @@ public final class Process {
     }
 
     void publishToCoordinators() {
-        if (coordinators != null && sim.transactions().coordinatorsRun()) {
+        if (sim.transactions() != null
+                && coordinators != null
+                && sim.transactions().coordinatorsRun()) {
             coordinators.published(image());
         }
     }

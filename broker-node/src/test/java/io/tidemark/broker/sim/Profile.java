@@ -130,6 +130,17 @@ record Profile(
                 brokers, 2, minIsr, lagTimeMaxMs, log, slowestSyncMicros, 1, pauseMicros, faultMicros, loops, faults);
     }
 
+    /**
+     * Returns this profile with little work beside the mirrored topics. No clock jumps: M20 compares clocks with
+     * delete.retention.ms, which is only seconds here.
+     */
+    Profile underMirrors() {
+        Set<Fault> others = EnumSet.copyOf(faults);
+        others.remove(Fault.CLOCK_JUMP);
+        return new Profile(
+                brokers, 1, minIsr, lagTimeMaxMs, log, slowestSyncMicros, 1, 2_000_000, 2 * faultMicros, loops, others);
+    }
+
     Profile withSpareBroker() {
         return new Profile(
                 brokers + 1,

@@ -105,7 +105,10 @@ final class ReplicaChecks {
         }
         exposes(process, host, replica, replicaKnown, history, before);
         checks.restores().seen(process.id(), host, replicaKnown.content);
-        if (sim.compacts(host.name().topic())) {
+        if (history.mirrored != null) {
+            history.compaction.settles(process.id(), host, history);
+            history.mirrored.seen(host);
+        } else if (sim.compacts(host.name().topic())) {
             compacted(process, host, replicaKnown, history);
         }
     }
@@ -183,7 +186,7 @@ final class ReplicaChecks {
                         "I8", "broker " + process.id() + " " + host.name() + ": " + replica.epochs() + " for " + batch);
             }
         }
-        if (!goesOn) {
+        if (!goesOn && history.mirrored == null) {
             host.producers((producer, remembered) ->
                     remembered.batches().forEach(batch -> remembered(producer, batch, host, one)));
         }
@@ -282,6 +285,9 @@ final class ReplicaChecks {
             // more.
             sim.trace().note("records given up", host.id().partition(), common, history.end());
             one.content.elected(common);
+            if (history.mirrored != null) {
+                sim.mirrors().checks.elected(sim, host, common);
+            }
             history.givenUp(epoch, common, sim.queue().now());
             checks.restores().uncleanElection(host.id());
             // Its log may continue with batches that an earlier election lost: from now on they are exposed again.
@@ -503,7 +509,7 @@ final class ReplicaChecks {
     /** R2.41, R5.24: the epoch in which a leader serves is in its checkpoint, or is postponed and has no batch. */
     private void epochStored(Process process, PartitionHost host, Replica replica) {
         List<EpochAndOffset> entries = replica.epochs().entries();
-        if (entries.isEmpty()) {
+        if (entries.isEmpty() || replica.state().copy().copied()) {
             return;
         }
         if (host.log().hasUnstoredEpoch()

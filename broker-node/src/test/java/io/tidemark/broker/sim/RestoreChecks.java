@@ -2,6 +2,7 @@ package io.tidemark.broker.sim;
 
 import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.model.PartitionId;
+import io.tidemark.model.metadata.CopyState;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.TopicState;
 import java.util.ArrayList;
@@ -108,7 +109,11 @@ final class RestoreChecks {
             return false;
         }
         long waitedMs = (sim.queue().now() - doubt.shortSince) / 1_000;
-        return doubt.joinedByShort
+        // M10: no replica claims to lead because of copied records.
+        CopyState copy = sim.checks().history(id).state().copy();
+        return copy.copied()
+                || doubt.missing.batches.get(0).epoch() < copy.firstOwnEpoch()
+                || doubt.joinedByShort
                 || doubt.takenOverByShort && !doubt.missing.knownAsCommitted()
                 || (doubt.alone && (doubt.held || waitedMs >= sim.profile().lagTimeMaxMs() - 1));
     }

@@ -9,12 +9,14 @@ import java.util.List;
 
 /** Reads the batches of one partition that the brokers have set aside (B27), directly from their files. */
 final class SetAsideFiles {
+    /** True if the history has other batches than the files. */
     private final boolean compacted;
+
     private final List<BatchHeader> batches = new ArrayList<>();
     private final List<String> directories = new ArrayList<>();
 
     SetAsideFiles(Simulation sim, String topic, PartitionId id) {
-        this.compacted = sim.compacts(topic);
+        this.compacted = sim.compacts(topic) || MirrorWork.covers(topic);
         Path ofTopic = Path.of("set-aside", topic);
         for (int broker = 1; broker <= sim.profile().brokers(); broker++) {
             Machine machine = sim.machine(broker);

@@ -189,7 +189,7 @@ final class SimLink implements PeerLink {
         return response;
     }
 
-    private record Response(AbstractResponse body) implements PeerResponse {
+    record Response(AbstractResponse body) implements PeerResponse {
         @Override
         public void retainFrame() {}
 

@@ -62,6 +62,7 @@ public final class SimMain {
         TransactionTally transactions = new TransactionTally();
         Multiset<String> care = TreeMultiset.create();
         Multiset<String> backups = TreeMultiset.create();
+        Multiset<String> mirrors = TreeMultiset.create();
         List<Long> failed = new ArrayList<>();
         for (long seed = first; minutes > 0 ? minutes(start) < minutes : done < count; seed++) {
             Simulation simulation = errors.watch(seed);
@@ -70,6 +71,9 @@ public final class SimMain {
             care.addAll(simulation.checks().care.seen);
             if (simulation.backups() != null) {
                 backups.addAll(simulation.backups().seen);
+            }
+            if (simulation.mirrors() != null) {
+                mirrors.addAll(simulation.mirrors().seen.elementSet());
             }
             done++;
             restored += simulation.checks().restores().restored;
@@ -110,6 +114,9 @@ public final class SimMain {
         }
         if (!backups.isEmpty()) {
             System.out.println("backups: " + backups);
+        }
+        if (!mirrors.isEmpty()) {
+            System.out.println("seeds with mirrors: " + mirrors);
         }
         if (restored > 0) {
             System.out.printf(

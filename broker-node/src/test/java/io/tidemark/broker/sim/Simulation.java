@@ -15,7 +15,8 @@ import org.apache.kafka.common.internals.Topic;
 
 /**
  * Simulates one cluster from one seed. Clients write and read while faults happen for a minute. Then all faults end,
- * the cluster must come to rest, and its data is checked as a whole.
+ * the cluster must come to rest, and its data is checked as a whole. A seed with twins has a second
+ * instance, which shares the time of the first and is run by it.
  */
 final class Simulation {
     static final long WALL_START_MS = 1_600_000_000_000L;
@@ -33,6 +34,9 @@ final class Simulation {
     private static final long LOOK_EVERY = SECOND / 5;
     /** A consumer may first have to find the leader and the log start. */
     private static final long SERVED_WITHIN = 10 * SECOND;
+
+    /** One of this many seeds with mirrors has backups too. */
+    private static final int BACKUPS_UNDER_MIRRORS = 11;
 
     private static final int FIRST_CLIENT = 201;
     /** Ids of the clients of topics that are created later; the operator uses the numbers between. */
@@ -113,8 +117,8 @@ final class Simulation {
     /** Null unless the seed draws its features. */
     private final Mix mix;
 
-    private final EventQueue queue = new EventQueue();
-    private final Trace trace = new Trace(queue);
+    private final EventQueue queue;
+    private final Trace trace;
     private final Chance chance;
     private final Profile profile;
     /** The only kind of crash to try; null for all kinds of faults. */
@@ -130,6 +134,12 @@ final class Simulation {
 
     /** Null unless the seed has backups. */
     private final BackupWork backups;
+    /** Null unless the seed has mirrors. Twins share it. */
+    private final MirrorWork mirrors;
+    /** This cluster, and the twin that it runs. */
+    private final List<Simulation> clusters = new ArrayList<>(List.of(this));
+
+    private final String clusterId;
 
     private final long healAt;
     private final List<Producer> producers = new ArrayList<>();
@@ -146,29 +156,37 @@ final class Simulation {
 
     /** @param faulty false for a cluster without faults */
     Simulation(long seed, boolean faulty) {
-        this(seed, null, faulty ? UnaryOperator.identity() : Profile::quiet);
+        this(seed, null, faulty ? UnaryOperator.identity() : Profile::quiet, null);
     }
 
     /** Creates the cluster of that seed, with one kind of crash as the only fault. */
     Simulation(long seed, Trial trial) {
-        this(seed, trial, drawn -> drawn.of(trial));
+        this(seed, trial, drawn -> drawn.of(trial), null);
     }
 
-    private Simulation(long seed, Trial trial, UnaryOperator<Profile> change) {
+    /** @param first the cluster whose twin this one is, or null */
+    private Simulation(long seed, Trial trial, UnaryOperator<Profile> change, Simulation first) {
         this.seed = seed;
         this.range = Mix.range(seed);
-        boolean backsUp = seed >= Mix.BACKUPS_FROM;
-        this.mix = Mix.of(seed);
+        this.queue = first == null ? new EventQueue() : first.queue;
+        this.trace = first == null ? new Trace(queue) : first.trace.of("twin: ");
+        this.clusterId = first == null ? "sim" : "twin";
+        boolean mirrored = seed >= Mix.MIRRORS_FROM;
+        boolean copies = seed >= Mix.BACKUPS_FROM;
+        boolean backsUp = mirrored ? first == null && seed % BACKUPS_UNDER_MIRRORS == 0 : copies;
+        this.mix = mirrored ? Mix.of(seed).underMirrors() : Mix.of(seed);
         this.trial = trial;
         this.chance = new Chance(seed * 0x9E3779B97F4A7C15L + 1);
         Plot plot = Plot.ofSeed(seed);
-        long mixHealAt = backsUp ? BACKUPS_HEAL_AT : MIX_HEAL_AT;
+        long mixHealAt = copies ? BACKUPS_HEAL_AT : MIX_HEAL_AT;
         this.healAt = mix != null ? mixHealAt : plot != null ? PLOT_HEAL_AT : brief() ? BRIEF_HEAL_AT : HEAL_AT;
         this.transactions = seed < TRANSACTIONS_FROM || (mix != null && !mix.transactions())
                 ? null
                 : new TransactionalWork(
                         this,
-                        plot == null ? TransactionProfile.of(chance.fork()) : TransactionProfile.of(plot),
+                        mirrored
+                                ? TransactionProfile.background()
+                                : plot == null ? TransactionProfile.of(chance.fork()) : TransactionProfile.of(plot),
                         chance.fork());
         Chance removal = new Chance(seed * 0xA24BAED4963EE407L).fork();
         this.settlesFrom = seed < Mix.SETTLED_FROM && removal.oneIn(3) ? removal.delay(1, 2 * healAt) : 0;
@@ -176,7 +194,7 @@ final class Simulation {
         Profile drawn = Profile.of(chance.fork(), compacts() || decays(), deleteRetentionMs);
         if (mix != null) {
             drawn = mix.adapt(tended() ? drawn.withSpareBroker() : drawn, chance.fork());
-            drawn = backsUp ? drawn.withTwoPartitions() : drawn;
+            drawn = mirrored ? drawn.underMirrors() : backsUp ? drawn.withTwoPartitions() : drawn;
         } else {
             drawn = slows() ? drawn.calmer(seed % 2 == 1) : brief() ? drawn.smaller() : drawn;
         }
@@ -184,12 +202,40 @@ final class Simulation {
         this.network = new Network(chance.fork());
         this.checks = new Checks(this);
         this.controllers = new Controllers(
-                queue, trace, chance.fork(), checks, backsUp ? MetadataLevel.BACKUPS : MetadataLevel.DISKS);
+                queue, trace, chance.fork(), checks, clusterId, copies ? MetadataLevel.BACKUPS : MetadataLevel.DISKS);
         for (int id = 1; id <= profile.brokers(); id++) {
             machines.add(new Machine(this, id, chance.fork()));
         }
         this.operator = new Operator(this, chance.fork());
         this.backups = backsUp ? new BackupWork(this, chance.fork()) : null;
+        this.mirrors = first != null ? first.mirrors : mirrored ? new MirrorWork(this, chance.fork()) : null;
+        if (mirrored && first == null && seed % 2 == 1) {
+            clusters.add(new Simulation(twinSeed(), null, change, this));
+        }
+    }
+
+    /** Returns a seed for the second cluster. Several disks take most of a seed's time, so only one of the two has them. */
+    private long twinSeed() {
+        long other = Mix.MIRRORS_FROM + chance.between(0, 999_999_999);
+        return hasDisks() && Mix.range(other) >= Mix.DISKS_FROM ? other + 1 : other;
+    }
+
+    String clusterId() {
+        return clusterId;
+    }
+
+    List<Simulation> clusters() {
+        return clusters;
+    }
+
+    /** Returns null unless the seed has mirrors. */
+    MirrorWork mirrors() {
+        return mirrors;
+    }
+
+    /** True if topics may change their names. */
+    boolean renames() {
+        return tended() || mirrors != null;
     }
 
     EventQueue queue() {
@@ -330,14 +376,16 @@ final class Simulation {
 
     /** Returns all topics as the controllers know them. */
     Collection<TopicState> topics() {
-        return tended()
+        return renames()
                 ? Lists.newArrayList(controllers.newest().allTopics())
                 : controllers.newest().topics().values();
     }
 
     /** Starts clients for a topic that was just created, unless it is the permanent one. */
     void topicCreated(TopicState created) {
-        if (!created.name().equals(Operator.TOPIC) && !Topic.isInternal(created.name())) {
+        if (!created.name().equals(Operator.TOPIC)
+                && !Topic.isInternal(created.name())
+                && !MirrorWork.covers(created.name())) {
             queue.after(0, () -> {
                 if (writing) {
                     nextClient = Math.max(nextClient, FIRST_LATER_CLIENT);
@@ -362,6 +410,9 @@ final class Simulation {
             if (backups != null) {
                 backups.end();
             }
+            if (mirrors != null) {
+                mirrors.end();
+            }
         }
         int losses = checks.histories().values().stream()
                 .mapToInt(PartitionHistory::losses)
@@ -371,7 +422,7 @@ final class Simulation {
                 breach,
                 queue.happened(),
                 restMicros,
-                operator.faults(),
+                clusters.stream().mapToInt(one -> one.operator.faults()).sum(),
                 producers.stream().mapToLong(Producer::acknowledged).sum(),
                 checks.uncleanElections(),
                 losses,
@@ -387,16 +438,40 @@ final class Simulation {
     }
 
     private void play() {
-        machines.forEach(Machine::start);
-        // Topics with fewer replicas cannot be created while their broker is still starting.
-        queue.after(transactions == null ? SECOND / 2 : 2 * SECOND, operator::createTopic);
+        clusters.forEach(Simulation::boot);
         until(FAULTS_FROM);
-        if (topic() == null) {
+        if (clusters.stream().anyMatch(one -> one.topic() == null)) {
             until(FAULTS_FROM + 5 * SECOND);
         }
         if (transactions != null) {
             transactions.prepare();
             until(queue.now() + LOOK_EVERY);
+        }
+        clusters.forEach(Simulation::begin);
+        if (mirrors != null) {
+            mirrors.begin();
+        }
+        until(healAt);
+        clusters.forEach(one -> one.operator.heal());
+        until(calmFrom());
+        clusters.forEach(Simulation::stopClients);
+        for (Simulation one : clusters) {
+            one.rest();
+            one.checkAtRest();
+        }
+        if (mirrors != null && checks.breach() == null) {
+            mirrors.checks.atRest();
+        }
+    }
+
+    private void boot() {
+        machines.forEach(Machine::start);
+        // Topics with fewer replicas cannot be created while their broker is still starting.
+        queue.after(transactions == null ? SECOND / 2 : 2 * SECOND, operator::createTopic);
+    }
+
+    private void begin() {
+        if (transactions != null) {
             transactions.begin();
         }
         startClients(topic(), profile.producers());
@@ -416,13 +491,15 @@ final class Simulation {
         if (backups != null) {
             backups.begin();
         }
-        until(healAt);
-        operator.heal();
-        until(calmFrom());
+    }
+
+    private void stopClients() {
         writing = false;
         producers.forEach(Producer::stop);
         consumers.forEach(Consumer::stop);
-        rest();
+    }
+
+    private void checkAtRest() {
         if (checks.breach() == null) {
             List<Process> atRest = processes();
             checkReaders();
@@ -493,6 +570,8 @@ final class Simulation {
                 missing = "a consumer waits";
             } else if (backups != null && backups.unfinished() != null) {
                 missing = backups.unfinished();
+            } else if (mirrors != null && mirrors.unfinished() != null) {
+                missing = mirrors.unfinished();
             } else {
                 missing = convergence.missing();
             }

@@ -1,7 +1,9 @@
 package io.tidemark.broker.sim;
 
 import com.google.common.collect.Lists;
+import io.tidemark.broker.partition.PartitionHost;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -43,6 +45,29 @@ record StoredRecord(
             }
         }
         return records;
+    }
+
+    /** Reads the files of a replica. */
+    static List<StoredRecord> of(Machine machine, PartitionHost host) {
+        Path folder = machine.folder(host);
+        return machine.names(folder).stream()
+                .filter(name -> name.endsWith(".log"))
+                .sorted()
+                .flatMap(name -> of(machine.file(folder.resolve(name))).stream())
+                .toList();
+    }
+
+    /** Returns the offset of the first record of each open transaction, by producer. */
+    static Map<Long, Long> open(List<StoredRecord> log) {
+        Map<Long, Long> open = new TreeMap<>();
+        for (StoredRecord record : log) {
+            if (record.marker != null) {
+                open.remove(record.producer);
+            } else if (record.producer >= 0) {
+                open.putIfAbsent(record.producer, record.offset);
+            }
+        }
+        return open;
     }
 
     /** Returns the records of [from, to). */

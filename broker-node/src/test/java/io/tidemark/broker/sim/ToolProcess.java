@@ -2,11 +2,14 @@ package io.tidemark.broker.sim;
 
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
 import java.util.function.BooleanSupplier;
 
 /**
- * Runs one command of the backup tool, whose code blocks, in virtual time. The command has a thread of its own, which
+ * Runs blocking code, such as a command of a tool or the driver of a mirror, in virtual time. The command has a thread of its own, which
  * takes turns with the simulation's thread. Only one of them runs at any moment, so a seed still determines its run.
  */
 final class ToolProcess {
@@ -91,6 +94,14 @@ final class ToolProcess {
         simulationsTurn.release();
         toolsTurn.acquireUninterruptibly();
         requireAlive();
+    }
+
+    /** Returns the result; nothing after a failure, or after that time. */
+    <T> Optional<T> await(CompletionStage<T> call, long micros) {
+        CompletableFuture<T> result = call.exceptionally(failure -> null).toCompletableFuture();
+        result.thenRun(() -> sim.queue().after(0, this::wake));
+        await(result::isDone, micros);
+        return Optional.ofNullable(result.getNow(null));
     }
 
     // ---- on the simulation's thread ----

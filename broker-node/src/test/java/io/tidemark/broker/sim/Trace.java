@@ -20,16 +20,35 @@ final class Trace {
     }
 
     private final EventQueue queue;
+    /** The trace that keeps the events: this one, or that of the first cluster. */
+    private final Trace whole;
+
+    private final String prefix;
     private final Line[] lines = new Line[KEPT];
     private long count;
     private long digest;
 
     Trace(EventQueue queue) {
+        this(queue, null, "");
+    }
+
+    private Trace(EventQueue queue, Trace whole, String prefix) {
         this.queue = queue;
+        this.whole = whole == null ? this : whole;
+        this.prefix = prefix;
+    }
+
+    /** Returns a trace for a second cluster, whose events appear in this one with that prefix. */
+    Trace of(String cluster) {
+        return new Trace(queue, this, cluster);
     }
 
     /** Records an event. The details must be immutable, and their hashes may depend only on their values. */
     void note(String what, Object... details) {
+        whole.add(prefix.isEmpty() ? what : prefix + what, details);
+    }
+
+    private void add(String what, Object[] details) {
         lines[(int) (count++ % KEPT)] = new Line(queue.now(), what, details);
         digest = digest * 1_000_003 + queue.now() * 31 + what.hashCode() * 17L + Arrays.hashCode(details);
     }

@@ -1,5 +1,6 @@
 package io.tidemark.broker.sim;
 
+import com.google.common.collect.Iterables;
 import io.tidemark.broker.coordinator.transaction.TransactionContext;
 import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.model.PartitionId;
@@ -46,6 +47,11 @@ final class TransactionChecks {
 
     ClientTransaction transaction(int number) {
         return transactions.get(number);
+    }
+
+    /** False for a mirrored topic, whose transactions come from two clusters. {@link MirroredRecords} judges those. */
+    boolean judges(PartitionHost host) {
+        return sim.checks().history(host.id()).mirrored == null;
     }
 
     TransactionScan scan(PartitionHost host) {
@@ -114,8 +120,11 @@ final class TransactionChecks {
     void afterTurn(Collection<PartitionHost> removed, Collection<PartitionHost> hosts) {
         // One turn can expose a Prepare record, its markers and the Complete record, in this order.
         ofCoordinators.forEach(TransactionScan::catchUp);
-        removed.forEach(host -> scan(host).catchUp());
-        hosts.forEach(host -> scan(host).catchUp());
+        for (PartitionHost host : Iterables.concat(removed, hosts)) {
+            if (judges(host)) {
+                scan(host).catchUp();
+            }
+        }
         justCompleted.forEach(this::checkComplete);
         justCompleted.clear();
     }
@@ -227,7 +236,7 @@ final class TransactionChecks {
      * its high watermark, which comes from an older checkpoint.
      */
     void checkStableOffset(int broker, PartitionHost host) {
-        if (host.failed() || host.replica() == null) {
+        if (host.failed() || host.replica() == null || !judges(host)) {
             return;
         }
         Stability now = new Stability(host.replica().logStart(), host.highWatermark(), host.stableOffset());

@@ -44,6 +44,11 @@ record TransactionProfile(
                         .toList());
     }
 
+    /** Returns the profile of one slow application, which leaves the time to other work. */
+    static TransactionProfile background() {
+        return new TransactionProfile(1, 1, 3_000_000, false, false, false, 0, false, List.of());
+    }
+
     /** Returns a profile in which nothing goes wrong but this plot. */
     static TransactionProfile of(Plot plot) {
         return new TransactionProfile(

@@ -1,0 +1,56 @@
+package io.tidemark.broker.sim;
+
+import com.google.common.collect.Maps;
+import io.tidemark.broker.core.driver.GroupCommit;
+import io.tidemark.broker.core.driver.SourceCluster;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Checks the group offsets that a driver copies (MI5). The metadata of each offset names the output that it depends on. */
+final class MirroredOffsets {
+    private final MirrorWork work;
+    /** By that name, the offset that each partition had reached when the group committed. */
+    private final Map<String, Map<MirroredRecords, Long>> outputs = new HashMap<>();
+
+    MirroredOffsets(MirrorWork work) {
+        this.work = work;
+    }
+
+    /** Notes all exposed records of these partitions as output, and returns its name. */
+    String outputOf(List<MirroredRecords> partitions) {
+        String name = "output " + outputs.size();
+        outputs.put(name, Maps.toMap(partitions, log -> log.history.end()));
+        return name;
+    }
+
+    /** Receives each offset that the copy's coordinator takes. */
+    void copied(TidemarkSide side, MirroredRecords log, GroupCommit.Row row) {
+        work.saw("offset copied", log.toString(), row.offset());
+        if (row.offset() > log.highestEnd) {
+            throw log.breach("MI5", "ends at " + log.highestEnd + ", and gets " + row);
+        }
+        Map<MirroredRecords, Long> output = outputs.getOrDefault(row.metadata(), Map.of());
+        for (MirroredRecords other : work.partitions(side)) {
+            if (other.source != null
+                    && other.highestEnd < output.getOrDefault(other.source, 0L)
+                    && !other.hasStopped
+                    && !other.source.hasLost()
+                    && other.source.leaked.isEmpty()
+                    && work.partitions(work.source).contains(other.source)) {
+                throw other.breach(
+                        "MI5",
+                        "ends at " + other.highestEnd + " of " + output.get(other.source) + ", but the group gets "
+                                + row);
+            }
+        }
+    }
+
+    /** Returns how the group's offset in a copy falls short of that one at the source; null if it does not. */
+    static String lack(Side side, MirroredRecords log, SourceCluster.Offset original) {
+        SourceCluster.Offset found = side.group().get(log.history.id());
+        return original == null || (found != null && found.offset() >= Math.min(original.offset(), log.history.end()))
+                ? null
+                : "has the group at " + found + ", and its source at " + original;
+    }
+}
