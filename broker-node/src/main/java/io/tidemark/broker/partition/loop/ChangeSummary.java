@@ -26,6 +26,7 @@ final class ChangeSummary {
         RESIGNED("no longer leader of"),
         FOLLOWS("follower of a new leader in"),
         NO_LEADER("no leader in"),
+        MODE("other mode of copying in"),
         OTHER("other ISR or replicas in"),
         REMOVED("removed");
 
@@ -62,7 +63,9 @@ final class ChangeSummary {
     /** @param before null if the partition is new here */
     private static Change change(PartitionState before, PartitionState after, int broker) {
         int leader = before == null ? PartitionState.NO_LEADER : before.leader();
-        if (after.leader() == leader) {
+        if (before != null && before.copy().mode() != after.copy().mode()) {
+            return Change.MODE;
+        } else if (after.leader() == leader) {
             return after.hasLeader() ? Change.OTHER : Change.NO_LEADER;
         } else if (after.leader() == broker) {
             return Change.LEADS;
