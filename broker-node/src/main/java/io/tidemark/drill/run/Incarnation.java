@@ -198,12 +198,19 @@ final class Incarnation {
         Attempt attempt =
                 log.begin(inputs, plan.to().stream().map(TopicPlan::name).toList());
         producer.beginTransaction();
+        AtomicReference<Exception> refusal = new AtomicReference<>();
         for (Result result : attempt.results()) {
             int partition = (int) (result.input().offset() % partitionCounts.get(result.topic()));
-            producer.send(new ProducerRecord<>(
-                    result.topic(), partition, Long.toString(result.number()), "result for " + result.input()));
+            producer.send(
+                    new ProducerRecord<>(
+                            result.topic(), partition, Long.toString(result.number()), "result for " + result.input()),
+                    (written, failure) -> refusal.compareAndSet(null, failure));
         }
         producer.flush();
+        if (refusal.get() != null) {
+            // The producer notes a fatal error only after the flush. A call in between would wait for max.block.ms.
+            throw new KafkaException(refusal.get());
+        }
         return attempt;
     }
 
