@@ -24,6 +24,7 @@ import java.util.stream.Collectors;
 import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -50,18 +51,23 @@ record MirrorWork(String bootstrap, Servers servers, List<String> script, Path d
 
     void run(long bytes, int seconds, Figures figures) {
         try (Topics topics = new Topics(bootstrap)) {
-            topics.createReplicated(PROBE.topic(), 1);
-            topics.createAssigned(
+            topics.awaitBrokers();
+            // The follower stops before the topic exists, so any ISR that shrinks in this work is a fault.
+            servers.script("stop", Integer.toString(FOLLOWER));
+            topics.create(new NewTopic(
                     TOPIC,
                     IntStream.range(0, PARTITIONS)
                             .boxed()
-                            .collect(Collectors.toMap(n -> n, n -> List.of(1 + n % 2, 2 - n % 2, FOLLOWER))));
+                            .collect(Collectors.toMap(n -> n, n -> List.of(1 + n % 2, 2 - n % 2, FOLLOWER)))));
         }
-        servers.script("stop", Integer.toString(FOLLOWER));
         double produced = new Throughput(bootstrap, servers)
                 .run(TOPIC, RECORD_BYTES, 0, bytes)
                 .megabytesPerSecond();
         double followed = speed(bytes, () -> servers.start(FOLLOWER));
+        try (Topics topics = new Topics(bootstrap)) {
+            topics.awaitInSync(TOPIC);
+            topics.createReplicated(PROBE.topic(), 1);
+        }
         Path log = data.resolve("logs/mirror.log");
         Path client = data.resolve("source.properties");
         try {

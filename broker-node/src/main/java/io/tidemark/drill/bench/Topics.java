@@ -63,7 +63,7 @@ final class Topics implements AutoCloseable {
         create(new NewTopic(topic, partitions, (short) replicas).configs(configs));
     }
 
-    private void create(NewTopic topic) {
+    void create(NewTopic topic) {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
         while (!isCreated(topic)) {
             if (System.nanoTime() > deadline) {
