@@ -2,6 +2,7 @@ package io.tidemark.broker.partition;
 
 import io.tidemark.broker.core.mirror.CopyTerms;
 import io.tidemark.broker.core.mirror.MirrorCopy;
+import io.tidemark.broker.core.mirror.Piece;
 import io.tidemark.broker.core.mirror.SourceQuestion;
 import io.tidemark.broker.core.replica.Replica;
 import io.tidemark.broker.core.replica.ReplicaEvent;
@@ -20,6 +21,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.UnaryOperator;
 
 /**
  * Connects a partition with the {@link Sources} while this broker leads it for a mirror. It runs a {@link MirrorCopy}: it hands
@@ -70,7 +72,7 @@ public final class MirroredPartition {
 
     /** Must be called each second, and when the mirror has changed: this class has no timers. */
     public void review() {
-        tell(() -> copy.review(terms(), sources().contactMs(this)));
+        tell(() -> copy.review(terms(), sources().contactMs(this), nowMs()));
     }
 
     /**
@@ -81,6 +83,31 @@ public final class MirroredPartition {
      */
     public void fetched(
             SourceQuestion.Records asked, long highWatermark, long logStart, ByteBuffer records, Runnable release) {
+        append(
+                asked,
+                records,
+                release,
+                batches -> copy.fetched(
+                        asked,
+                        highWatermark,
+                        logStart,
+                        batches,
+                        nowMs(),
+                        sources().wallClockMs()));
+    }
+
+    /** See {@link MirrorCopy#foundNothing}. */
+    public void foundNothing(SourceQuestion.Records asked, int leaderEpoch) {
+        append(
+                asked,
+                null,
+                () -> {},
+                none -> copy.foundNothing(asked, leaderEpoch, nowMs(), sources().wallClockMs()));
+    }
+
+    /** @param admit receives the sound batches among the records, and returns the pieces to append */
+    private void append(
+            SourceQuestion.Records asked, ByteBuffer records, Runnable release, UnaryOperator<List<Piece>> admit) {
         queued++;
         partition.work().add(new Work() {
             @Override
@@ -91,7 +118,7 @@ public final class MirroredPartition {
             @Override
             public ReplicaEvent run() {
                 queued--;
-                return copy == null ? null : take(asked, highWatermark, logStart, lacksRoom() ? null : records);
+                return copy == null ? null : take(asked, lacksRoom() ? null : records, admit);
             }
 
             @Override
@@ -108,18 +135,12 @@ public final class MirroredPartition {
         });
     }
 
-    private ReplicaEvent take(SourceQuestion.Records asked, long highWatermark, long logStart, ByteBuffer records) {
+    private ReplicaEvent take(SourceQuestion.Records asked, ByteBuffer records, UnaryOperator<List<Piece>> admit) {
         SourceBatches batches =
                 new SourceBatches(records, partition.replica().epochs().latestEpoch());
         long lostBefore = copy.lostOffsets();
         try {
-            runs = batches.runs(copy.fetched(
-                    asked,
-                    highWatermark,
-                    logStart,
-                    batches.sound(),
-                    nowMs(),
-                    sources().wallClockMs()));
+            runs = batches.runs(admit.apply(batches.sound()));
         } catch (IOException e) {
             copy.damaged(asked.offset(), e.getMessage(), nowMs());
         }
@@ -234,7 +255,8 @@ public final class MirroredPartition {
                 Protection.covers(image, name().topic()),
                 mirror != null && mirror.phase() == Mirror.Phase.SWITCHING,
                 topic == null ? 0 : topic.caughtUpMs(),
-                settings.compacted() ? settings.log().compaction().deleteRetentionMs() : Long.MAX_VALUE);
+                settings.compacted() ? settings.log().compaction().deleteRetentionMs() : CopyTerms.NOT_COMPACTED,
+                topic == null ? MirroredTopic.Finding.none(id().partition()) : topic.finding(id().partition()));
     }
 
     /** Returns the offset below which retention may delete although the partition is copied. */

@@ -15,9 +15,6 @@ import java.util.List;
  * (M9). Like a follower it unpacks no records, since the source has validated them.
  */
 final class SourceBatches {
-    /** The fillers for this many offsets take 2 MB. */
-    private static final long LONGEST_GAP = 1L << 46;
-
     private final ByteBuffer bytes;
     private final List<Piece> sound = new ArrayList<>();
     private String fault;
@@ -29,7 +26,8 @@ final class SourceBatches {
         for (int at = 0; bytes.limit() - at >= BatchHeader.SIZE; ) {
             BatchHeader header = BatchHeader.read(bytes, at);
             if (header.sizeInBytes() > bytes.limit() - at) {
-                // The last batch did not fit into the response.
+                // A later batch may not fit into the response, but a source sends the first one whole or not at all.
+                fault = "is cut off";
                 return;
             } else if (header.leaderEpoch() == -1) {
                 BatchHeader.assign(bytes, at, header.baseOffset(), epoch);
@@ -87,9 +85,6 @@ final class SourceBatches {
     }
 
     private static ByteBuffer rebuilt(Piece piece, ByteBuffer sent) throws IOException {
-        if (piece.to() - piece.from() > LONGEST_GAP) {
-            throw new IOException("is missing, like more than " + LONGEST_GAP + " offsets behind it");
-        }
         try {
             return piece.size() == 0
                     ? BatchBuilder.fillers(piece.from(), piece.to(), piece.epoch())

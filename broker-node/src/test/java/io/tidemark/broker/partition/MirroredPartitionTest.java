@@ -3,6 +3,7 @@ package io.tidemark.broker.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.broker.core.mirror.CopyLimits;
+import io.tidemark.broker.core.mirror.SourceQuestion;
 import io.tidemark.broker.core.replica.ReplicaEvent;
 import io.tidemark.broker.core.replica.ReplicaSettings;
 import io.tidemark.broker.core.transaction.Answer;
@@ -22,6 +23,7 @@ import io.tidemark.broker.storage.log.MemoryOffsetIndex;
 import io.tidemark.broker.storage.log.SetAsideRecords;
 import io.tidemark.broker.storage.log.SimDisk;
 import io.tidemark.broker.storage.log.TopicSettings;
+import io.tidemark.model.EpochAndOffset;
 import io.tidemark.model.MonoTime;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
@@ -119,12 +121,12 @@ class MirroredPartitionTest {
         assertThat(source.held).isZero();
     }
 
-    private void configure(Mirror.Phase phase, Map<String, String> configs) {
+    private void configure(Mirror.Phase phase, Map<String, String> configs, MirroredTopic.Finding... findings) {
         ImageBuilder image = new ImageBuilder(ClusterImage.EMPTY, 1);
         Mirror.Settings choices = new Mirror.Settings("source", List.of("*"), 0, 1, Map.of(), false);
         image.restoreMirrors(new MetadataRecord.MirrorSet(new Mirror("m", 1, 1, choices, phase, 0, "", List.of())));
-        image.restoreMirrors(new MetadataRecord.TopicMirrored(
-                new MirroredTopic(ID.topicId(), "m", new TopicId(3, 4), ModelSource.BEGIN_MS, List.of())));
+        image.restoreMirrors(new MetadataRecord.TopicMirrored(new MirroredTopic(
+                ID.topicId(), "m", new TopicId(3, 4), ModelSource.BEGIN_MS, List.of(), List.of(findings))));
         configs.forEach((key, value) -> image.restore(ConfigResource.topic("t"), key, value));
         source.image = image.build();
         settings = TopicSettings.of(source.image, "t", 1, settings, (key, value) -> {});
@@ -396,15 +398,66 @@ class MirroredPartitionTest {
         assertThat(batches(segment(aside.toString(), 10))).containsExactly("10@3x10", "20@5x10", "30@7x10");
     }
 
-    @Test
-    void divergedCopyOutlastsTheSourcesRetention() {
+    @ParameterizedTest
+    @ValueSource(ints = {15, 20, 30})
+    void divergedCopyOutlastsTheSourcesRetention(int start) {
         copied(3, 3);
         source.truncate(10);
         copied(4, 4, 4);
-        source.start = 30;
+        source.start = start;
         copyFor(130);
         assertThat(host.progress()).extracting("logStart", "logEnd").containsExactly(0L, 20L);
         assertThat(host.progress().stop().cutAt()).isEqualTo(10);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {15, 20, 30})
+    void nextLeaderKnowsADivergenceThatTheSourceHasDeleted(int start) {
+        copied(3, 3);
+        source.truncate(10);
+        copied(4, 4, 4);
+        configure(Mirror.Phase.COPYING, Map.of(), new MirroredTopic.Finding(0, 7, 10));
+        source.start = start;
+        changeLeader();
+        copyFor(130);
+        assertThat(host.progress())
+                .extracting("logStart", "logEnd", "stop.cutAt", "source.lostOffsets")
+                .containsExactly(0L, 20L, 10L, 7L);
+    }
+
+    @Test
+    void notedDivergenceEndsIfTheSourceHasTheRecords() {
+        copied(3, 3);
+        configure(Mirror.Phase.COPYING, Map.of(), new MirroredTopic.Finding(0, 0, 10));
+        changeLeader();
+        copied(3);
+        source.start = 30;
+        copied(3);
+        assertThat(host.highWatermark()).isEqualTo(40);
+    }
+
+    @Test
+    void emptiedCopyStaysStoppedWhenTheSourceWritesItsOffsetsAgain() {
+        source.start = 20;
+        copied(3, 3);
+        source.start = 0;
+        source.truncate(10);
+        copyFor(1);
+        copied(4, 4);
+        copyFor(20);
+        assertThat(host.progress().stop().cutAt()).isEqualTo(10);
+    }
+
+    @Test
+    void gapAtTheSourcesEndGetsTheEpochsOfTheRemovedRecords() throws IOException {
+        configure(Mirror.Phase.COPYING, Map.of("cleanup.policy", "compact"));
+        IntStream.of(1, 1, 2).forEach(epoch -> source.append(epoch, 10));
+        source.epochs = source.epochs.assign(4, 30);
+        source.batches.tailMap(10L).clear();
+        copyFor(65);
+        assertThat(batches()).containsExactly("0@1x10", "10@1x0", "20@2x0");
+        copied(4);
+        assertThat(host.highWatermark()).isEqualTo(40);
     }
 
     @Test
@@ -468,9 +521,9 @@ class MirroredPartitionTest {
         assertThat(host.compaction().wanted()).isEqualTo(settings.compacted());
     }
 
-    /** The bytes belong to the base offset, the leader epoch, the format, and a record. */
+    /** The bytes belong to the base offset, the length, the leader epoch, the format, and a record. */
     @ParameterizedTest
-    @ValueSource(ints = {0, 3, 7, 15, 16, 70})
+    @ValueSource(ints = {0, 3, 7, 9, 15, 16, 70})
     void damageAtTheSourceIsNeverSkipped(int position) {
         copied(1);
         source.append(1, 10);
@@ -482,6 +535,66 @@ class MirroredPartitionTest {
         batch.put(position, (byte) (batch.get(position) ^ 1));
         copyFor(10);
         assertThat(host.highWatermark()).isEqualTo(30);
+    }
+
+    /** Only the next batch shows that a base offset or a leader epoch is too high. */
+    @ParameterizedTest
+    @ValueSource(ints = {7, 15})
+    void damageInTheLastBatchOfAResponseIsNotStored(int position) {
+        source.batchesPerAnswer = 2;
+        source.append(1, 10);
+        source.append(1, 10);
+        source.batches.lastEntry().getValue().put(position, (byte) 14);
+        copied(1);
+        assertThat(host.progress().logEnd()).isEqualTo(10);
+        assertThat(host.progress().stop().cause()).isEqualTo(Cause.DAMAGED);
+    }
+
+    @Test
+    void batchWithAnAbsurdEpochIsFetchedAgain() {
+        source.append(1, 10);
+        source.batches.get(9L).put(12, (byte) 1);
+        copyFor(1);
+        source.batches.get(9L).put(12, (byte) 0);
+        copyFor(11);
+        assertThat(host.highWatermark()).isEqualTo(10);
+    }
+
+    @Test
+    void fillersOfOneResponseAreBounded() {
+        for (int batch = 0; batch < 4; batch++) {
+            source.end += 1L << 45;
+            source.append(0, 1);
+        }
+        copyFor(1);
+        assertThat(host.progress().logEnd()).isZero();
+        assertThat(host.progress().stop().reason()).contains("impossible offsets");
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {10, Long.MAX_VALUE})
+    void absurdLogStartDeletesNothing(long end) {
+        copied(1);
+        source.start = Long.MAX_VALUE;
+        source.end = end;
+        copyFor(130);
+        assertThat(host.progress()).extracting("logStart", "logEnd").containsExactly(0L, 10L);
+        assertThat(host.progress().stop()).isNotNull();
+    }
+
+    @Test
+    void fetchThatNamesAStartBeyondTheEndDeletesNothing() {
+        configure(Mirror.Phase.SWITCHING, Map.of());
+        copied(1);
+        source.partition.fetched(new SourceQuestion.Records(10, 1), 10, 11, null, () -> {});
+        assertThat(host.progress().logStart()).isZero();
+    }
+
+    @Test
+    void divergenceInAnUnknownEpochIsReported() {
+        copied(1);
+        source.partition.diverged(new SourceQuestion.Records(10, 1), new EpochAndOffset(2, 5), 0);
+        assertThat(host.progress().caughtUp()).isFalse();
     }
 
     @Test

@@ -73,7 +73,7 @@ final class ModelSource implements Sources {
     }
 
     private EpochAndOffset endOf(int epoch) {
-        return epochs.endOffsetFor(epoch, end);
+        return epochs.truncateFromStart(start).endOffsetFor(epoch, end);
     }
 
     private void fetch(SourceQuestion.Records asked) {
@@ -90,6 +90,9 @@ final class ModelSource implements Sources {
                     .forEach(batch -> records.put(batch.duplicate()));
             held++;
             partition.fetched(asked, end, start, records.flip(), () -> held--);
+            if (!records.hasRemaining()) {
+                partition.foundNothing(asked, epochs.latestEpoch());
+            }
         }
     }
 

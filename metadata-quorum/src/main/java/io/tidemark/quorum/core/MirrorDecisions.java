@@ -98,6 +98,8 @@ public final class MirrorDecisions {
             return new MirrorFollowing(change).follow(follow.topics());
         } else if (order instanceof MirrorOrder.CaughtUp caughtUp) {
             MirrorFollowing.note(change, caughtUp);
+        } else if (order instanceof MirrorOrder.Found found) {
+            found.topics().forEach(one -> MirrorFollowing.note(change, one.topic(), one.partitions()));
         } else if (order instanceof MirrorOrder.Acls acls) {
             MirrorFollowing.copy(change, acls);
         } else if (order instanceof MirrorOrder.Rewind rewind) {

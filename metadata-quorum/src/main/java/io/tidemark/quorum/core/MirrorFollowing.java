@@ -166,6 +166,17 @@ final class MirrorFollowing {
         }
     }
 
+    static void note(MirrorChange change, String name, List<MirroredTopic.Finding> findings) {
+        change.requireOnce(name);
+        TopicState topic = change.topic(name);
+        findings.forEach(one ->
+                require(topic.partition(one.partition()) != null, "%s has no partition %s", name, one.partition()));
+        MirroredTopic noted = change.tie(topic).withFindings(findings);
+        if (!noted.equals(change.tie(topic))) {
+            change.set(noted);
+        }
+    }
+
     static void copy(MirrorChange change, MirrorOrder.Acls order) {
         Mirror mirror = change.mirror;
         AccessState access = change.image.access();

@@ -11,11 +11,15 @@ import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.Mirror;
 import io.tidemark.model.metadata.Mirror.Phase;
 import io.tidemark.model.metadata.MirrorOrder;
+import io.tidemark.model.metadata.MirroredTopic;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.TopicState;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
@@ -30,6 +34,8 @@ final class MirrorRewinds {
 
     /** The new names that this entry gives. */
     private final Set<String> given = new HashSet<>();
+    /** By topic, the findings that replace the divergences which this entry cuts off. */
+    private final Map<String, List<MirroredTopic.Finding>> mended = new TreeMap<>();
 
     MirrorRewinds(MirrorChange change) {
         this.change = change;
@@ -39,6 +45,7 @@ final class MirrorRewinds {
         change.requirePhase(Phase.COPYING);
         Set<String> anew = new HashSet<>(order.anew());
         order.cuts().stream().filter(cut -> !anew.contains(cut.topic())).forEach(this::cut);
+        mended.forEach((topic, partitions) -> MirrorFollowing.note(change, topic, partitions));
         for (String name : order.anew()) {
             change.requireOnce(name);
             moveAside(change.topic(name));
@@ -61,6 +68,8 @@ final class MirrorRewinds {
         long pending = state.copy().cutAt();
         long offset = pending == CopyState.NO_CUT ? cut.offset() : Math.min(pending, cut.offset());
         change.records.add(new MetadataRecord.PartitionRewound(topic.id(), cut.partition(), offset));
+        mended.computeIfAbsent(cut.topic(), first -> new ArrayList<>())
+                .add(MirroredTopic.Finding.none(cut.partition()));
     }
 
     /** Makes the topic an ordinary one with another name. Its groups' offsets follow it, as after a restore (R7.86). */

@@ -29,6 +29,9 @@ final class MirrorWords {
             fields.put("sourceId", tie.topic().sourceId().toString());
             fields.put("caughtUpMs", tie.topic().caughtUpMs());
             fields.put("forks", tie.topic().forks());
+            fields.put(
+                    "findings",
+                    tie.topic().findings().stream().map(Object::toString).toList());
         } else if (record instanceof MetadataRecord.ModeSet set) {
             fields.put("mode", word(set.mode()));
             fields.put("leastEpoch", set.leastEpoch());

@@ -27,6 +27,7 @@ import io.tidemark.model.metadata.MirrorOrder;
 import io.tidemark.model.metadata.MirrorOrder.Kind;
 import io.tidemark.model.metadata.MirrorOrder.SourceTopic;
 import io.tidemark.model.metadata.MirrorView;
+import io.tidemark.model.metadata.MirroredTopic;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.Protection;
 import io.tidemark.model.metadata.QuorumCommand;
@@ -281,6 +282,15 @@ class MirrorDecisionsTest {
         assertThat(mirror().aclsIn(c.image.access())).containsExactly(acls.get(1));
         give(new MirrorOrder.Acls(OLD, version(), List.of(), acls));
         assertThat(c.image.access().acls().values()).containsExactly(acls.get(0));
+    }
+
+    @Test
+    void m17_rewindEndsANotedDivergenceAndKeepsTheLostOffsets() {
+        MirroredTopic.Finding found = new MirroredTopic.Finding(0, 7, 40);
+        give(new MirrorOrder.Found(OLD, version(), List.of(new MirrorOrder.Findings("a", List.of(found)))));
+        assertThat(c.image.mirrors().topic(a().id()).findings()).containsExactly(found);
+        give(new MirrorOrder.Rewind(OLD, version(), List.of(new MirrorOrder.CutBack("a", 0, 40)), List.of()));
+        assertThat(c.image.mirrors().topic(a().id()).findings()).containsExactly(new MirroredTopic.Finding(0, 7, -1));
     }
 
     @Test

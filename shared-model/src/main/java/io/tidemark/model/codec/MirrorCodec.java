@@ -3,6 +3,7 @@ package io.tidemark.model.codec;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.codec.proto.CopyStateP;
 import io.tidemark.model.codec.proto.MirrorConfigP;
+import io.tidemark.model.codec.proto.MirrorFindingP;
 import io.tidemark.model.codec.proto.MirrorP;
 import io.tidemark.model.codec.proto.MirrorRecordP;
 import io.tidemark.model.codec.proto.MirrorSettingsP;
@@ -10,6 +11,7 @@ import io.tidemark.model.metadata.CopyState;
 import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.Mirror;
 import io.tidemark.model.metadata.MirroredTopic;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -96,7 +98,8 @@ final class MirrorCodec {
                     .setMirror(tie.topic().mirror())
                     .setSourceId(Protos.of(tie.topic().sourceId()))
                     .setCaughtUpMs(tie.topic().caughtUpMs())
-                    .addAllForks(tie.topic().forks()));
+                    .addAllForks(tie.topic().forks())
+                    .addAllFindings(of(tie.topic().findings())));
         } else if (record instanceof MetadataRecord.ModeSet set) {
             builder.getModeBuilder().setMode(set.mode().ordinal()).setLeastEpoch(set.leastEpoch());
         } else if (record instanceof MetadataRecord.PartitionRewound rewound) {
@@ -129,7 +132,8 @@ final class MirrorCodec {
                         tie.getMirror(),
                         Protos.topicId(tie.getSourceId()),
                         tie.getCaughtUpMs(),
-                        tie.getForksList()));
+                        tie.getForksList(),
+                        findings(tie.getFindingsList())));
             case MODE ->
                 new MetadataRecord.ModeSet(
                         topic,
@@ -146,5 +150,21 @@ final class MirrorCodec {
             case KIND_NOT_SET ->
                 throw new UnreadableException("a record of a mirror has a kind that this version does not know");
         };
+    }
+
+    static List<MirrorFindingP> of(List<MirroredTopic.Finding> findings) {
+        return findings.stream()
+                .map(one -> MirrorFindingP.newBuilder()
+                        .setPartition(one.partition())
+                        .setLostOffsets(one.lostOffsets())
+                        .setDivergedAt(one.divergedAt())
+                        .build())
+                .toList();
+    }
+
+    static List<MirroredTopic.Finding> findings(List<MirrorFindingP> in) {
+        return in.stream()
+                .map(one -> new MirroredTopic.Finding(one.getPartition(), one.getLostOffsets(), one.getDivergedAt()))
+                .toList();
     }
 }

@@ -29,6 +29,11 @@ final class MirrorOrderCodec {
                             .putAllConfigs(topic.configs()));
         } else if (order instanceof MirrorOrder.CaughtUp caughtUp) {
             out.addAllTopics(caughtUp.topics()).setTimeMs(caughtUp.timeMs());
+        } else if (order instanceof MirrorOrder.Found found) {
+            found.topics()
+                    .forEach(one -> out.addFindingsBuilder()
+                            .setTopic(one.topic())
+                            .addAllPartitions(MirrorCodec.of(one.partitions())));
         } else if (order instanceof MirrorOrder.Acls acls) {
             acls.create().forEach(acl -> out.addCreate(AccessCodec.of(acl)));
             acls.delete().forEach(acl -> out.addDelete(AccessCodec.of(acl)));
@@ -75,6 +80,7 @@ final class MirrorOrderCodec {
             case "Start" -> new MirrorOrder.Start(name, version, MirrorCodec.settings(in.getSettings()));
             case "Follow" -> new MirrorOrder.Follow(name, version, all(in.getSourcesList(), MirrorOrderCodec::source));
             case "CaughtUp" -> new MirrorOrder.CaughtUp(name, version, topics, in.getTimeMs());
+            case "Found" -> new MirrorOrder.Found(name, version, all(in.getFindingsList(), MirrorOrderCodec::findings));
             case "Acls" ->
                 new MirrorOrder.Acls(
                         name,
@@ -120,5 +126,9 @@ final class MirrorOrderCodec {
 
     private static MirrorOrder.Successor successor(MirrorOrderP.Successor in) {
         return new MirrorOrder.Successor(in.getLocalId(), in.getId(), in.getLeaderEpoch(), in.getFirstOwnEpochsList());
+    }
+
+    private static MirrorOrder.Findings findings(MirrorOrderP.Findings in) {
+        return new MirrorOrder.Findings(in.getTopic(), MirrorCodec.findings(in.getPartitionsList()));
     }
 }

@@ -9,7 +9,7 @@ import java.util.Map;
  *
  * <p>Each order names the version of the mirror that its sender had read before it looked at the source. With another
  * version it fails with INVALID_UPDATE_VERSION, and the sender reads the mirror again (M2). The version rises with every order
- * but {@link Follow}, {@link CaughtUp} and {@link Acls}. Topics are given by name, unless a field says otherwise.
+ * but {@link Follow}, {@link CaughtUp}, {@link Found} and {@link Acls}. Topics are given by name, unless a field says otherwise.
  */
 public sealed interface MirrorOrder {
     /** The most characters in the JSON of one order. */
@@ -52,6 +52,11 @@ public sealed interface MirrorOrder {
 
     /** Notes that the topics have all records that the source had at that wall-clock time (M20). */
     record CaughtUp(String name, long version, List<String> topics, long timeMs) implements MirrorOrder {}
+
+    /** Notes the losses that leaders have found, for the leaders after them. */
+    record Found(String name, long version, List<Findings> topics) implements MirrorOrder {}
+
+    record Findings(String topic, List<MirroredTopic.Finding> partitions) {}
 
     /** Creates ACLs, and deletes those among {@code delete} that the mirror has created. All or nothing. */
     record Acls(String name, long version, List<Acl> create, List<Acl> delete) implements MirrorOrder {}

@@ -1,7 +1,11 @@
 package io.tidemark.model.metadata;
 
 import io.tidemark.model.TopicId;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * Ties a local topic to its mirror and to the topic that it copies. The tie outlasts the switch, and ends when the mirror
@@ -9,17 +13,55 @@ import java.util.List;
  *
  * @param caughtUpMs the last wall-clock time at which the copy is known to have had all records, or that of its creation (M20)
  * @param forks by partition, the log end offset at the switch; empty until they are known
+ * @param findings one for each partition that has any, in their order
  */
-public record MirroredTopic(TopicId id, String mirror, TopicId sourceId, long caughtUpMs, List<Long> forks) {
+public record MirroredTopic(
+        TopicId id, String mirror, TopicId sourceId, long caughtUpMs, List<Long> forks, List<Finding> findings) {
+    /**
+     * The losses that a leader has found in one partition. The next leader could not find them again once the source has
+     * deleted those offsets.
+     *
+     * @param lostOffsets the number of offsets that the source deleted before they were copied (M13)
+     * @param divergedAt the offset from which the copy has records that the source lacks, or -1 (M17)
+     */
+    public record Finding(int partition, long lostOffsets, long divergedAt) {
+        public static Finding none(int partition) {
+            return new Finding(partition, 0, -1);
+        }
+    }
+
     public MirroredTopic {
         forks = List.copyOf(forks);
+        findings = List.copyOf(findings);
+    }
+
+    public MirroredTopic(TopicId id, String mirror, TopicId sourceId, long caughtUpMs, List<Long> forks) {
+        this(id, mirror, sourceId, caughtUpMs, forks, List.of());
+    }
+
+    public Finding finding(int partition) {
+        Finding none = Finding.none(partition);
+        int at = Collections.binarySearch(findings, none, Comparator.comparingInt(Finding::partition));
+        return at < 0 ? none : findings.get(at);
+    }
+
+    /** Replaces the findings of these partitions. A count of lost offsets never falls. */
+    public MirroredTopic withFindings(List<Finding> newer) {
+        Map<Integer, Finding> all = new TreeMap<>();
+        findings.forEach(one -> all.put(one.partition(), one));
+        for (Finding one : newer) {
+            long lost = Math.max(one.lostOffsets(), finding(one.partition()).lostOffsets());
+            all.put(one.partition(), new Finding(one.partition(), lost, one.divergedAt()));
+        }
+        all.values().removeIf(one -> one.equals(Finding.none(one.partition())));
+        return new MirroredTopic(id, mirror, sourceId, caughtUpMs, forks, List.copyOf(all.values()));
     }
 
     public MirroredTopic withCaughtUp(long timeMs) {
-        return new MirroredTopic(id, mirror, sourceId, timeMs, forks);
+        return new MirroredTopic(id, mirror, sourceId, timeMs, forks, findings);
     }
 
     public MirroredTopic withForks(List<Long> offsets) {
-        return new MirroredTopic(id, mirror, sourceId, caughtUpMs, offsets);
+        return new MirroredTopic(id, mirror, sourceId, caughtUpMs, offsets, findings);
     }
 }

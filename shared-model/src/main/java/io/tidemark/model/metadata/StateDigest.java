@@ -140,7 +140,16 @@ final class StateDigest {
     static long of(MirroredTopic topic) {
         return topic == null
                 ? 0
-                : ofTexts('t', topic.id(), topic.mirror(), topic.sourceId(), topic.caughtUpMs(), topic.forks());
+                : ofTexts(
+                        't',
+                        topic.id(),
+                        topic.mirror(),
+                        topic.sourceId(),
+                        topic.caughtUpMs(),
+                        topic.forks(),
+                        topic.findings().stream()
+                                .map(one -> List.of((long) one.partition(), one.lostOffsets(), one.divergedAt()))
+                                .toList());
     }
 
     static long of(MetadataRecord.SealOrdered seal) {

@@ -5,6 +5,7 @@ import io.tidemark.broker.partition.CopiedBatches;
 import io.tidemark.broker.partition.traffic.CopyRequest;
 import io.tidemark.broker.storage.log.BatchHeader;
 import io.tidemark.broker.storage.log.EndMarker;
+import io.tidemark.broker.storage.log.InflationGuard;
 import io.tidemark.broker.storage.log.RecordCursor;
 import io.tidemark.broker.storage.log.TopicSettings;
 import java.io.IOException;

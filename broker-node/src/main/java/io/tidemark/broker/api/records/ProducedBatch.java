@@ -4,6 +4,7 @@ import io.tidemark.broker.latency.Stamps;
 import io.tidemark.broker.net.Call;
 import io.tidemark.broker.partition.ClientBatch;
 import io.tidemark.broker.storage.log.BatchHeader;
+import io.tidemark.broker.storage.log.InflationGuard;
 import io.tidemark.broker.storage.log.RecordCursor;
 import io.tidemark.broker.storage.log.TopicSettings;
 import io.tidemark.config.CompressionLevels;

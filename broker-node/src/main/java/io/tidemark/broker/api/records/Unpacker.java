@@ -2,6 +2,7 @@ package io.tidemark.broker.api.records;
 
 import com.github.luben.zstd.ZstdDecompressCtx;
 import io.tidemark.broker.net.ThreadScratch;
+import io.tidemark.broker.storage.log.InflationGuard;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

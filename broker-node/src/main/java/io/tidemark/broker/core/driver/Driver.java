@@ -110,6 +110,7 @@ public final class Driver {
         Map<PartitionId, MirrorProgress> progress = new LinkedHashMap<>();
         attempt(failures, () -> progress.putAll(round.progress()));
         if (!round.isOutdated()) {
+            attempt(failures, () -> Losses.note(round, progress));
             attempt(failures, () -> followRecords(round, reading, progress));
         }
         return round.isOutdated() ? Optional.empty() : Optional.of(status(mirror, progress, failures));
@@ -237,7 +238,7 @@ public final class Driver {
                         heldBy,
                         problems,
                         notes,
-                        losses.overtaken(image, progress),
+                        Losses.overtaken(image, mirror),
                         offsets.busyGroups(),
                         offsets.busyShareGroups(),
                         missingUsers));

@@ -5,9 +5,12 @@ import io.tidemark.model.PartitionId;
 import io.tidemark.model.Quantities;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.Mirror;
+import io.tidemark.model.metadata.MirrorOrder;
 import io.tidemark.model.metadata.MirrorProgress;
 import io.tidemark.model.metadata.MirrorStatus;
+import io.tidemark.model.metadata.MirroredTopic;
 import io.tidemark.model.metadata.TopicState;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -16,22 +19,44 @@ import java.util.TreeSet;
 
 /** Remembers the records that the source has had and the copy will never get, also when the source no longer answers. */
 final class Losses {
-    /** The offsets that each partition has skipped. A leader's own count ends with its leadership. */
-    private final Map<PartitionId, Long> skipped = new TreeMap<>();
     /** The source's partitions that have taken records after the switch, by name. */
     private final Set<String> written = new TreeSet<>();
 
-    /** Returns a sentence for each topic whose source has deleted records before they were copied (M13). */
-    List<String> overtaken(ClusterImage image, Map<PartitionId, MirrorProgress> progress) {
+    /** Writes the leaders' new findings to the metadata, where they outlast both the leaders and this driver (M13, M17). */
+    static void note(Round round, Map<PartitionId, MirrorProgress> progress) {
+        Map<String, List<MirroredTopic.Finding>> news = new TreeMap<>();
         progress.forEach((id, row) -> {
-            if (row.source() != null && row.source().lostOffsets() > 0) {
-                skipped.merge(id, row.source().lostOffsets(), Math::max);
+            MirroredTopic tie = round.local().image().mirrors().topic(id.topicId());
+            if (tie == null || row.source() == null) {
+                return;
+            }
+            MirroredTopic.Finding noted = tie.finding(id.partition());
+            long divergedAt = row.source().highWatermark() < 0 ? noted.divergedAt() : -1;
+            if (row.stopped() && row.stop().cause() == MirrorProgress.Cause.DIVERGED) {
+                divergedAt = row.stop().cutAt();
+            }
+            if (divergedAt != noted.divergedAt() || row.source().lostOffsets() > noted.lostOffsets()) {
+                news.computeIfAbsent(row.topic(), first -> new ArrayList<>())
+                        .add(new MirroredTopic.Finding(
+                                id.partition(), row.source().lostOffsets(), divergedAt));
             }
         });
-        skipped.keySet().removeIf(id -> image.mirrors().topic(id.topicId()) == null);
+        round.order(
+                news.entrySet().stream()
+                        .map(one -> new MirrorOrder.Findings(one.getKey(), one.getValue()))
+                        .toList(),
+                some -> new MirrorOrder.Found(
+                        round.mirror().name(), round.mirror().version(), some));
+    }
+
+    /** Returns a sentence for each topic whose source has deleted records before they were copied (M13). */
+    static List<String> overtaken(ClusterImage image, Mirror mirror) {
         Map<String, Long> byTopic = new TreeMap<>();
-        skipped.forEach(
-                (id, count) -> byTopic.merge(image.anyTopic(id.topicId()).name(), count, Long::sum));
+        for (MirroredTopic tie : image.mirrors().topicsOf(mirror.name())) {
+            tie.findings().stream()
+                    .filter(one -> one.lostOffsets() > 0)
+                    .forEach(one -> byTopic.merge(image.anyTopic(tie.id()).name(), one.lostOffsets(), Long::sum));
+        }
         return byTopic.entrySet().stream()
                 .map(
                         one -> "topic " + one.getKey() + " lacks " + Quantities.count(one.getValue(), "offset")

@@ -1,16 +1,26 @@
 package io.tidemark.broker.core.mirror;
 
+import io.tidemark.model.metadata.MirroredTopic;
+
 /**
  * The facts about a topic and its mirror that a {@link MirrorCopy} needs. They change without a change of the partition.
  *
  * @param protectedTopic true if the copy must keep the records that the source deletes
  * @param switching true during a planned switch, which cannot wait to believe a log start offset
  * @param caughtUpMs the wall-clock time at which the topic last had all records of the source
- * @param tombstonesMs the delete.retention.ms of a compacted topic; {@link Long#MAX_VALUE} for any other
+ * @param tombstonesMs the delete.retention.ms of a compacted topic; {@link #NOT_COMPACTED} for any other
+ * @param earlier the losses that earlier leaders of the partition have found
  */
-public record CopyTerms(boolean protectedTopic, boolean switching, long caughtUpMs, long tombstonesMs) {
+public record CopyTerms(
+        boolean protectedTopic, boolean switching, long caughtUpMs, long tombstonesMs, MirroredTopic.Finding earlier) {
+    public static final long NOT_COMPACTED = -1;
+
+    boolean compacted() {
+        return tombstonesMs != NOT_COMPACTED;
+    }
+
     /** True if the source may have removed a tombstone or a marker that the copy has not seen (M20). */
     boolean late(long wallMs) {
-        return wallMs - caughtUpMs > tombstonesMs;
+        return compacted() && wallMs - caughtUpMs > tombstonesMs;
     }
 }

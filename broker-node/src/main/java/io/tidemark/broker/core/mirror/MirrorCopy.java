@@ -31,18 +31,23 @@ public final class MirrorCopy {
     private static final long REPEAT_MS = 500;
     /** Followers that never reach the leader's end would leave the ISR, so the leader waits for them after this time. */
     private static final long AHEAD_MS = 1_000;
+    /** The most offsets that one response may add. The fillers for them take 2 MB. */
+    private static final long LONGEST_STEP = 1L << 46;
 
     private final Replica replica;
     private final CopyLimits limits;
     private final SourceStart start;
     private final SourceEpochs epochs = new SourceEpochs();
     private final SourceDelay delay = new SourceDelay();
+    private final SourceGap gap = new SourceGap();
     private CopyTerms terms;
 
     /** The question that comes before the next fetch, or null. */
     private SourceQuestion question;
     /** True if {@link #question} looks for the offset at which the logs diverge. */
     private boolean diverging;
+    /** True once the source has continued this log, which outdates a divergence that an earlier leader has found. */
+    private boolean continued;
 
     private long notBeforeMs = Long.MIN_VALUE;
     private long contactMs = Long.MIN_VALUE;
@@ -59,6 +64,8 @@ public final class MirrorCopy {
     private long incomparable = -1;
     /** The epoch of a batch that had to wait for a higher leader epoch, or -1 (M11). */
     private int awaitedEpoch = -1;
+    /** When that batch is fetched again anyway: its epoch may have been damaged. */
+    private long awaitedUntilMs;
     /** The bytes appended since the high watermark was last at the log end offset, and the times of the first and the last. */
     private long aheadBytes;
 
@@ -69,12 +76,14 @@ public final class MirrorCopy {
         this.replica = replica;
         this.limits = limits;
         this.terms = terms;
+        this.lostOffsets = terms.earlier().lostOffsets();
         this.start = new SourceStart(limits.believeStartMs());
     }
 
     /** Takes the current terms, and the time of the last response of a fetch session, which omits idle partitions. */
-    public void review(CopyTerms current, long sessionContactMs) {
+    public void review(CopyTerms current, long sessionContactMs, long nowMs) {
         terms = current;
+        awaitedEpoch = nowMs < awaitedUntilMs ? awaitedEpoch : -1;
         contactMs = Math.max(contactMs, sessionContactMs);
         if (follows() && localObstacle() == null && replica.stagedEnd() >= delay.sourceHighWatermark()) {
             start.heldUntil(contactMs);
@@ -141,9 +150,14 @@ public final class MirrorCopy {
             List<Piece> batches,
             long nowMs,
             long wallMs) {
-        if (!accepts(asked, nowMs)) {
+        if (!accepts(asked, nowMs) || !isPossible(logStart, highWatermark, nowMs)) {
+            return List.of();
+        } else if (knownCut() >= 0 && (asked.lastEpoch() < 0 || logStart >= asked.offset())) {
+            // The source had nothing to compare, so its consent proves nothing.
+            divergesAt(knownCut(), nowMs);
             return List.of();
         }
+        continued = true;
         long end = replica.stagedEnd();
         boolean skips = asked.offset() > end;
         start.named(logStart, nowMs);
@@ -162,7 +176,7 @@ public final class MirrorCopy {
         List<Piece> pieces = skips && highWatermark <= asked.offset() && batches.isEmpty()
                 ? List.of(Piece.filler(
                         end, asked.offset(), Math.max(0, replica.epochs().latestEpoch())))
-                : admitted(asked.offset(), batches, nowMs, wallMs);
+                : admitted(asked.offset(), vouchedFor(batches, highWatermark), nowMs, wallMs);
         if (!pieces.isEmpty()) {
             if (skips) {
                 lostOffsets += end == 0 ? 0 : asked.offset() - end;
@@ -171,6 +185,40 @@ public final class MirrorCopy {
             countAhead(pieces, nowMs);
         }
         return pieces;
+    }
+
+    /**
+     * Takes a response that had room for a batch and brought none, and returns the fillers to append. Only a compacted log
+     * can end in a gap. Any other may be tiered, and then answers like this while its store is busy.
+     */
+    public List<Piece> foundNothing(SourceQuestion.Records asked, int leaderEpoch, long nowMs, long wallMs) {
+        long to = delay.sourceHighWatermark();
+        boolean lasting = terms.compacted()
+                && follows()
+                && to > asked.offset()
+                && gap.seenForMs(asked.offset(), to, leaderEpoch, nowMs) >= limits.believeStartMs();
+        return lasting
+                ? fetched(asked, to, start.latest(), List.of(Piece.filler(to, to, leaderEpoch)), nowMs, wallMs)
+                : List.of();
+    }
+
+    /** Returns false, and pauses, if no log that continues this one can have these bounds. */
+    private boolean isPossible(long logStart, long highWatermark, long nowMs) {
+        boolean possible = logStart <= highWatermark && highWatermark <= replica.stagedEnd() + LONGEST_STEP;
+        if (!possible) {
+            askAgain("the source names the impossible offsets " + logStart + " to " + highWatermark, nowMs);
+        }
+        return possible;
+    }
+
+    /** Leaves out a last batch whose offset or epoch jumps. The next response has it with its successor, which shows damage. */
+    private static List<Piece> vouchedFor(List<Piece> batches, long highWatermark) {
+        int last = batches.size() - 1;
+        boolean doubtful = last > 0
+                && batches.get(last).to() != highWatermark
+                && (batches.get(last).from() > batches.get(last - 1).to()
+                        || batches.get(last).epoch() > batches.get(last - 1).epoch());
+        return doubtful ? batches.subList(0, last) : batches;
     }
 
     /** No checksum covers the offset and the epoch of a batch, and damage there must not pass for a gap. */
@@ -197,6 +245,7 @@ public final class MirrorCopy {
         for (Piece batch : batches) {
             if (batch.epoch() >= replica.state().leaderEpoch()) {
                 awaitedEpoch = batch.epoch();
+                awaitedUntilMs = nowMs + limits.retryMs();
                 break;
             }
             if (terms.late(wallMs) && (batch.thinned() || batch.from() > Math.max(end, offset))) {
@@ -212,7 +261,9 @@ public final class MirrorCopy {
                     break;
                 }
             }
-            pieces.add(batch.restFrom(end));
+            if (batch.to() > batch.from()) {
+                pieces.add(batch.restFrom(end));
+            }
             end = batch.to();
             epoch = batch.epoch();
         }
@@ -235,7 +286,7 @@ public final class MirrorCopy {
         if (!accepts(asked, nowMs)) {
             return;
         }
-        if (logStart >= asked.offset() && !hasDiverged()) {
+        if (logStart >= asked.offset() && knownCut() < 0) {
             // The log may end with the fillers of a skip, whose epoch is a guess.
             incomparable = asked.offset();
         } else {
@@ -261,7 +312,7 @@ public final class MirrorCopy {
         if (diverging) {
             question = new SourceQuestion.EpochEnd(ours.epoch());
         } else if (ours.isUndefined()) {
-            notBeforeMs = nowMs + REPEAT_MS;
+            askAgain("the source cannot tell where its log differs from the copy's", nowMs);
         } else {
             divergesAt(Math.min(ours.offset(), sourceEnd.offset()), nowMs);
         }
@@ -275,14 +326,14 @@ public final class MirrorCopy {
     }
 
     public void bounds(long earliest, long latest, long nowMs) {
-        if (!accepts(new SourceQuestion.Bounds(), nowMs)) {
+        if (!accepts(new SourceQuestion.Bounds(), nowMs) || !isPossible(earliest, latest, nowMs)) {
             return;
         }
         long end = replica.stagedEnd();
         if (latest < end) {
             divergesAt(latest, nowMs);
-        } else if (hasDiverged()) {
-            stop(stop, nowMs);
+        } else if (knownCut() >= 0) {
+            divergesAt(knownCut(), nowMs);
         } else if (earliest > end) {
             start.named(earliest, nowMs);
             delay.named(latest, replica.highWatermark(), nowMs);
@@ -290,10 +341,9 @@ public final class MirrorCopy {
         } else {
             // Converted batches have the epoch 0, and their source may have no history of epochs at all (M14).
             incomparable = lastEpoch() == 0 ? end : -1;
-            notBeforeMs = nowMs + REPEAT_MS;
-            trouble(
-                    Cause.SOURCE_FAILS,
-                    "the source refuses to continue at offset " + end + " after the leader epoch " + lastEpoch());
+            askAgain(
+                    "the source refuses to continue at offset " + end + " after the leader epoch " + lastEpoch(),
+                    nowMs);
         }
     }
 
@@ -314,10 +364,24 @@ public final class MirrorCopy {
 
     private void divergesAt(long offset, long nowMs) {
         // The source's answer rises with its log start offset.
-        long cut = hasDiverged() ? Math.min(offset, stop.cutAt()) : offset;
+        long cut = knownCut() >= 0 ? Math.min(offset, knownCut()) : offset;
         String reason = "the source lacks the records at the offsets " + cut + " to " + (replica.stagedEnd() - 1)
                 + ", which the copy has";
         stop(new Stop(Cause.DIVERGED, reason, cut, false), nowMs);
+    }
+
+    /** Returns the offset at which this leader or an earlier one has seen the logs diverge, or -1. */
+    private long knownCut() {
+        if (hasDiverged()) {
+            return stop.cutAt();
+        }
+        long noted = terms.earlier().divergedAt();
+        return continued || noted >= replica.stagedEnd() ? -1 : noted;
+    }
+
+    private void askAgain(String reason, long nowMs) {
+        notBeforeMs = nowMs + REPEAT_MS;
+        trouble(Cause.SOURCE_FAILS, reason);
     }
 
     private boolean hasDiverged() {

@@ -6,6 +6,7 @@ import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.tidemark.broker.api.FakeCall;
 import io.tidemark.broker.partition.ClientBatch;
 import io.tidemark.broker.storage.log.BatchHeader;
+import io.tidemark.broker.storage.log.InflationGuard;
 import io.tidemark.broker.storage.log.LogSettings;
 import io.tidemark.broker.storage.log.TopicSettings;
 import io.tidemark.config.CompressionLevels;

@@ -8,6 +8,7 @@ import com.github.luben.zstd.ZstdOutputStream;
 import com.google.common.primitives.Bytes;
 import com.sun.management.ThreadMXBean;
 import io.tidemark.broker.api.FakeCall;
+import io.tidemark.broker.storage.log.InflationGuard;
 import io.tidemark.broker.storage.log.LogSettings;
 import io.tidemark.broker.storage.log.TopicSettings;
 import java.io.ByteArrayOutputStream;

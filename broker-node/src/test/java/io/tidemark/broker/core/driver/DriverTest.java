@@ -334,10 +334,22 @@ class DriverTest {
     }
 
     @Test
-    void lossOutlastsTheLeaderThatSawIt() {
+    void divergenceIsNotedUntilTheSourceContinuesTheLog() {
+        TopicId id = copy.image().topic("in").id();
+        copy.stops.put("in", new MirrorProgress.Stop(MirrorProgress.Cause.DIVERGED, "lacks", 40, false));
+        round();
+        assertThat(copy.image().mirrors().topic(id).finding(0).divergedAt()).isEqualTo(40);
+        copy.stops.clear();
+        round();
+        assertThat(copy.image().mirrors().topic(id).findings()).isEmpty();
+    }
+
+    @Test
+    void lossOutlastsTheLeaderAndTheDriverThatSawIt() {
         copy.lost = 7;
         round();
         copy.lost = 0;
+        driver = new Driver("old", source, copy, TIMES);
         assertThat(round().notes()).anyMatch(line -> line.startsWith("topic in lacks 7 offsets"));
     }
 

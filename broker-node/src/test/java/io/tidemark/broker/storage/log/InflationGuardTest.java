@@ -1,4 +1,4 @@
-package io.tidemark.broker.api.records;
+package io.tidemark.broker.storage.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,4 +1,4 @@
-package io.tidemark.broker.api.records;
+package io.tidemark.broker.storage.log;
 
 import java.io.EOFException;
 import java.io.IOException;
@@ -18,7 +18,7 @@ import org.apache.kafka.common.utils.internals.ByteUtils;
  * structure of the compressed bytes already proves a sufficient limit. Only other batches are decompressed here, up to
  * the limit.
  */
-final class InflationGuard {
+public final class InflationGuard {
     /** The largest number of bytes to which one byte of deflate or lz4 can expand. */
     private static final int GZIP_RATIO = 1032;
 
@@ -26,13 +26,16 @@ final class InflationGuard {
     private static final long UNKNOWN = Long.MAX_VALUE;
 
     private static final int SNAPPY_HEADER_BYTES = 16;
-    static final long SNAPPY_MAGIC = 0x82534E4150505900L;
+    public static final long SNAPPY_MAGIC = 0x82534E4150505900L;
 
-    static final int ZSTD_MAGIC = 0xFD2FB528;
+    public static final int ZSTD_MAGIC = 0xFD2FB528;
     private static final int ZSTD_SKIPPABLE = 0x184D2A50;
     private static final int ZSTD_MAX_BLOCK = 128 << 10;
 
     private static final int SCRATCH_BYTES = 16 << 10;
+
+    /** About the size of the objects that Kafka's reader keeps for each record of an old format. */
+    private static final int OLD_RECORD_OVERHEAD = 160;
 
     private InflationGuard() {}
 
@@ -43,7 +46,7 @@ final class InflationGuard {
      * @param compressed the bytes after the header of the batch; their position and limit stay unchanged
      * @param everyRecord checks the length of every record, for a reader that allocates memory according to it
      */
-    static boolean fits(
+    public static boolean fits(
             ByteBuffer compressed,
             CompressionType type,
             int count,
@@ -67,10 +70,33 @@ final class InflationGuard {
         }
     }
 
+    /** Like {@link #fits}, for the value of a batch in format 0 or 1, whose reader holds all records at once. */
+    public static boolean fitsInOldFormat(ByteBuffer compressed, CompressionType type, byte magic, long limit) {
+        if (type == CompressionType.SNAPPY && snappy(compressed.duplicate(), limit) > limit) {
+            return false;
+        }
+        byte[] scratch = new byte[SCRATCH_BYTES];
+        try (InputStream in =
+                Compression.of(type).build().wrapForInput(compressed.duplicate(), magic, BufferSupplier.NO_CACHING)) {
+            long total = 0;
+            while (in.readNBytes(scratch, 0, BatchHeader.OVERHEAD) == BatchHeader.OVERHEAD) {
+                int length = ByteBuffer.wrap(scratch).getInt(Long.BYTES);
+                total += OLD_RECORD_OVERHEAD + Integer.toUnsignedLong(length);
+                if (total > limit) {
+                    return false;
+                }
+                skip(in, length, scratch);
+            }
+            return true;
+        } catch (IOException e) {
+            throw new InvalidRecordException("the compressed records cannot be read: " + e.getMessage(), e);
+        }
+    }
+
     /**
      * Returns the most bytes that the data can decompress to, or {@link #UNKNOWN} if its structure does not reveal it.
      */
-    static long bound(ByteBuffer compressed, CompressionType type, long limit) {
+    public static long bound(ByteBuffer compressed, CompressionType type, long limit) {
         return switch (type) {
             case NONE -> compressed.remaining();
             case GZIP -> (long) GZIP_RATIO * compressed.remaining();
