@@ -1,5 +1,6 @@
 package io.tidemark.broker.net.source;
 
+import io.tidemark.broker.storage.log.InflationGuard;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.KafkaException;
@@ -17,6 +18,8 @@ import org.apache.kafka.common.utils.Utils;
  * format 2 (M14). Each becomes one batch with the same offsets, records and codec. It has no leader epoch yet.
  */
 final class OldFormats {
+    private static final long MOST_UNPACKED_BYTES = 64 << 20;
+
     private OldFormats() {}
 
     /** True if one of the fetched batches has an old format. */
@@ -33,7 +36,7 @@ final class OldFormats {
 
     /**
      * Returns the batches in format 2, up to the first that is cut off or damaged. Throws KafkaException if the very first
-     * is damaged, because a new checksum would hide that.
+     * is, because a new checksum would hide that.
      */
     static ByteBuffer convert(ByteBuffer records) {
         ByteArrayOutputStream converted = new ByteArrayOutputStream(records.remaining());
@@ -47,6 +50,9 @@ final class OldFormats {
                 throw e;
             }
         }
+        if (converted.size() == 0) {
+            throw new KafkaException("it is cut off");
+        }
         return ByteBuffer.wrap(converted.toByteArray());
     }
 
@@ -57,6 +63,11 @@ final class OldFormats {
             return room.array();
         }
         batch.ensureValid();
+        if (batch.isCompressed()
+                && !InflationGuard.fitsInOldFormat(
+                        ((Record) batch).value(), batch.compressionType(), batch.magic(), MOST_UNPACKED_BYTES)) {
+            throw new KafkaException("it decompresses to more than " + MOST_UNPACKED_BYTES + " bytes");
+        }
         boolean appendTime = batch.timestampType() == TimestampType.LOG_APPEND_TIME;
         try (MemoryRecordsBuilder builder = MemoryRecords.builder(
                 room,

@@ -12,8 +12,10 @@ import io.tidemark.model.metadata.MirrorProgress.Cause;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -49,6 +51,10 @@ final class SourceFetch {
     /** The partitions whose question may differ from the one sent last. */
     private final Set<SourcePartition> moved = new LinkedHashSet<>();
 
+    /** The partitions whose last row had no records, although they are below the high watermark. */
+    private final Map<SourcePartition, SourceQuestion.Records> unserved = new LinkedHashMap<>();
+    /** The bytes of records in the last response. */
+    private long fetchedBytes;
     /** True from the planning of a round to its end. */
     private boolean running;
 
@@ -82,6 +88,7 @@ final class SourceFetch {
         partitions.remove(partition);
         moved.remove(partition);
         session.leave(partition);
+        unserved.remove(partition);
         questions.remove(partition);
     }
 
@@ -130,6 +137,8 @@ final class SourceFetch {
         } else if (!link.connected()) {
             session.startOver();
             source.describe(link, List.of(), rightCluster -> nextRound());
+        } else if (source.responses.tooMany()) {
+            loop.at(roundBeganMs + SHORTEST_WAIT_MS, this::beginRound);
         } else if (!source.quota().open(roundBeganMs)) {
             loop.at(source.quota().askAgainMs(roundBeganMs), this::beginRound);
         } else {
@@ -161,6 +170,7 @@ final class SourceFetch {
                 continue;
             }
             session.leave(partition);
+            unserved.remove(partition);
             if (question == null) {
                 pausedMs = roundBeganMs;
                 partition.recovered();
@@ -202,17 +212,17 @@ final class SourceFetch {
 
     private List<Row> rowsOf(FetchResponse body, short version, ReplicationQuota quota) {
         List<Row> rows = new ArrayList<>();
-        long bytes = 0;
+        fetchedBytes = 0;
         for (FetchResponseData.FetchableTopicResponse topic : body.data().responses()) {
             for (PartitionData data : topic.partitions()) {
-                bytes += FetchResponse.recordsSize(data);
+                fetchedBytes += FetchResponse.recordsSize(data);
                 SourceSession.Member member = session.member(topic, data.partitionIndex(), version);
                 if (member != null) {
                     rows.add(new Row(member.partition(), member.asked(), data));
                 }
             }
         }
-        quota.moved(bytes, loop.now().ms());
+        quota.moved(fetchedBytes, loop.now().ms());
         return rows;
     }
 
@@ -247,6 +257,9 @@ final class SourceFetch {
         // Kafka leaves the news out of a throttled response.
         if (response.body().throttleTimeMs() == 0) {
             contactMs = loop.now().ms();
+            if (fetchedBytes == 0) {
+                new LinkedHashMap<>(unserved).forEach((one, asked) -> one.copy.foundNothing(asked, one.leaderEpoch));
+            }
         }
         response.releaseFrame();
         questions.ask(this::nextRound);
@@ -257,6 +270,7 @@ final class SourceFetch {
         if (!session.has(partition)) {
             return;
         }
+        unserved.remove(partition);
         PartitionData data = row.data();
         Errors error = Errors.forCode(data.errorCode());
         if (error != Errors.NONE && error != Errors.OFFSET_OUT_OF_RANGE) {
@@ -279,9 +293,16 @@ final class SourceFetch {
             partition.copy.diverged(
                     row.asked(), new EpochAndOffset(diverging.epoch(), diverging.endOffset()), data.logStartOffset());
         } else {
-            response.retainFrame();
+            if (FetchResponse.recordsSize(data) == 0
+                    && data.highWatermark() > row.asked().offset()) {
+                unserved.put(partition, row.asked());
+            }
             partition.copy.fetched(
-                    row.asked(), data.highWatermark(), data.logStartOffset(), records, response::releaseFrame);
+                    row.asked(),
+                    data.highWatermark(),
+                    data.logStartOffset(),
+                    records,
+                    source.responses.hold(partition, response));
         }
     }
 

@@ -45,6 +45,8 @@ final class SourceLeaders {
 
     private static final long WARN_EVERY_MS = 60_000;
 
+    final HeldResponses responses = new HeldResponses();
+
     private final PartitionLoop loop;
     private final SourceLinks links;
     private final SourceFetchers.Settings settings;
@@ -92,6 +94,7 @@ final class SourceLeaders {
     void remove(SourcePartition partition) {
         partition.leaveFetch();
         partitions.remove(partition);
+        responses.forget(partition);
     }
 
     /** Ends all connections if no partition is left, and returns true then. */

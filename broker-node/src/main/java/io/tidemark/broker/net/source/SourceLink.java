@@ -53,6 +53,7 @@ public final class SourceLink {
     private static final long LEAST_PATIENCE_MS = 2_500;
     private static final long LOGIN_PATIENCE_MS = 10_000;
     private static final long MOST_PATIENCE_MS = 40_000;
+    private static final long LONGEST_THROTTLE_MS = 120_000;
 
     private final LoopServices loop;
     private final Endpoint endpoint;
@@ -118,6 +119,9 @@ public final class SourceLink {
             connection = opener.open();
         } catch (IOException e) {
             failed.accept(e.getMessage());
+            return;
+        } catch (IllegalArgumentException e) {
+            failed.accept("the source names an impossible address: " + e.getMessage());
             return;
         }
         send(new ApiVersionsRequest(new ApiVersionsRequestData(), (short) 0), response -> {
@@ -210,7 +214,8 @@ public final class SourceLink {
             }
             end();
             long nowMs = loop.refreshTime().ms();
-            throttledUntilMs = nowMs + response.body().throttleTimeMs();
+            throttledUntilMs =
+                    nowMs + Math.min(LONGEST_THROTTLE_MS, response.body().throttleTimeMs());
             if (api == slowApi && nowMs - sentMs < patienceMs / 4) {
                 patienceMs = Math.max(LEAST_PATIENCE_MS, patienceMs - patienceMs / 8);
             }

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.primitives.Bytes;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -11,10 +13,13 @@ import java.util.List;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.TimestampType;
+import org.apache.kafka.common.record.internal.LegacyRecord;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.MemoryRecordsBuilder;
 import org.apache.kafka.common.record.internal.RecordBatch;
+import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.common.utils.internals.ByteBufferOutputStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -76,5 +81,44 @@ class OldFormatsTest {
         assertThat(records(OldFormats.convert(ByteBuffer.wrap(Bytes.concat(sound, damaged, sound)))))
                 .hasSize(1);
         assertThatThrownBy(() -> OldFormats.convert(ByteBuffer.wrap(damaged))).isInstanceOf(KafkaException.class);
+    }
+
+    /** Kafka's reader allocates the size that a record announces, and holds all records of a batch at once. */
+    @ParameterizedTest
+    @CsvSource({"gzip, 1, 2000000000", "lz4, 1, 2000000000", "snappy, 1, 2000000000", "lz4, 400000, 22"})
+    void batchThatWouldFillTheHeapIsRefused(String name, int count, int announced) throws IOException {
+        byte[] inner =
+                Utils.toArray(MemoryRecords.withRecords((byte) 1, Compression.NONE, new SimpleRecord(new byte[0]))
+                        .buffer());
+        ByteBuffer.wrap(inner).putInt(8, announced);
+        Compression codec = Compression.of(name).build();
+        ByteBufferOutputStream packed = new ByteBufferOutputStream(512);
+        try (OutputStream out = codec.wrapForOutput(packed, (byte) 1)) {
+            for (int i = 0; i < count; i++) {
+                out.write(inner);
+            }
+        }
+        ByteBuffer wrapper = LegacyRecord.create(
+                        (byte) 1,
+                        0,
+                        null,
+                        Utils.toArray(packed.buffer().flip()),
+                        codec.type(),
+                        TimestampType.CREATE_TIME)
+                .buffer();
+        ByteBuffer fetched = ByteBuffer.allocate(12 + wrapper.remaining())
+                .putLong(count)
+                .putInt(wrapper.remaining())
+                .put(wrapper)
+                .flip();
+
+        assertThatThrownBy(() -> OldFormats.convert(fetched)).hasMessageContaining("decompresses to more than");
+    }
+
+    @Test
+    void firstBatchThatIsCutOffIsDamage() {
+        byte[] whole = batch(1, Compression.NONE, TimestampType.CREATE_TIME, 0);
+        assertThatThrownBy(() -> OldFormats.convert(ByteBuffer.wrap(whole, 0, 30)))
+                .hasMessageContaining("cut off");
     }
 }

@@ -8,6 +8,7 @@ import io.tidemark.broker.partition.traffic.ReplicationQuota;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.Endpoint;
 import io.tidemark.node.KafkaIds;
+import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -28,7 +29,7 @@ import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.FetchResponse;
 import org.apache.kafka.common.requests.MetadataResponse;
 
-/** A source of two brokers with one partition, on the time of a loop. A test changes its fields. Broker N has the port N. */
+/** A source of two brokers whose partition 0 has records, on the time of a loop. A test changes its fields. Broker N has the port N. */
 final class ScriptedSource implements SourceLinks {
     static final TopicId TOPIC = new TopicId(3, 4);
     static final int RECORD_BYTES = 10_000;
@@ -49,6 +50,12 @@ final class ScriptedSource implements SourceLinks {
     int leader = 1;
     int leaderEpoch = 5;
     long end;
+    /** The offsets behind {@link #end} that compaction has emptied. */
+    long gap;
+    /** Added to the ports that the metadata names. */
+    int portShift;
+
+    int frameBytes = RECORD_BYTES;
     int throttleMs;
     int preferredReplica = -1;
     boolean garbled;
@@ -72,7 +79,8 @@ final class ScriptedSource implements SourceLinks {
 
     @Override
     public PeerLink open(String mirror, Endpoint endpoint) {
-        Link link = new Link(endpoint.port());
+        Link link = new Link(InetSocketAddress.createUnresolved(endpoint.host(), endpoint.port())
+                .getPort());
         open.add(link);
         return link;
     }
@@ -96,7 +104,7 @@ final class ScriptedSource implements SourceLinks {
                     .add(new MetadataResponseData.MetadataResponseBroker()
                             .setNodeId(id)
                             .setHost("kafka")
-                            .setPort(id));
+                            .setPort(id + portShift));
         }
         var topic = new MetadataResponseData.MetadataResponseTopic().setName("t");
         var row = new MetadataResponseData.MetadataResponsePartition()
@@ -106,7 +114,9 @@ final class ScriptedSource implements SourceLinks {
                 .add(
                         topicId == null
                                 ? topic.setErrorCode(Errors.UNKNOWN_TOPIC_OR_PARTITION.code())
-                                : topic.setTopicId(KafkaIds.uuid(topicId)).setPartitions(List.of(row)));
+                                : topic.setTopicId(KafkaIds.uuid(topicId))
+                                        .setPartitions(
+                                                List.of(row, row.duplicate().setPartitionIndex(1))));
         return new MetadataResponse(data, version);
     }
 
@@ -140,9 +150,10 @@ final class ScriptedSource implements SourceLinks {
             if (request instanceof FetchRequest fetch) {
                 fetches.add(new Fetched(loop.now().ms(), fetch.data()));
                 if (fetch.data().sessionEpoch() == 0 || offset >= 0) {
-                    fetch.data()
-                            .topics()
-                            .forEach(topic -> offset = topic.partitions().get(0).fetchOffset());
+                    fetch.data().topics().stream()
+                            .flatMap(topic -> topic.partitions().stream())
+                            .filter(row -> row.partition() == 0)
+                            .forEach(row -> offset = row.fetchOffset());
                 }
                 takesMs = fetchTakesMs + (hasRecords() ? 0 : fetch.maxWait());
             }
@@ -168,7 +179,7 @@ final class ScriptedSource implements SourceLinks {
                 return FetchResponse.of(new FetchResponseData().setErrorCode(Errors.FETCH_SESSION_ID_NOT_FOUND.code()));
             }
             var row = new FetchResponseData.PartitionData()
-                    .setHighWatermark(end)
+                    .setHighWatermark(end + gap)
                     .setLogStartOffset(0)
                     .setPreferredReadReplica(preferredReplica)
                     .setErrorCode(rowError.code());
@@ -213,7 +224,7 @@ final class ScriptedSource implements SourceLinks {
 
         @Override
         public int heldBytes() {
-            return RECORD_BYTES;
+            return frameBytes;
         }
     }
 }

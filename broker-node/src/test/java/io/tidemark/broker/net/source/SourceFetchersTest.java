@@ -23,6 +23,7 @@ import io.tidemark.model.MonoTime;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.ConfigResource;
 import io.tidemark.model.metadata.CopyState;
 import io.tidemark.model.metadata.ImageBuilder;
 import io.tidemark.model.metadata.MetadataRecord;
@@ -32,15 +33,18 @@ import io.tidemark.model.metadata.MirroredTopic;
 import io.tidemark.model.metadata.PartitionState;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.Executor;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the real fetchers and a real partition against a {@link ScriptedSource}, on a simulated clock (M8, M19). */
@@ -52,6 +56,7 @@ class SourceFetchersTest {
     /** Long enough for a failure to be reported. */
     private static final long REPORTED_MS = 4_000;
 
+    private Executor disks = Runnable::run;
     private long nowMs;
     private ClusterImage image;
     private PartitionLoop loop;
@@ -69,7 +74,7 @@ class SourceFetchersTest {
                 0,
                 1,
                 () -> new MonoTime(nowMs),
-                new PartitionPorts(Runnable::run, Runnable::run, null, logs, new NotedFailures()));
+                new PartitionPorts(task -> disks.execute(task), Runnable::run, null, logs, new NotedFailures()));
         loop.wire(new Partitions(List.of(loop)), new NoFetchers());
         source = new ScriptedSource(loop);
         loop.sources(new SourceFetchers(
@@ -78,11 +83,17 @@ class SourceFetchersTest {
                 () -> image,
                 new SourceFetchers.Settings(1 << 20, 1 << 20, CopyLimits.USUAL, () -> nowMs)));
         mirror(Mirror.Phase.COPYING, 0);
+        host = lead(ID);
+    }
+
+    private PartitionHost lead(PartitionId id) {
         TopicSettings settings = TopicSettings.defaults(LogSettings.DEFAULTS);
-        host = loop.create(ID, new LogName("t", 0), settings, ReplicaSettings.defaults(1));
+        PartitionHost created =
+                loop.create(id, new LogName("t", id.partition()), settings, ReplicaSettings.defaults(1));
         PartitionState state =
-                PartitionState.created(ID, List.of(1), List.of(1), 1).withCopy(CopyState.MIRRORED, 1_000);
-        host.metadata(new ReplicaEvent.MetadataChanged(state, Map.of(), 1), settings);
+                PartitionState.created(id, List.of(1), List.of(1), 1).withCopy(CopyState.MIRRORED, 1_000);
+        created.metadata(new ReplicaEvent.MetadataChanged(state, Map.of(), 1), settings);
+        return created;
     }
 
     @AfterEach
@@ -253,5 +264,57 @@ class SourceFetchersTest {
         copiesNothing(Cause.SOURCE_FAILS, "cannot be used");
         source.garbled = false;
         copiesNewRecordsWithin(600);
+    }
+
+    @Test
+    void impossiblePortIsReported() {
+        source.portShift = -2;
+        copiesNothing(Cause.SOURCE_FAILS, "port");
+        source.portShift = 0;
+        copiesNewRecordsWithin(600);
+    }
+
+    @Test
+    void absurdThrottleTimeEnds() {
+        source.throttleMs = Integer.MAX_VALUE;
+        run(1_000);
+        source.throttleMs = 0;
+        copiesNewRecordsWithin(121_000);
+    }
+
+    @Test
+    void fetchesWaitWhileASlowDiskHoldsMuchMemory() {
+        lead(new PartitionId(ID.topicId(), 1));
+        run(200);
+        List<Runnable> writes = new ArrayList<>();
+        disks = writes::add;
+        source.frameBytes = 64 << 20;
+        source.end = 1;
+        run(1_000);
+        assertThat(host.paused()).as("to store the first leader epoch").isTrue();
+        source.fetches.clear();
+        run(2_000);
+        assertThat(source.fetches).isEmpty();
+
+        disks = Runnable::run;
+        writes.forEach(Runnable::run);
+        copiesNewRecordsWithin(600);
+    }
+
+    /** A tiered or throttled source also answers without the records that it has. */
+    @ParameterizedTest
+    @CsvSource({"compact, 0, 7", "compact, 1, 2", "delete, 0, 2"})
+    void gapAtTheEndOfACompactedLogIsFilledAfterAMinute(String policy, int throttleMs, long end) {
+        ImageBuilder configs = new ImageBuilder(ClusterImage.EMPTY, 1);
+        configs.restore(ConfigResource.topic("t"), "cleanup.policy", policy);
+        copiesNewRecordsWithin(200);
+        host.settings(TopicSettings.of(
+                configs.build(), "t", 1, TopicSettings.defaults(LogSettings.DEFAULTS), (key, value) -> {}));
+        source.gap = 5;
+        source.throttleMs = throttleMs;
+        run(59_000);
+        assertThat(host.highWatermark()).isEqualTo(2);
+        run(4_000);
+        assertThat(host.highWatermark()).isEqualTo(end);
     }
 }
