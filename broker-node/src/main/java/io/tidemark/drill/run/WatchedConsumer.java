@@ -62,6 +62,8 @@ final class WatchedConsumer {
         settings.put(ConsumerConfig.GROUP_ID_CONFIG, group);
         if (newProtocol) {
             settings.put(ConsumerConfig.GROUP_PROTOCOL_CONFIG, "consumer");
+            // This client asks for its topics before its first poll, and so before the drill has created them.
+            settings.put(ConsumerConfig.ALLOW_AUTO_CREATE_TOPICS_CONFIG, false);
         } else {
             settings.put(ConsumerConfig.SESSION_TIMEOUT_MS_CONFIG, 10_000);
             settings.put(ConsumerConfig.HEARTBEAT_INTERVAL_MS_CONFIG, 1_000);
