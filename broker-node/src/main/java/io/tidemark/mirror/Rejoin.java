@@ -12,6 +12,7 @@ import io.tidemark.model.metadata.Mirror.Phase;
 import io.tidemark.model.metadata.MirrorOrder;
 import io.tidemark.model.metadata.MirrorProgress;
 import io.tidemark.model.metadata.MirrorView;
+import io.tidemark.model.metadata.MirroredTopic;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -22,6 +23,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -128,6 +130,27 @@ public record Rejoin(MirrorHandle local, MirrorHandle other) {
                                         hidesFork(topic, ends, starts) ? List.of() : topic.firstOwnEpochs()))
                                 .toList(),
                         contactMs));
+        noteForks(successors, ends);
+    }
+
+    /** Tells the leaders where their logs diverge, because the other cluster may delete a fork before they have reached it. */
+    private void noteForks(List<MirrorView.Topic> successors, Map<TopicPartition, Long> ends) throws IOException {
+        Set<String> kept = new HashSet<>(Lists.transform(local.topics(), MirrorView.Topic::id));
+        List<MirrorOrder.Findings> diverged = new ArrayList<>();
+        for (MirrorView.Topic topic : successors) {
+            List<MirroredTopic.Finding> found = IntStream.range(0, topic.forks().size())
+                    .filter(i -> ends.getOrDefault(new TopicPartition(topic.name(), i), 0L)
+                            > topic.forks().get(i))
+                    .mapToObj(i -> new MirroredTopic.Finding(i, 0, topic.forks().get(i)))
+                    .toList();
+            if (!found.isEmpty() && kept.contains(topic.sourceId())) {
+                diverged.add(new MirrorOrder.Findings(topic.name(), found));
+            }
+        }
+        if (!diverged.isEmpty()) {
+            local.require(local.patience.get(
+                    () -> local.offer(new MirrorOrder.Found(local.name, local.version(), diverged))));
+        }
     }
 
     /**

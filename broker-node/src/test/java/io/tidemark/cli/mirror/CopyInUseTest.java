@@ -45,7 +45,19 @@ class CopyInUseTest {
 
     @BeforeAll
     static void start() throws IOException {
-        source = new BrokerCluster(root.resolve("source"), 1, 1, Map.of("log.cleaner.backoff.ms", "3600000"));
+        source = new BrokerCluster(
+                root.resolve("source"),
+                1,
+                1,
+                Map.of(
+                        "log.cleaner.backoff.ms",
+                        "3600000",
+                        "transaction.state.log.replication.factor",
+                        "1",
+                        "transaction.state.log.min.isr",
+                        "1",
+                        "transaction.state.log.num.partitions",
+                        "1"));
         copy = new BrokerCluster(root.resolve("copy"), 1, 2, Map.of("log.cleaner.backoff.ms", "100"));
         atSource = Shell.of(source);
         atCopy = Shell.of(copy);
