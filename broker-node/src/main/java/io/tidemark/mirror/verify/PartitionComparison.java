@@ -31,13 +31,14 @@ public final class PartitionComparison {
 
     /** A record with the batch that holds it. */
     private record Held(Record record, RecordBatch batch) {
-        boolean matches(Held copy) {
+        boolean matches(Held copy, boolean compacted) {
             boolean converted = batch.magic() < RecordBatch.MAGIC_VALUE_V2;
+            // Compaction gathers records in batches without a producer (G1.21).
+            boolean gathered = compacted && !(batch.hasProducerId() && copy.batch.hasProducerId());
+            boolean sameProducer =
+                    batch.producerId() == copy.batch.producerId() && record.sequence() == copy.record.sequence();
             return new SimpleRecord(record).equals(new SimpleRecord(copy.record))
-                    && (converted
-                            || (sameEpoch(batch, copy.batch)
-                                    && batch.producerId() == copy.batch.producerId()
-                                    && record.sequence() == copy.record.sequence()));
+                    && (converted || (sameEpoch(batch, copy.batch) && (gathered || sameProducer)));
         }
     }
 
@@ -146,7 +147,7 @@ public final class PartitionComparison {
             Held original = source.get(at);
             Held copied = copy.get(at);
             boolean both = original != null && copied != null;
-            if (both ? !original.matches(copied) : !compacted) {
+            if (both ? !original.matches(copied, compacted) : !compacted) {
                 difference = (both
                                 ? "the records differ"
                                 : copied == null ? "the copy lacks the record" : "the source lacks the record")

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * A log is written as one word for each offset: {@code k=v} is a record, {@code k=} a tombstone, and a dash a gap. The prefix
- * ! marks an aborted record, ^ a later leader epoch, and ~ the format of Kafka 0.10.
+ * ! marks an aborted record, + an idempotent producer, ^ a later leader epoch, and ~ the format of Kafka 0.10.
  */
 @Tag("core")
 class PartitionComparisonTest {
@@ -29,6 +29,8 @@ class PartitionComparisonTest {
         false | a=1 b=2  | a=1 ^b=2 | the records differ at offset 1
         false | a=1 a=2  | - a=2    | the copy lacks the record at offset 0
         false | - a=2    | !a=1 a=2 | the source lacks the record at offset 0
+        false | +a=1     | a=1      | the records differ at offset 0
+        true  | +a=1 b=1 | a=1 +b=1 |
         true  | a=1 a=2  | - a=2    |
         true  | a=1 a=2  | a=9 a=2  | the records differ at offset 0
         true  | - - b=1  | a=1 a= b=1 |
@@ -71,7 +73,7 @@ class PartitionComparisonTest {
         String[] words = text.split(" ", -1);
         for (int offset = 0; offset < words.length; offset++) {
             String word = words[offset];
-            String[] pair = word.replaceFirst("[!^~]", "").split("=", -1);
+            String[] pair = word.replaceFirst("[!+^~]", "").split("=", -1);
             if (pair.length < 2) {
                 continue;
             }
@@ -85,6 +87,7 @@ class PartitionComparisonTest {
                                     .setFirstOffset(offset));
                     yield MemoryRecords.withTransactionalRecords(offset, Compression.NONE, 7, (short) 0, 0, 0, record);
                 }
+                case '+' -> MemoryRecords.withIdempotentRecords(offset, Compression.NONE, 8, (short) 0, 0, 0, record);
                 case '~' -> MemoryRecords.withRecords(RecordBatch.MAGIC_VALUE_V1, offset, Compression.NONE, record);
                 default -> MemoryRecords.withRecords(offset, Compression.NONE, word.startsWith("^") ? 1 : 0, record);
             };
