@@ -22,7 +22,9 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("core")
 class CitedRulesTest {
-    private static final Pattern NUMBER = Pattern.compile("\\b([RGTQ]\\d+\\.\\d+|TX\\d+|[BHMW]\\d+|I\\d+|S\\d+)\\b");
+    /** S256 is a method of PKCE, and no scenario. */
+    private static final Pattern NUMBER =
+            Pattern.compile("\\b(?!S256)([RGTQ]\\d+\\.\\d+|TX\\d+|[BHMW]\\d+|I\\d+|S\\d+)\\b");
     /** Test names may begin with their scenario or rule: "s6a_...", "r4_12_...", "b14_...". */
     private static final Pattern TEST_NAME = Pattern.compile("void ((?:[srbthmw]|tx)\\d+(_\\d+)?)[a-z]?_");
     /** RULES.md defines a number where it is in bold. */
