@@ -63,6 +63,8 @@ final class BrokerConfigs {
         given.keySet().stream()
                 .filter(name -> SecurityKeys.find(name).isPresent())
                 .forEach(names::add);
+        // As in Kafka, a client finds the passwords of TLS with the value null, also where they are not set.
+        names.addAll(List.of("ssl.key.password", "ssl.keystore.password", "ssl.truststore.password"));
         names.addAll(own.keySet());
         names.addAll(common.keySet());
         List<Value> values = new ArrayList<>();

@@ -90,6 +90,12 @@ class KeysOfKafkaTest {
             "no request chooses a class (U4.8)",
             "num.network.threads",
             "each loop owns its partitions from the start on",
+            "ssl.key.password",
+            "no request sets a secret (U4.8)",
+            "ssl.keystore.password",
+            "no request sets a secret (U4.8)",
+            "ssl.truststore.password",
+            "no request sets a secret (U4.8)",
             "transaction.partition.verification.enable",
             "the verification cannot be turned off");
 
