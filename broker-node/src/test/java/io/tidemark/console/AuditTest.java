@@ -242,6 +242,7 @@ class AuditTest {
                             .hasSizeGreaterThan(40)
                             .filteredOn(api -> lines(api).isEmpty())
                             .isEmpty());
+            assertThat(lines()).noneMatch(line -> line.contains("cannot be described"));
         }
     }
 

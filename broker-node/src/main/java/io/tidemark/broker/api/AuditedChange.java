@@ -143,8 +143,20 @@ final class AuditedChange {
     static void watch(Call call, Rights rights, ClusterImage image) {
         Describer<ApiMessage, ApiMessage> describer = TABLE.get(call.header().apiKey());
         if (describer != null && isLogged(call)) {
-            call.beforeResponse(response -> describer.describe(
-                    new AuditedChange(rights, image, response), call.body().data(), response.data()));
+            call.beforeResponse(response -> {
+                try {
+                    describer.describe(
+                            new AuditedChange(rights, image, response),
+                            call.body().data(),
+                            response.data());
+                } catch (RuntimeException e) {
+                    // The client must get its response, and the change its line.
+                    rights.noteChange(
+                            null,
+                            "its outcome cannot be described: " + e.getClass().getName(),
+                            Set.of(Errors.NONE, Errors.UNKNOWN_SERVER_ERROR));
+                }
+            });
         }
     }
 

@@ -24,7 +24,7 @@ public record AuditEvent(Kind kind, Who who, String action, String resource, Str
     public static final String OK = "ok";
     public static final String DENIED = "denied";
 
-    static final int LONGEST_NAME = 300;
+    private static final int LONGEST_NAME = 300;
     private static final int LONGEST_DETAIL = 2_000;
 
     /** Each kind has room of its own in the log, so that a flood of one hides no other. */

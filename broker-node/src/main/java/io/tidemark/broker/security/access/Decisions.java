@@ -1,11 +1,13 @@
 package io.tidemark.broker.security.access;
 
-import com.google.common.base.Ascii;
 import com.google.common.base.Strings;
+import com.google.common.hash.HashFunction;
+import com.google.common.hash.Hashing;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.ResourceType;
 
@@ -17,19 +19,26 @@ public final class Decisions {
     /** Most topics that are remembered for one operation. */
     static final int MAX_TOPICS = 10_000;
 
+    /** Its key is random, so that no client can hide an access behind another one. */
+    private static final HashFunction USE = Hashing.sipHash24(
+            ThreadLocalRandom.current().nextLong(), ThreadLocalRandom.current().nextLong());
+
     private final Set<String> readable = new HashSet<>();
     private final Set<String> writable = new HashSet<>();
     private CompletableFuture<Boolean> writesAnyTopic;
     private long version = Rights.UNVERSIONED;
 
-    private record Use(int api, ResourceType type, String name) {}
-
-    /** The accesses that the audit log has. They outlast changes of the ACLs. */
-    private final Set<Use> used = ConcurrentHashMap.newKeySet();
+    /** Hashes of the accesses that the audit log has, because clients choose how long names are. They outlast changes of the ACLs. */
+    private final Set<Long> used = ConcurrentHashMap.newKeySet();
 
     /** True unless the connection is known to have used this resource with this API. Any thread may call this method. */
     public boolean isFirstUse(int api, ResourceType type, String name) {
-        Use use = new Use(api, type, Ascii.truncate(Strings.nullToEmpty(name), AuditEvent.LONGEST_NAME, ""));
+        Long use = USE.newHasher()
+                .putInt(api)
+                .putByte(type.code())
+                .putUnencodedChars(Strings.nullToEmpty(name))
+                .hash()
+                .asLong();
         return !used.contains(use) && (used.size() >= MAX_TOPICS || used.add(use));
     }
 
