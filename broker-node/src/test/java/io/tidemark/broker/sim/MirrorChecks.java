@@ -129,7 +129,11 @@ final class MirrorChecks {
             return;
         }
         SetAsideFiles files = new SetAsideFiles(cluster, log.topic, host.id());
-        for (StoredRecord cut : log.records(Math.max(from, log.floor()), log.history.end())) {
+        // The cleaner may pass the cut after the order. The leader then copies the records below the cut again (G1.37).
+        boolean startsOver =
+                log.compacted() && host.replica().logEnd() == host.replica().logStart();
+        for (StoredRecord cut :
+                log.records(Math.max(startsOver ? state.copy().cutAt() : from, log.floor()), log.history.end())) {
             work.seen.add("records set aside");
             if (!files.have(log.history.exposedAt(cut.offset()))) {
                 throw log.breach("MI4", "has cut " + cut + ", which is not in " + files);

@@ -115,6 +115,7 @@ final class MirrorOperator {
     private void removeOrphan(TopicState topic) {
         MetadataRecord.SealOrdered seal = work.copy.image().mirrors().seal(topic.id());
         if (topic.mode() == CopyState.Mode.SEALED) {
+            topic.partitions().forEach(one -> work.checks.of(one.id()).fencedAt = Long.MAX_VALUE);
             MirrorOrder unseal = new MirrorOrder.Seal(
                     seal.by(), seal.version() + 1, List.of(topic.id().toString()), false);
             work.copy.quorum.submit(new QuorumCommand.OrderMirror(unseal, "operator"));

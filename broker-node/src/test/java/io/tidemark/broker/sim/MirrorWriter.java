@@ -1,6 +1,5 @@
 package io.tidemark.broker.sim;
 
-import io.tidemark.model.PartitionId;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
@@ -33,7 +32,10 @@ final class MirrorWriter {
     private final boolean transactional;
     private final Chance chance;
     private final TransactionRequests requests;
-    private final Map<PartitionId, Integer> sequences = new HashMap<>();
+
+    /** By name, as in Kafka's producer: a topic that is copied anew has another id, and the same producers. */
+    private final Map<String, Integer> sequences = new HashMap<>();
+
     private Identity identity = Identity.NONE;
     private boolean inTransaction;
     private boolean idle;
@@ -110,7 +112,9 @@ final class MirrorWriter {
 
     private void write(MirroredRecords target) {
         SimpleRecord[] records = work.nextRecords(chance);
-        int sequence = sequences.merge(target.history.id(), records.length, Integer::sum) - records.length;
+        int sequence =
+                sequences.merge(target.topic + "-" + target.history.id().partition(), records.length, Integer::sum)
+                        - records.length;
         MemoryRecords batch = transactional
                 ? MemoryRecords.withTransactionalRecords(
                         Compression.NONE, identity.id(), identity.epoch(), sequence, records)

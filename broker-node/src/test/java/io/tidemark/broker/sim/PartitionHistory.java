@@ -312,7 +312,9 @@ final class PartitionHistory {
         if (!leads) {
             throw new Violation("I10", "follower " + broker + " has a mark above every leader's, at " + at(batch));
         }
-        if (batch.base() != end) {
+        // A leader alone in its ISR commits and deletes the fillers of a skip in one turn, unseen by the checks (M13).
+        boolean skipped = mirrored != null && mirrored.source != null && batch.base() <= mirrored.source.floor();
+        if (batch.base() != end && !skipped) {
             throw new Violation("I13", "broker " + broker + " exposes " + at(batch) + ", exposed ends at " + end);
         }
         exposed.put(batch.base(), batch);
