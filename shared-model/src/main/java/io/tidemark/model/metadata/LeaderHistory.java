@@ -87,7 +87,7 @@ public record LeaderHistory(List<Election> elections, int uncommittedFrom) {
     }
 
     /** True if the last election is known, and was in this leader epoch or an earlier one. */
-    boolean endsBy(int epoch) {
+    public boolean endsBy(int epoch) {
         return !elections.isEmpty() && elections.get(elections.size() - 1).epoch() <= epoch;
     }
 

@@ -71,7 +71,7 @@ final class Leading {
             Effects effects) {
         LeaderState leader = new LeaderState(settings, log, state, brokers);
         leader.adoptFollowers(before == null ? null : before.leader, nowMs);
-        leader.comparison().begin(nowMs);
+        leader.comparison().begin(before == null ? null : before.leader, nowMs);
         leader.trial().review();
         Leading leading = new Leading(leader, watchers, index, nowMs);
         // The history of a copied log has only the epochs of its source (M10).

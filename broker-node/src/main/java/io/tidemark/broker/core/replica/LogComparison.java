@@ -47,10 +47,18 @@ final class LogComparison {
         this.log = leader.log();
     }
 
-    /** Called when the leader epoch begins. */
-    void begin(long nowMs) {
-        if (leader.partition().history().lossOfIsrEpoch() == leader.leaderEpoch() && mayCommitAlone()) {
-            aloneUntilMs = nowMs + leader.settings().lagTimeMaxMs();
+    /**
+     * Called when the leader epoch begins. An epoch without an election, as at a change of the topic's mode, continues the wait.
+     *
+     * @param before null unless this replica has led until now
+     */
+    void begin(LeaderState before, long nowMs) {
+        LeaderHistory history = leader.partition().history();
+        int lossEpoch = history.lossOfIsrEpoch();
+        if (history.endsBy(lossEpoch) && mayCommitAlone()) {
+            aloneUntilMs = before != null && before.leaderEpoch() >= lossEpoch
+                    ? before.comparison().aloneUntilMs
+                    : nowMs + leader.settings().lagTimeMaxMs();
         }
     }
 
