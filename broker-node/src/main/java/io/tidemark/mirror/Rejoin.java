@@ -54,6 +54,7 @@ public record Rejoin(MirrorHandle local, MirrorHandle other) {
             follow(switched, otherId, successors);
         }
         local.requireSource(other.site);
+        local.require(local.patience.get(() -> local.offer(local.step(MirrorOrder.Kind.ADOPT_ACLS))));
         Set<String> kept = new HashSet<>(Lists.transform(local.topics(), MirrorView.Topic::id));
         Set<String> anew = successors.stream()
                 .filter(topic -> !kept.contains(topic.sourceId()))
@@ -113,7 +114,9 @@ public record Rejoin(MirrorHandle local, MirrorHandle other) {
         }
         Map<TopicPartition, Long> starts =
                 patience.get(() -> new Leaders(local.site.brokers(), local.site.topics()).logStarts(ends.keySet()));
-        patience.get(other::progress).forEach((partition, row) -> starts.merge(partition, row.logStart(), Math::max));
+        patience.get(() -> new Leaders(other.site.brokers(), other.site.topics()).logStarts(ends.keySet()))
+                .forEach((partition, start) -> starts.merge(partition, start, Math::max));
+        patience.until(other::refresh);
         other.require(other.version() == switched.version());
         Mirror.Settings old = switched.settings();
         local.enter(

@@ -85,16 +85,19 @@ public final class Switch {
     /** Finds what would make the switch fail, while producers still write. */
     private void awaitReady() throws IOException {
         try {
-            MirrorStatus.DriverReport driver = local.sync(patience);
-            refuse(driver.problems());
-            refuse(Lists.transform(
-                    driver.busyShareGroups(),
-                    group -> "the share group " + group + " has members here, which must stop"));
+            sync(patience);
             refuseStopped(patience.get(local::progress).values());
-            driver.losses().forEach(loss -> steps.accept("warning: " + loss));
+            patience.get(local::status).notes().forEach(note -> steps.accept("warning: " + note));
         } catch (MirrorException e) {
             throw new MirrorException("the switch has not begun: " + e.getMessage());
         }
+    }
+
+    private void sync(Patience limit) throws IOException {
+        MirrorStatus.DriverReport driver = local.sync(limit);
+        refuse(driver.problems());
+        refuse(Lists.transform(
+                driver.busyShareGroups(), group -> "the share group " + group + " has members here, which must stop"));
     }
 
     /** The driver can add a topic until the switch begins, and a note that lacks it would fence it wrongly. */
@@ -118,7 +121,7 @@ public final class Switch {
         steps.accept("step 4: waiting for the last records");
         patience.since(fencedMs).until(() -> expectArrived(begun));
         steps.accept("step 5: copying group offsets, and making the topics writable");
-        refuse(local.sync(patience.since(fencedMs)).problems());
+        sync(patience.since(fencedMs));
         patience.since(fencedMs).until(() -> complete(begun));
     }
 
@@ -236,6 +239,9 @@ public final class Switch {
         local.require(mirror.phase() == Phase.COPYING);
         if (!mirror.fence().isEmpty()) {
             patience.until(() -> fence.lift(mirror, local.topics()));
+            if (fence instanceof Seal seal) {
+                patience.until(() -> seal.liftWithoutCopy(mirror, local.view()));
+            }
             local.enter(Phase.COPYING, local.step(Kind.FENCE_LIFTED));
         }
     }
@@ -268,6 +274,14 @@ public final class Switch {
         refuse(rows.stream()
                 .filter(row -> row.logEnd() > topics.get(row.topic()).forks().get(row.partition()))
                 .map(row -> MirrorHandle.partitionOf(row) + " has records that the source lacks")
+                .toList());
+        Mirror mirror = local.mirror();
+        Set<String> originals = source.topics().keySet();
+        refuse(local.view().topics().stream()
+                .map(MirrorView.Topic::name)
+                .filter(name -> mirror.matches(name) && originals.contains(name) && !topics.containsKey(name))
+                .map(name -> "both clusters would take writes for " + name
+                        + ", which was created here after the switch; delete it")
                 .toList());
         if (fence instanceof Seal) {
             refuse(source.view().topics().stream()

@@ -2,6 +2,7 @@ package io.tidemark.cli.mirror;
 
 import io.tidemark.cli.common.Confirmation;
 import io.tidemark.cli.common.Table;
+import io.tidemark.mirror.MirrorException;
 import io.tidemark.mirror.MirrorHandle;
 import io.tidemark.mirror.Seal;
 import io.tidemark.model.metadata.Mirror;
@@ -23,6 +24,14 @@ final class FinishMirror extends MirrorCommand {
     @Override
     void run(MirrorHandle local) throws IOException {
         Mirror mirror = local.mirror();
+        if (mirror.phase() == Mirror.Phase.SWITCHED) {
+            try {
+                local.sync(patience);
+            } catch (MirrorException e) {
+                // The source may be shut down by now.
+                terminal.note("warning: groups may lack their last offsets from the source: " + e.getMessage());
+            }
+        }
         List<String> doubts = new ArrayList<>(
                 mirror.phase().switched() ? patience.get(local::status).obstacles() : List.of());
         if (mirror.phase() == Mirror.Phase.FORCED

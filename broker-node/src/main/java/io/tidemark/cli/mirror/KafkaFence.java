@@ -18,8 +18,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
@@ -54,23 +54,25 @@ record KafkaFence(LiveSite source) implements Fence {
     private static final int PER_REQUEST = 2_000;
 
     /**
-     * The state of the source before the fence.
+     * The changes that make the fence. The note names every topic, because a copy can be deleted before an undo.
      *
      * @param limits the topics that get the limit, each with its own earlier value or an empty text
-     * @param denied the topics that had the denying ACL already, and keep it
+     * @param denied the topics that get the denying ACL; not those that had it already
      */
-    record Note(Map<String, String> limits, Set<String> denied) {
+    record Note(Map<String, String> limits, List<String> denied) {
         static Note of(Mirror mirror) throws IOException {
             return OwnCalls.JSON.readValue(mirror.fence(), Note.class);
         }
 
-        List<AclBinding> acls(List<MirrorView.Topic> topics) {
-            return topics.stream()
-                    .map(MirrorView.Topic::name)
-                    .filter(name -> !limits.containsKey(name) && !denied.contains(name))
-                    .map(KafkaFence::denial)
-                    .toList();
+        List<AclBinding> acls() {
+            return denied.stream().map(KafkaFence::denial).toList();
         }
+    }
+
+    /** True if a topic with these settings has one of the two fences. */
+    static boolean stands(String topic, Config settings, Set<AclBinding> acls) {
+        return acls.contains(denial(topic))
+                || MARKER_BYTES.equals(settings.get(LIMIT).value());
     }
 
     private static AclBinding denial(String topic) {
@@ -96,13 +98,15 @@ record KafkaFence(LiveSite source) implements Fence {
                         : "");
         return OwnCalls.JSON.writeValueAsString(new Note(
                 limits,
-                names.stream().filter(name -> acls.contains(denial(name))).collect(Collectors.toSet())));
+                names.stream()
+                        .filter(name -> !limits.containsKey(name) && !acls.contains(denial(name)))
+                        .toList()));
     }
 
     @Override
     public void raise(Mirror mirror, List<MirrorView.Topic> topics) throws IOException {
         Note note = Note.of(mirror);
-        for (List<AclBinding> some : Lists.partition(note.acls(topics), PER_REQUEST)) {
+        for (List<AclBinding> some : Lists.partition(note.acls(), PER_REQUEST)) {
             source.await(source.admin().createAcls(some).all());
         }
         setLimits(Maps.transformValues(note.limits(), old -> MARKER_BYTES));
@@ -113,8 +117,8 @@ record KafkaFence(LiveSite source) implements Fence {
             throws IOException {
         Note note = Note.of(mirror);
         return source.liveBrokers().stream()
-                .allMatch(broker -> denialsAt(broker, note.acls(topics)).size()
-                                == note.acls(topics).size()
+                .allMatch(broker -> denialsAt(broker, note.acls()).size()
+                                == note.acls().size()
                         && limitedAt(broker, note).size() == note.limits().size());
     }
 
@@ -124,7 +128,7 @@ record KafkaFence(LiveSite source) implements Fence {
         Note note = Note.of(mirror);
         AuthorizationException refusal = null;
         try {
-            for (List<AclBinding> some : Lists.partition(note.acls(topics), PER_REQUEST)) {
+            for (List<AclBinding> some : Lists.partition(note.acls(), PER_REQUEST)) {
                 source.await(source.admin()
                         .deleteAcls(Lists.transform(some, AclBinding::toFilter))
                         .all());
@@ -135,7 +139,7 @@ record KafkaFence(LiveSite source) implements Fence {
             refusal = e;
         }
         for (int broker : source.liveBrokers()) {
-            if (!denialsAt(broker, note.acls(topics)).isEmpty()
+            if (!denialsAt(broker, note.acls()).isEmpty()
                     || limitedAt(broker, note).stream()
                             .anyMatch(topic -> !note.limits().get(topic).equals(MARKER_BYTES))) {
                 throw refusal != null

@@ -2,6 +2,7 @@ package io.tidemark.cli.mirror;
 
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
 import io.tidemark.backup.client.Brokers;
 import io.tidemark.backup.client.NetworkBrokers;
 import io.tidemark.cli.common.Cluster;
@@ -11,11 +12,15 @@ import io.tidemark.drill.judge.Promises.Reader;
 import io.tidemark.drill.plan.Layout;
 import io.tidemark.mirror.Fence;
 import io.tidemark.mirror.Leaders;
+import io.tidemark.mirror.MirrorException;
+import io.tidemark.mirror.MirrorHandle;
 import io.tidemark.mirror.Patience;
 import io.tidemark.mirror.Seal;
 import io.tidemark.mirror.Site;
+import io.tidemark.model.metadata.Acl;
 import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.MirrorOrder;
+import io.tidemark.model.metadata.MirrorScope;
 import io.tidemark.model.metadata.MirrorStatus;
 import io.tidemark.model.metadata.MirrorView;
 import io.tidemark.model.metadata.OwnResource;
@@ -149,6 +154,26 @@ final class LiveSite implements Site, AutoCloseable {
         } catch (SecurityDisabledException e) {
             return Optional.empty();
         }
+    }
+
+    /** Returns the ACLs of this source that the mirror follows, and that its cluster lacks. */
+    List<String> aclsMissingAt(LiveSite copy, MirrorHandle mirror) throws MirrorException {
+        if (!mirror.mirror().settings().acls()) {
+            return List.of();
+        }
+        return Sets.difference(acls().orElse(Set.of()), copy.acls().orElse(Set.of())).stream()
+                .map(acl -> new Acl(
+                        acl.pattern().resourceType().code(),
+                        acl.pattern().name(),
+                        acl.pattern().patternType().code(),
+                        acl.entry().principal(),
+                        acl.entry().host(),
+                        acl.entry().operation().code(),
+                        acl.entry().permissionType().code()))
+                .filter(new MirrorScope(mirror.view(), mirror.mirror())::includes)
+                .map(Acl::toString)
+                .sorted()
+                .toList();
     }
 
     Map<String, Config> settings(Collection<String> topics) {

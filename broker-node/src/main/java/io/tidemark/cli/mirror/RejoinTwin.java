@@ -44,6 +44,8 @@ final class RejoinTwin extends MirrorCommand {
                 local.requireSource(twin);
             }
             MirrorHandle other = new MirrorHandle(twin, switchedMirror(twin), patience);
+            site.aclsMissingAt(twin, other)
+                    .forEach(acl -> terminal.note("The twin lacks this ACL, so it is removed here: " + acl));
             confirmation.require(
                     terminal,
                     List.of("These topics stop taking writes here, and follow the twin: "

@@ -61,7 +61,8 @@ final class ShowMirrors extends ClientCommand {
             }
             Patience patience = new Patience(host, cluster.timeout.toMillis());
             MirrorHandle local = new MirrorHandle(site, name, patience);
-            boolean waits = local.mirror().phase().fetches() && longestWait != null;
+            boolean waits = (local.mirror().phase().fetches() || local.mirror().phase() == Phase.SWITCHED)
+                    && longestWait != null;
             show(
                     List.of(
                             waits

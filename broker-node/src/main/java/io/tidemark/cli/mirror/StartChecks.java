@@ -17,6 +17,7 @@ import java.util.Set;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.AuthorizationException;
 
@@ -41,11 +42,11 @@ record StartChecks(LiveSite site, LiveSite source, Mirror.Settings settings, Map
                         .keySet(),
                 "a mirror needs Kafka 2.8 or later, also as inter.broker.protocol.version; these topics have no id: ");
         Map<String, Config> configs;
+        Set<AclBinding> acls;
         try {
             configs = source.settings(topics.keySet());
-            if (settings.acls()
-                    && !source.acls().orElse(Set.of()).isEmpty()
-                    && site.acls().isEmpty()) {
+            acls = settings.acls() ? source.acls().orElse(Set.of()) : Set.of();
+            if (!acls.isEmpty() && site.acls().isEmpty()) {
                 throw new Failure(
                         "the source has ACLs, and this cluster has no authorizer; secure it, or give --no-acls to let everyone read the copy");
             }
@@ -62,6 +63,11 @@ record StartChecks(LiveSite site, LiveSite source, Mirror.Settings settings, Map
                         .keySet(),
                 "raise message.format.version to 0.11 or later for these topics: ");
         List<String> warnings = new ArrayList<>();
+        warn(
+                warnings,
+                Maps.filterKeys(configs, topic -> KafkaFence.stands(topic, configs.get(topic), acls))
+                        .keySet(),
+                "a copy would inherit the fence of an earlier switch; remove max.message.bytes=78, or the ACL that denies Write to User:*, from: ");
         if (topics.isEmpty()) {
             warnings.add("the source shows this user no topic that matches");
         }

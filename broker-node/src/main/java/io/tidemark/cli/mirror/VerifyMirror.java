@@ -2,7 +2,6 @@ package io.tidemark.cli.mirror;
 
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
-import com.google.common.collect.Sets;
 import com.google.common.primitives.Longs;
 import io.tidemark.backup.client.Meter;
 import io.tidemark.cli.common.Failure;
@@ -16,9 +15,7 @@ import io.tidemark.mirror.Site;
 import io.tidemark.mirror.verify.Comparison;
 import io.tidemark.mirror.verify.LogReader;
 import io.tidemark.mirror.verify.PartitionComparison;
-import io.tidemark.model.metadata.Acl;
 import io.tidemark.model.metadata.Mirror;
-import io.tidemark.model.metadata.MirrorScope;
 import io.tidemark.model.metadata.MirrorView;
 import io.tidemark.model.metadata.Protection;
 import java.io.IOException;
@@ -34,7 +31,6 @@ import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.acl.AclBinding;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -119,7 +115,7 @@ final class VerifyMirror extends MirrorCommand {
         Map<TopicPartition, Long> theirEnds = offsets(source, partitions, OffsetSpec.latest());
         if (mirror.copiesSettings()) {
             theirs.forEach((topic, config) -> compareSettings(topic, config, ours.get(topic)));
-            compareAcls();
+            source.aclsMissingAt(site, local).forEach(acl -> differences.add("the copy lacks the ACL " + acl));
             compareGroups(groupsBefore, Set.copyOf(busyGroups), ourEnds);
         }
         List<PartitionComparison> logs = new ArrayList<>();
@@ -185,27 +181,6 @@ final class VerifyMirror extends MirrorCommand {
         return config.entries().stream()
                 .filter(entry -> entry.value() != null)
                 .collect(Collectors.toMap(ConfigEntry::name, ConfigEntry::value));
-    }
-
-    /** This cluster may have further ACLs of its own. */
-    private void compareAcls() {
-        if (!mirror.settings().acls()) {
-            return;
-        }
-        for (AclBinding acl :
-                Sets.difference(source.acls().orElse(Set.of()), site.acls().orElse(Set.of()))) {
-            Acl missing = new Acl(
-                    acl.pattern().resourceType().code(),
-                    acl.pattern().name(),
-                    acl.pattern().patternType().code(),
-                    acl.entry().principal(),
-                    acl.entry().host(),
-                    acl.entry().operation().code(),
-                    acl.entry().permissionType().code());
-            if (MirrorScope.copiesAcl(missing, mirror::matches)) {
-                differences.add("the copy lacks the ACL " + missing);
-            }
-        }
     }
 
     /** A copied offset lies between the source's earlier and later one, but not beyond the log. */

@@ -40,7 +40,7 @@ public final class LoginCluster {
         });
     }
 
-    static Shell login(BrokerCluster cluster, String user, String password) {
+    public static Shell login(BrokerCluster cluster, String user, String password) {
         return new Shell(Map.of(
                 "bootstrap.servers",
                 "127.0.0.1:"

@@ -68,6 +68,7 @@ class KafkaSwitchTest {
 
             copy.run(0, "mirror switch old --admin", kafka.clientFile("admin"));
             app.run(1, "produce orders", "a record that the fence refuses");
+            copy.run(0, "topic delete prices --yes");
             copy.run(0, "mirror undo old --admin", kafka.clientFile("admin"));
             assertThat(settingsAndAcls(admin, secure)).isEqualTo(before);
             app.run(0, "produce orders", "d");

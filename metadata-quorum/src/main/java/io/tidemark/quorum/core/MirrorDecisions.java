@@ -115,7 +115,7 @@ public final class MirrorDecisions {
         } else if (order instanceof MirrorOrder.Complete complete) {
             complete(complete.topics());
         } else {
-            step(((MirrorOrder.Step) order).kind());
+            return step(((MirrorOrder.Step) order).kind());
         }
         return new QuorumReply.Done();
     }
@@ -159,7 +159,7 @@ public final class MirrorDecisions {
         }
     }
 
-    private void step(MirrorOrder.Kind kind) {
+    private QuorumReply step(MirrorOrder.Kind kind) {
         switch (kind) {
             case GIVE_UP -> {
                 change.requirePhase(Phase.COPYING, Phase.SWITCHING, Phase.UNDOING);
@@ -189,7 +189,11 @@ public final class MirrorDecisions {
                 }
                 change.records.add(new MetadataRecord.MirrorRemoved(mirror.name()));
             }
+            case ADOPT_ACLS -> {
+                return TwinDecisions.adoptAcls(change);
+            }
         }
+        return new QuorumReply.Done();
     }
 
     private void beginUndo() {

@@ -2,7 +2,12 @@ package io.tidemark.quorum.core;
 
 import static io.tidemark.quorum.core.MirrorChange.require;
 
+import com.google.common.base.Strings;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.ListMultimap;
+import com.google.common.collect.Multimaps;
 import io.tidemark.model.WallTime;
+import io.tidemark.model.metadata.Acl;
 import io.tidemark.model.metadata.BackupOrder;
 import io.tidemark.model.metadata.CopyState;
 import io.tidemark.model.metadata.CopyState.Mode;
@@ -21,6 +26,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.UUID;
+import java.util.stream.IntStream;
 
 /**
  * Decides the orders by which a user takes records out of a copy, which no leader does by itself (M17): cuts partitions back,
@@ -37,8 +44,18 @@ final class MirrorRewinds {
     /** By topic, the findings that replace the divergences which this entry cuts off. */
     private final Map<String, List<MirroredTopic.Finding>> mended = new TreeMap<>();
 
+    private final Seeded aclIds;
+
+    /** The ACLs of topics, by the name or prefix in them. */
+    private final ListMultimap<String, Acl> acls;
+
     MirrorRewinds(MirrorChange change) {
         this.change = change;
+        // A rejoin draws the id of its mirror from the same number, and that id would mark an ACL as copied.
+        this.aclIds = new Seeded(~change.context.random());
+        this.acls = Multimaps.index(
+                Iterables.filter(change.image.access().acls().values(), acl -> acl.resourceType() == Acl.TOPIC),
+                Acl::name);
     }
 
     void rewind(MirrorOrder.Rewind order) {
@@ -75,11 +92,27 @@ final class MirrorRewinds {
     /** Makes the topic an ordinary one with another name. Its groups' offsets follow it, as after a restore (R7.86). */
     void moveAside(TopicState topic) {
         change.requireUnprotected(topic, "be copied anew");
+        String name = freeName(topic.name());
+        keepAcls(topic.name(), name);
         WallTime now = change.context.now();
         change.set(topic, Mode.WRITABLE);
         change.records.add(Undo.hide(topic, BackupOrder.REST_MS, change.client, now));
-        change.records.add(new MetadataRecord.TopicRestored(
-                topic.id(), freeName(topic.name()), Undo.after(now, BackupOrder.REST_MS)));
+        change.records.add(new MetadataRecord.TopicRestored(topic.id(), name, Undo.after(now, BackupOrder.REST_MS)));
+    }
+
+    /** Repeats the ACLs that the new name would escape. Else an ACL for a prefix could open the records to a denied user. */
+    private void keepAcls(String before, String after) {
+        IntStream.rangeClosed(Strings.commonPrefix(before, after).length(), before.length())
+                .mapToObj(length -> acls.get(before.substring(0, length)))
+                .flatMap(List::stream)
+                .filter(acl ->
+                        acl.patternType() == Acl.LITERAL ? before.equals(acl.name()) : !after.startsWith(acl.name()))
+                .map(acl -> new Acl(
+                        Acl.TOPIC, after, Acl.LITERAL, acl.principal(), acl.host(), acl.operation(), acl.permission()))
+                .distinct()
+                .filter(acl -> !change.image.access().contains(acl))
+                .forEach(acl ->
+                        change.records.add(new MetadataRecord.AclCreated(new UUID(aclIds.next(), aclIds.next()), acl)));
     }
 
     private String freeName(String topic) {

@@ -2,6 +2,7 @@ package io.tidemark.quorum.core;
 
 import static io.tidemark.quorum.core.MirrorChange.require;
 
+import io.tidemark.model.metadata.Acl;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.CopyState.Mode;
 import io.tidemark.model.metadata.ErrorCode;
@@ -10,9 +11,15 @@ import io.tidemark.model.metadata.MetadataRecord.SealOrdered;
 import io.tidemark.model.metadata.Mirror;
 import io.tidemark.model.metadata.Mirror.Phase;
 import io.tidemark.model.metadata.MirrorOrder;
+import io.tidemark.model.metadata.MirrorScope;
 import io.tidemark.model.metadata.MirroredTopic;
+import io.tidemark.model.metadata.QuorumReply;
 import io.tidemark.model.metadata.TopicState;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Collectors;
 
 /**
  * Decides the orders that a cluster gets as the source of another Tidemark: seals its topics for a switch (M27), and afterwards
@@ -20,6 +27,9 @@ import java.util.List;
  */
 final class TwinDecisions {
     private static final int MAX_NAME_LENGTH = 200;
+
+    /** Bounds one entry of {@link #adoptAcls}. */
+    private static final int ADOPTION_RECORDS = 2_000;
 
     private TwinDecisions() {}
 
@@ -105,5 +115,26 @@ final class TwinDecisions {
                 || topic.partitions().stream()
                         .anyMatch(state -> state.leaderEpoch()
                                 >= firstOwnEpochs.get(state.id().partition()));
+    }
+
+    /** Gives the ACLs new ids, which authorizers do not notice. Those of other running mirrors stay theirs. */
+    static QuorumReply adoptAcls(MirrorChange change) {
+        change.requirePhase(Phase.COPYING);
+        MirrorScope scope = new MirrorScope(change.image, change.mirror);
+        Set<Long> mirrors = change.image.mirrors().all().stream()
+                .filter(one -> !one.phase().switched())
+                .map(Mirror::id)
+                .collect(Collectors.toSet());
+        Seeded ids = new Seeded(change.context.random());
+        for (Map.Entry<UUID, Acl> one : change.image.access().acls().entrySet()) {
+            if (!mirrors.contains(one.getKey().getMostSignificantBits()) && scope.includes(one.getValue())) {
+                if (change.records.size() >= ADOPTION_RECORDS) {
+                    return new QuorumReply.Refused(ErrorCode.UNFINISHED, "the ACLs need a further entry");
+                }
+                change.records.add(change.image.access().removalOf(one.getValue()));
+                change.records.add(change.mirror.creationOf(one.getValue(), ids.next()));
+            }
+        }
+        return new QuorumReply.Done();
     }
 }

@@ -45,6 +45,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -384,6 +385,18 @@ class MirrorDecisionsTest {
     }
 
     @Test
+    void m18_renamedTopicKeepsItsAcls() {
+        Acl denial = new Acl((byte) 2, "a", Acl.LITERAL, "User:x", "*", (byte) 3, (byte) 2);
+        Acl grant = new Acl((byte) 2, "a", Acl.PREFIXED, "User:*", "*", (byte) 3, (byte) 3);
+        give(new MirrorOrder.Acls(OLD, version(), List.of(denial, grant), List.of()));
+        anew("a");
+        assertThat(c.image.access().acls().values())
+                .map(Acl::toString)
+                .containsExactlyInAnyOrder(grant.toString(), denial.toString(), denial + ".before-rewind");
+        assertThat(mirror().aclsIn(c.image.access())).containsExactlyInAnyOrder(denial, grant);
+    }
+
+    @Test
     void droppedCopyCanBeRestoredAndIsNotCopiedAgain() {
         set(Deletion.RETENTION, "1000");
         TopicId id = a().id();
@@ -455,6 +468,29 @@ class MirrorDecisionsTest {
         assertThat(rejoin("t", firstOwn)).isEqualTo(NONE);
         assertThat(c.image.topic(name).mode()).isEqualTo(mode);
         assertThat(c.image.topic(name).partition(0).leaderEpoch()).isEqualTo(epoch);
+    }
+
+    @Test
+    void m31_manyAclsAreAdoptedInSeveralEntries() {
+        run(new QuorumCommand.CreateAcls(
+                IntStream.range(0, 3_000)
+                        .mapToObj(i -> new MetadataRecord.AclCreated(
+                                new UUID(1, i),
+                                new Acl(
+                                        Acl.TOPIC,
+                                        i % 2 == 0 ? "a" : "t",
+                                        Acl.LITERAL,
+                                        "User:" + i,
+                                        "*",
+                                        (byte) 3,
+                                        Acl.DENY)))
+                        .toList(),
+                ""));
+        assertThat(List.of(step(Kind.ADOPT_ACLS), step(Kind.ADOPT_ACLS))).containsExactly(ErrorCode.UNFINISHED, NONE);
+        assertThat(mirror().aclsIn(c.image.access()))
+                .hasSize(1_500)
+                .allMatch(acl -> acl.name().equals("a"));
+        assertThat(c.image.access().acls()).hasSize(3_000);
     }
 
     @Test

@@ -23,6 +23,12 @@ public record Acl(
 
     public static final byte LITERAL = 3;
     public static final byte PREFIXED = 4;
+    /** The permission that refuses. */
+    public static final byte DENY = 2;
+
+    /** The resource type of a topic. */
+    public static final byte TOPIC = 2;
+
     /** The resource type of the cluster. */
     public static final byte CLUSTER = 4;
     /** The literal name that applies to every resource of a type. */

@@ -94,7 +94,12 @@ public sealed interface MirrorOrder {
         /** Goes from UNDOING to COPYING. The note of the fence stays. */
         UNDO,
         /** Removes a mirror that has switched or has no topic. Its topics and ACLs stay. */
-        FINISH
+        FINISH,
+        /**
+         * Marks the ACLs in the {@link MirrorScope} as created by the mirror, so that an old source loses those that its twin
+         * revokes (M31). Leaves the version as it is.
+         */
+        ADOPT_ACLS
     }
 
     /**

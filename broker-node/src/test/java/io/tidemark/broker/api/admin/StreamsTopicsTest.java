@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.broker.api.FakeCall;
 import io.tidemark.broker.api.FakeQuorum;
 import io.tidemark.model.MonoTime;
+import io.tidemark.model.metadata.MetadataRecord;
+import io.tidemark.model.metadata.Mirror;
 import io.tidemark.model.metadata.QuorumCommand;
 import java.util.List;
 import java.util.Map;
@@ -75,5 +77,21 @@ class StreamsTopicsTest {
     void impossibleTopicDoesNotReachTheControllers(int partitions) {
         assertThat(create(1, partitions).get("t0")).contains("1 to 10000 partitions");
         assertThat(submitted()).isEmpty();
+    }
+
+    @Test
+    void nameThatAMirrorCopiesStaysFreeUntilTheSwitch() {
+        quorum.register(1, "");
+        mirror(Mirror.Phase.COPYING);
+        assertThat(create(2, 1).get("t1")).contains("a mirror copies");
+        assertThat(quorum.get().topic("t1")).isNull();
+        mirror(Mirror.Phase.SWITCHED);
+        assertThat(create(2, 1)).isEmpty();
+        assertThat(quorum.get().topic("t1")).isNotNull();
+    }
+
+    private void mirror(Mirror.Phase phase) {
+        var settings = new Mirror.Settings("source", List.of("*1"), 0, -1, Map.of(), true);
+        quorum.apply(new MetadataRecord.MirrorSet(new Mirror("old", 1, 1, settings, phase, 0, "", List.of())));
     }
 }
