@@ -177,7 +177,9 @@ public final class MirrorHandle {
         return limit.get(() -> {
             MirrorStatus status = status(token);
             if (status.driver() == null || !status.driver().synced().equals(token)) {
-                expectNone(status.obstacles());
+                expectNone(status.obstacles().stream()
+                        .filter(line -> !line.equals(MirrorStatus.UNDER_WAY))
+                        .toList());
                 throw new Patience.NotYet("the copy has not caught up"
                         + (status.notes().isEmpty() ? "" : ": " + Patience.some(status.notes())));
             }

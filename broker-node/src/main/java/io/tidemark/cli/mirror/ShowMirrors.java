@@ -14,11 +14,9 @@ import io.tidemark.cli.common.Text;
 import io.tidemark.mirror.MirrorHandle;
 import io.tidemark.mirror.Patience;
 import io.tidemark.model.Quantities;
-import io.tidemark.model.metadata.Mirror;
 import io.tidemark.model.metadata.Mirror.Phase;
 import io.tidemark.model.metadata.MirrorProgress;
 import io.tidemark.model.metadata.MirrorStatus;
-import io.tidemark.model.metadata.MirrorView;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -56,19 +54,17 @@ final class ShowMirrors extends ClientCommand {
         try (LocalHost host = new LocalHost();
                 LiveSite site = new LiveSite(cluster)) {
             if (name == null) {
-                show(List.of(site.read(MirrorStatus.RESOURCE, MirrorStatus[].class)), site.view());
+                show(List.of(site.read(MirrorStatus.RESOURCE, MirrorStatus[].class)));
                 return;
             }
             Patience patience = new Patience(host, cluster.timeout.toMillis());
             MirrorHandle local = new MirrorHandle(site, name, patience);
             boolean waits = (local.mirror().phase().fetches() || local.mirror().phase() == Phase.SWITCHED)
                     && longestWait != null;
-            show(
-                    List.of(
-                            waits
-                                    ? awaitCaughtUp(local, new Patience(host, longestWait.toMillis()))
-                                    : patience.get(local::status)),
-                    local.view());
+            show(List.of(
+                    waits
+                            ? awaitCaughtUp(local, new Patience(host, longestWait.toMillis()))
+                            : patience.get(local::status)));
         }
     }
 
@@ -83,24 +79,15 @@ final class ShowMirrors extends ClientCommand {
         });
     }
 
-    private void show(List<MirrorStatus> all, MirrorView view) {
+    private void show(List<MirrorStatus> all) {
         List<Object> objects = new ArrayList<>();
         List<String> lines = new ArrayList<>(all.isEmpty() ? List.of("this cluster has no mirror") : List.of());
         boolean hindered = false;
         for (MirrorStatus status : all) {
             String phase = status.phase().name().toLowerCase(Locale.ROOT);
-            List<String> obstacles = new ArrayList<>(status.obstacles());
-            Mirror mirror = view.named(status.name());
-            if (mirror != null
-                    && (mirror.phase() == Phase.UNDOING
-                            || (mirror.phase().fetches() && !mirror.fence().isEmpty()))) {
-                obstacles.add(
-                        "a switch or undo is under way, so both clusters may refuse writes; if its command has ended, repeat it");
-            }
-            hindered |= !obstacles.isEmpty();
+            hindered |= !status.obstacles().isEmpty();
             ObjectNode object = OwnCalls.JSON.valueToTree(status);
-            objects.add(
-                    OwnCalls.JSON.convertValue(object.put("phase", phase).putPOJO("obstacles", obstacles), Map.class));
+            objects.add(OwnCalls.JSON.convertValue(object.put("phase", phase), Map.class));
             if (name != null && !status.partitions().isEmpty()) {
                 lines.addAll(topics(status).lines());
             }
@@ -110,7 +97,7 @@ final class ShowMirrors extends ClientCommand {
                             ? (status.caughtUp() ? ", caught up, " : ", not caught up, ")
                                     + Text.count(status.recordsBehind(), "record") + " behind"
                             : ""));
-            obstacles.forEach(line -> lines.add("  in the way: " + line));
+            status.obstacles().forEach(line -> lines.add("  in the way: " + line));
             status.notes().forEach(line -> lines.add("  note: " + line));
         }
         print(name == null ? objects : objects.get(0), lines);

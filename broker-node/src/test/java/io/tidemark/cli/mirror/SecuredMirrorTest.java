@@ -173,7 +173,8 @@ class SecuredMirrorTest {
                     .isEmpty();
         }
         for (String order : List.of("drop guarded guarded --yes", "switch guarded --force --yes", "start guarded")) {
-            assertThat(west.as("reader").run(1, "mirror " + order).err()).contains("authorization failed");
+            assertThat(west.as("reader").run(1, "mirror " + order).err())
+                    .containsAnyOf("authorization failed", "needs ALTER");
         }
         assertThat(west.cluster.image().topic("guarded").copied()).isTrue();
     }

@@ -5,7 +5,6 @@ import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 
 /** Selects the ACLs that a mirror follows (M6). The driver, the controllers and the mirror tool share this rule. */
 public final class MirrorScope {
@@ -46,16 +45,5 @@ public final class MirrorScope {
                         .anyMatch(pattern -> pattern.startsWith(prefix)
                                 || (pattern.contains("*")
                                         && prefix.startsWith(pattern.substring(0, pattern.indexOf('*')))));
-    }
-
-    /**
-     * True unless the ACL is about the cluster, or about a single topic that the mirror leaves out. A local topic may have
-     * that name, and other readers.
-     */
-    public static boolean copiesAcl(Acl acl, Predicate<String> matches) {
-        boolean ofOneTopic = acl.resourceType() == Acl.TOPIC
-                && acl.patternType() == Acl.LITERAL
-                && !acl.name().equals(Acl.WILDCARD);
-        return ofOneTopic ? matches.test(acl.name()) : acl.resourceType() != Acl.CLUSTER;
     }
 }

@@ -40,6 +40,10 @@ public record MirrorStatus(
      */
     public static final String RESOURCE = "~mirrors";
 
+    /** The obstacle while a fence may stand before a copy that is not writable. A killed command leaves it so. */
+    public static final String UNDER_WAY =
+            "a switch or undo is under way, so both clusters may refuse writes; if its command has ended, repeat it";
+
     /** Under load a copy is always a little behind. */
     private static final long CAUGHT_UP_MS = 5_000;
 
@@ -105,6 +109,10 @@ public record MirrorStatus(
                 && driver != null
                 && driver.offsetsMs() > 0
                 && driver.offsetsHeldBy().isEmpty();
+        if (mirror.phase() == Mirror.Phase.UNDOING
+                || (!mirror.phase().switched() && !mirror.fence().isEmpty())) {
+            obstacles.add(UNDER_WAY);
+        }
         return new MirrorStatus(
                 mirror.name(),
                 mirror.version(),

@@ -48,7 +48,7 @@ final class AccessCopier {
             return;
         }
         Set<Acl> wanted = source.acls().stream()
-                .filter(acl -> MirrorScope.copiesAcl(acl, name -> mirror.matches(name) || round.has(name)))
+                .filter(new MirrorScope(round.local().image(), mirror)::includes)
                 .collect(Collectors.toCollection(HashSet::new));
         if (!wanted.isEmpty() && !round.local().hasAuthorizer()) {
             throw new CallFailed(

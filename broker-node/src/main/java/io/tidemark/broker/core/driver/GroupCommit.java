@@ -10,8 +10,16 @@ public record GroupCommit(String group, boolean share, List<Row> rows) {
     /**
      * @param topicId the local id, as text
      * @param loweredFrom the offset that the group had at the source before it went back there; -1 if it did not
+     * @param renewal true if the row only keeps an equal offset from expiring, because a user may have set the group back here
      */
-    public record Row(String topicId, int partition, long offset, int leaderEpoch, String metadata, long loweredFrom) {}
+    public record Row(
+            String topicId,
+            int partition,
+            long offset,
+            int leaderEpoch,
+            String metadata,
+            long loweredFrom,
+            boolean renewal) {}
 
     /** The outcomes of a commit, from the best to the worst. */
     public enum Outcome {
@@ -35,6 +43,8 @@ public record GroupCommit(String group, boolean share, List<Row> rows) {
      * committed again so that it does not expire; a share group would lose its acknowledgements by that.
      */
     public boolean replaces(Row row, long present) {
-        return present == row.offset() ? !share : present < row.offset() || present <= row.loweredFrom();
+        return present == row.offset()
+                ? !share
+                : !row.renewal() && (present < row.offset() || present <= row.loweredFrom());
     }
 }

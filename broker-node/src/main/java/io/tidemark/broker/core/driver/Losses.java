@@ -3,6 +3,7 @@ package io.tidemark.broker.core.driver;
 import io.tidemark.model.EpochAndOffset;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.Quantities;
+import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.Mirror;
 import io.tidemark.model.metadata.MirrorOrder;
@@ -11,6 +12,7 @@ import io.tidemark.model.metadata.MirrorStatus;
 import io.tidemark.model.metadata.MirroredTopic;
 import io.tidemark.model.metadata.TopicState;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -21,6 +23,9 @@ import java.util.TreeSet;
 final class Losses {
     /** The source's partitions that have taken records after the switch, by name. */
     private final Set<String> written = new TreeSet<>();
+
+    /** The source topics that had a copy after the switch. Nothing is missing if a user deletes one of these copies. */
+    private final Set<TopicId> moved = new HashSet<>();
 
     /** Writes the leaders' new findings to the metadata, where they outlast both the leaders and this driver (M13, M17). */
     static void note(Round round, Map<PartitionId, MirrorProgress> progress) {
@@ -66,16 +71,25 @@ final class Losses {
 
     /** Looks for records that have passed the fence, or that a source has taken after a forced switch (M29). */
     void watchFence(Round round, Reading reading) {
+        written.removeIf(
+                partition -> !reading.topics().containsKey(partition.substring(0, partition.lastIndexOf('-'))));
         reading.topics().forEach((name, topic) -> {
             TopicState copy = round.copyOf(name, topic);
             List<Long> forks = copy == null ? List.of() : round.forks(copy);
-            for (int i = 0; !forks.isEmpty() && i < topic.ends().size(); i++) {
+            if (copy != null) {
+                moved.add(topic.id());
+            }
+            // No fence covers a topic that the source has got since the switch.
+            boolean isNew = round.mirror().phase() == Mirror.Phase.SWITCHED
+                    && !moved.contains(topic.id())
+                    && round.local().image().topic(name) == null;
+            for (int i = 0; (isNew || !forks.isEmpty()) && i < topic.ends().size(); i++) {
                 EpochAndOffset end = topic.ends().get(i);
                 // An old source that follows this cluster grows too, but in this cluster's epochs.
                 if (i < forks.size()
                         ? end.offset() > forks.get(i)
                                 && end.epoch() < copy.partition(i).copy().firstOwnEpoch()
-                        : end.offset() > 0 && copy.partition(i) == null) {
+                        : end.offset() > 0 && (isNew || copy.partition(i) == null)) {
                     written.add(name + "-" + i);
                 } else if (end.offset() >= 0) {
                     written.remove(name + "-" + i);

@@ -30,6 +30,9 @@ final class OffsetCopier {
         long loweredFrom = -1;
         /** The last row that the coordinator has taken; null to send the next one even if it is equal. */
         Row taken;
+
+        /** The offset of the last row that the coordinator has taken. After a switch it is only renewed. */
+        long copied = -1;
     }
 
     private final Map<String, Map<PartitionId, Position>> positions = new HashMap<>();
@@ -56,7 +59,12 @@ final class OffsetCopier {
                     missing.add("group " + group.id() + " has offsets in an open transaction");
                 } else if (state != null) {
                     long limit = limit(round.forks(copy), offset.partition(), progress.get(state.id()));
-                    change(position(group.id(), state.id()), offset, state, limit)
+                    change(
+                                    position(group.id(), state.id()),
+                                    offset,
+                                    state,
+                                    limit,
+                                    round.mirror().phase().switched())
                             .ifPresent(rows::add);
                 }
             }
@@ -100,7 +108,7 @@ final class OffsetCopier {
     }
 
     private static Optional<Row> change(
-            Position position, SourceCluster.Offset offset, PartitionState state, long limit) {
+            Position position, SourceCluster.Offset offset, PartitionState state, long limit, boolean switched) {
         if (offset.offset() < position.atSource) {
             position.loweredFrom = Math.max(position.loweredFrom, position.atSource);
         }
@@ -113,7 +121,8 @@ final class OffsetCopier {
                 Math.min(offset.offset(), limit),
                 epoch,
                 offset.metadata(),
-                Math.min(position.loweredFrom, limit));
+                Math.min(position.loweredFrom, limit),
+                switched && position.copied == Math.min(offset.offset(), limit));
         return limit < 0 || row.equals(position.taken) ? Optional.empty() : Optional.of(row);
     }
 
@@ -124,6 +133,7 @@ final class OffsetCopier {
             Position position = position(group, new PartitionId(TopicId.parse(row.topicId()), row.partition()));
             // A failed commit may have taken effect.
             position.taken = taken ? row : null;
+            position.copied = taken || row.renewal() ? row.offset() : -1;
             position.loweredFrom = taken ? -1 : position.loweredFrom;
         }
         switch (result.outcome()) {

@@ -1,10 +1,14 @@
 package io.tidemark.broker.mirror.driver;
 
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
+import io.tidemark.broker.coordinator.group.Groups;
 import io.tidemark.broker.core.driver.CallFailed;
 import io.tidemark.broker.core.driver.SourceCluster;
+import io.tidemark.broker.core.driver.SourceCluster.Offset;
 import io.tidemark.broker.security.login.Logins;
+import io.tidemark.cli.common.Group;
 import io.tidemark.model.EpochAndOffset;
 import io.tidemark.model.metadata.Acl;
 import io.tidemark.model.metadata.QuotaEntity;
@@ -51,11 +55,15 @@ import org.apache.kafka.common.errors.SecurityDisabledException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
+import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.quota.ClientQuotaFilter;
 
 /** Reads the source of a mirror with Kafka's admin client, and changes nothing there. Used by one thread. */
 final class AdminSource implements SourceCluster, AutoCloseable {
     private static final String TIMEOUT_MS = "5000";
+
+    /** The settings of thousands of topics would not arrive within the timeout. */
+    private static final int SETTINGS_PER_REQUEST = 500;
 
     private final Callable<Map<String, String>> file;
     /** Null before the first call. */
@@ -150,6 +158,16 @@ final class AdminSource implements SourceCluster, AutoCloseable {
 
     private Map<String, Settings> describe(Collection<ConfigResource> resources, ConfigSource own) {
         Map<String, Settings> found = new TreeMap<>();
+        for (List<ConfigResource> some : Iterables.partition(resources, SETTINGS_PER_REQUEST)) {
+            describe(some, own, found);
+            if (properties == null) {
+                throw new CallFailed(words("settings", new TimeoutException()));
+            }
+        }
+        return found;
+    }
+
+    private void describe(List<ConfigResource> resources, ConfigSource own, Map<String, Settings> found) {
         admin.describeConfigs(resources)
                 .values()
                 .forEach((resource, answer) -> unless(ApiException.class, answer, "settings")
@@ -167,7 +185,6 @@ final class AdminSource implements SourceCluster, AutoCloseable {
                                                     .map(ConfigEntry::name)
                                                     .collect(Collectors.toSet())));
                         }));
-        return found;
     }
 
     @Override

@@ -198,7 +198,7 @@ class DriverTest {
         source.pending = false;
         source.groupProblems = List.of("a coordinator is away");
         assertThat(round().driver().synced()).isEmpty();
-        assertThat(roundAfter(10_000).obstacles()).isEqualTo(source.groupProblems);
+        assertThat(roundAfter(10_000).driver().problems()).isEqualTo(source.groupProblems);
         source.groupProblems = List.of();
         assertThat(round().driver().synced()).isEqualTo("t");
         assertThat(copy.offsets).containsEntry("g", 6L);
@@ -283,7 +283,7 @@ class DriverTest {
                     new SourceCluster.Settings(Map.of("max.message.bytes", "78"), Set.of("max.message.bytes"));
         };
         assertThat(driver.round("t")).isEmpty();
-        assertThat(roundAfter(TIMES.settingsMs()).obstacles()).isEmpty();
+        assertThat(roundAfter(TIMES.settingsMs()).obstacles()).containsExactly(MirrorStatus.UNDER_WAY);
         assertThat(copy.image().configs(ConfigResource.topic("in"))).isEmpty();
     }
 
@@ -358,5 +358,37 @@ class DriverTest {
         copy.silentMs = 60_000;
         copy.stops.put("in", new MirrorProgress.Stop(MirrorProgress.Cause.SOURCE_FAILS, "no answer", -1, false));
         assertThat(round().delayMs()).isEqualTo(60_000);
+    }
+
+    @Test
+    void groupThatIsSetBackAfterTheSwitchStaysThere() {
+        order(new MirrorOrder.BeginSwitch("old", version(), "fence"));
+        complete();
+        copied(90);
+        round();
+        copy.committed.clear();
+        roundAfter(86_400_000);
+        assertThat(copy.committed).as("an untouched offset must not expire").hasSize(1);
+        copy.offsets.put("g", 10L);
+        token = "t";
+        round();
+        roundAfter(86_400_000);
+        assertThat(copy.offsets).containsEntry("g", 10L);
+    }
+
+    @Test
+    void topicThatTheSourceGetsAfterTheSwitchIsReported() {
+        order(new MirrorOrder.BeginSwitch("old", version(), "fence"));
+        complete();
+        source.ends("other", 0, 3);
+        assertThat(round().obstacles()).singleElement().asString().startsWith("other-1: the source has records");
+        source.topics.remove("other");
+        assertThat(round().obstacles()).isEmpty();
+    }
+
+    @Test
+    void switchThatNobodyEndsIsReported() {
+        order(new MirrorOrder.BeginSwitch("old", version(), "fence"));
+        assertThat(round().obstacles()).singleElement().asString().contains("may refuse writes");
     }
 }
