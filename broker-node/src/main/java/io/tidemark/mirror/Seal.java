@@ -18,12 +18,9 @@ import java.util.stream.Stream;
  * @param by the id of the cluster that has the mirror
  */
 public record Seal(Site source, String by) implements Fence {
-    /** The {@link Mirror#fence} of a sealed source. */
-    public static final String NOTE = "sealed";
-
     @Override
     public String plan(List<MirrorView.Topic> topics) {
-        return NOTE;
+        return Mirror.SEALED;
     }
 
     @Override

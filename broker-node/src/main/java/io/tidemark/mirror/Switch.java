@@ -45,6 +45,9 @@ public final class Switch {
 
     private long endsSinceMs;
 
+    /** The partitions whose source has named a log start offset too lately for the copy to believe it (M13). */
+    private List<String> untrimmed = List.of();
+
     /** @param steps receives a line before each step */
     public Switch(MirrorHandle local, Site source, Consumer<String> steps) throws IOException {
         this.local = local;
@@ -78,6 +81,11 @@ public final class Switch {
             patience.until(local::progress);
         } catch (MirrorException e) {
             steps.accept("warning: the switch is complete, but " + e.getMessage());
+        }
+        if (!untrimmed.isEmpty()) {
+            steps.accept(
+                    "note: records that the source has just deleted stay here until retention or 'tidemark kafka delete-records' removes them: "
+                            + Patience.some(untrimmed));
         }
         return OptionalLong.of(host.nowMs() - fencedMs);
     }
@@ -199,11 +207,16 @@ public final class Switch {
                                 : " is at offset " + row.highWatermark() + " of " + end));
             } else if (row.stableOffset() < end) {
                 waits.add(partition + " has an open transaction at offset " + row.stableOffset());
-            } else if (row.source().pendingStart() >= 0) {
+            } else if (row.source().pendingStart() >= 0 && fence instanceof Seal) {
                 waits.add(partition + " has yet to adopt the source's log start");
             }
         });
         expectNone(waits);
+        untrimmed = progress.values().stream()
+                .filter(row -> row.source().pendingStart() >= 0)
+                .map(row -> MirrorHandle.partitionOf(row) + " below offset "
+                        + row.source().pendingStart())
+                .toList();
     }
 
     private static void refuseStopped(Collection<MirrorProgress> rows) throws MirrorException {

@@ -253,7 +253,9 @@ public final class MirroredPartition {
         TopicSettings settings = partition.settings();
         return new CopyTerms(
                 Protection.covers(image, name().topic()),
-                mirror != null && mirror.phase() == Mirror.Phase.SWITCHING,
+                mirror != null
+                        && mirror.phase() == Mirror.Phase.SWITCHING
+                        && mirror.fence().equals(Mirror.SEALED),
                 topic == null ? 0 : topic.caughtUpMs(),
                 settings.compacted() ? settings.log().compaction().deleteRetentionMs() : CopyTerms.NOT_COMPACTED,
                 topic == null ? MirroredTopic.Finding.none(id().partition()) : topic.finding(id().partition()));

@@ -4,7 +4,6 @@ import io.tidemark.cli.common.Confirmation;
 import io.tidemark.cli.common.Table;
 import io.tidemark.mirror.MirrorException;
 import io.tidemark.mirror.MirrorHandle;
-import io.tidemark.mirror.Seal;
 import io.tidemark.model.metadata.Mirror;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -35,7 +34,7 @@ final class FinishMirror extends MirrorCommand {
         List<String> doubts = new ArrayList<>(
                 mirror.phase().switched() ? patience.get(local::status).obstacles() : List.of());
         if (mirror.phase() == Mirror.Phase.FORCED
-                || (mirror.phase().switched() && mirror.fence().equals(Seal.NOTE))) {
+                || (mirror.phase().switched() && mirror.fence().equals(Mirror.SEALED))) {
             doubts.add("Unless the old source has rejoined, it cannot do so after this.");
         }
         if (!doubts.isEmpty()) {

@@ -15,10 +15,10 @@ import io.tidemark.mirror.Leaders;
 import io.tidemark.mirror.MirrorException;
 import io.tidemark.mirror.MirrorHandle;
 import io.tidemark.mirror.Patience;
-import io.tidemark.mirror.Seal;
 import io.tidemark.mirror.Site;
 import io.tidemark.model.metadata.Acl;
 import io.tidemark.model.metadata.MetadataLevel;
+import io.tidemark.model.metadata.Mirror;
 import io.tidemark.model.metadata.MirrorOrder;
 import io.tidemark.model.metadata.MirrorScope;
 import io.tidemark.model.metadata.MirrorStatus;
@@ -192,7 +192,7 @@ final class LiveSite implements Site, AutoCloseable {
 
     @Override
     public Fence fence(Fence seal, String note) throws IOException {
-        return (note.isEmpty() ? seals() : note.equals(Seal.NOTE)) ? seal : new KafkaFence(this);
+        return (note.isEmpty() ? seals() : note.equals(Mirror.SEALED)) ? seal : new KafkaFence(this);
     }
 
     private boolean seals() throws IOException {

@@ -74,6 +74,7 @@ class MirroredPartitionTest {
     private final DiskRoom room = new DiskRoom(1_000);
     private TopicSettings settings = TopicSettings.defaults(LogSettings.DEFAULTS);
     private List<Integer> replicas = List.of(1);
+    private String fence = Mirror.SEALED;
     private int leaderEpoch = 1_000;
     private PartitionLoop loop;
     private PartitionHost host;
@@ -124,7 +125,7 @@ class MirroredPartitionTest {
     private void configure(Mirror.Phase phase, Map<String, String> configs, MirroredTopic.Finding... findings) {
         ImageBuilder image = new ImageBuilder(ClusterImage.EMPTY, 1);
         Mirror.Settings choices = new Mirror.Settings("source", List.of("*"), 0, 1, Map.of(), false);
-        image.restoreMirrors(new MetadataRecord.MirrorSet(new Mirror("m", 1, 1, choices, phase, 0, "", List.of())));
+        image.restoreMirrors(new MetadataRecord.MirrorSet(new Mirror("m", 1, 1, choices, phase, 0, fence, List.of())));
         image.restoreMirrors(new MetadataRecord.TopicMirrored(new MirroredTopic(
                 ID.topicId(), "m", new TopicId(3, 4), ModelSource.BEGIN_MS, List.of(), List.of(findings))));
         configs.forEach((key, value) -> image.restore(ConfigResource.topic("t"), key, value));
@@ -342,12 +343,24 @@ class MirroredPartitionTest {
     }
 
     @Test
+    void switchFromKafkaDeletesNothingForALogStartThatMayBeWrong() {
+        fence = "an ACL";
+        configure(Mirror.Phase.SWITCHING, Map.of());
+        copied(5);
+        source.start = 10;
+        copyFor(30);
+        assertThat(host.progress().logStart()).isZero();
+    }
+
+    @Test
     void recoveryKeepsWhatFollowsAFillerInAnEmptiedLog() throws IOException {
         configure(Mirror.Phase.SWITCHING, Map.of());
         copied(5);
         source.start = 10;
         copyFor(1);
-        assertThat(host.progress().logStart()).as("a switch believes at once").isEqualTo(10);
+        assertThat(host.progress().logStart())
+                .as("a switch between twins believes at once")
+                .isEqualTo(10);
         crashAndRecover();
         source.start = 20;
         copied(5);

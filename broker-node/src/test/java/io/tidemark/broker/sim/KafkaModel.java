@@ -39,7 +39,7 @@ final class KafkaModel implements Side, Fence {
     private final Map<String, List<KafkaLog>> topics = new TreeMap<>();
     private final Map<PartitionId, SourceCluster.Offset> group = new TreeMap<>();
     private final Set<String> fenced = new HashSet<>();
-    /** True while one wrong log start offset may yet be named. A switch would believe it (M13). */
+    /** True while one wrong log start offset may yet be named (M13). */
     private boolean mayMislead = true;
 
     KafkaModel(MirrorWork work, Chance chance) {
@@ -196,8 +196,6 @@ final class KafkaModel implements Side, Fence {
 
     @Override
     public String plan(List<MirrorView.Topic> copies) {
-        mayMislead = false;
-        logs().forEach(log -> log.misleads = false);
         return "an ACL";
     }
 

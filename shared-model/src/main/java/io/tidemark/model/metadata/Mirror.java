@@ -32,6 +32,9 @@ public record Mirror(
     /** The version that an order names for a mirror that does not exist. */
     public static final long NO_VERSION = 0;
 
+    /** The {@link #fence} of a source of Tidemark, whose topics are sealed. */
+    public static final String SEALED = "sealed";
+
     /** The name of a mirror is also that of a file on every broker. */
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,99}");
 

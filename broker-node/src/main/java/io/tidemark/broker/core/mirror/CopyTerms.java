@@ -6,7 +6,7 @@ import io.tidemark.model.metadata.MirroredTopic;
  * The facts about a topic and its mirror that a {@link MirrorCopy} needs. They change without a change of the partition.
  *
  * @param protectedTopic true if the copy must keep the records that the source deletes
- * @param switching true during a planned switch, which cannot wait to believe a log start offset
+ * @param switching true during a planned switch between twins, which believes a log start offset at once
  * @param caughtUpMs the wall-clock time at which the topic last had all records of the source
  * @param tombstonesMs the delete.retention.ms of a compacted topic; {@link #NOT_COMPACTED} for any other
  * @param earlier the losses that earlier leaders of the partition have found
