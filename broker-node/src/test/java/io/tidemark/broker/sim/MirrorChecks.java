@@ -48,6 +48,9 @@ final class MirrorChecks {
                     && !mirror.equals(before.mirrors().named(mirror.name()))) {
                 offsetsBeforeSwitch = new HashMap<>(work.source.group());
                 switchBegan = cluster.queue().now();
+            } else if (mirror.phase() == Mirror.Phase.COPYING && !mirror.fence().isEmpty()) {
+                // An undo also lifts the fence of a topic whose copy was deleted after the switch.
+                work.partitions(work.source).forEach(log -> log.fencedAt = Long.MAX_VALUE);
             }
         }
         for (TopicState topic : after.allTopics()) {
