@@ -25,6 +25,11 @@ public final class TerminalStream extends PrintStream {
         return terminal ? new TerminalStream(out) : new PrintStream(out, false, StandardCharsets.UTF_8);
     }
 
+    /** Returns the standard output, for a command that has no word from its script on where that leads. */
+    public static PrintStream standardOut() {
+        return System.console() == null ? System.out : new TerminalStream(System.out);
+    }
+
     @Override
     public void print(String text) {
         super.print(HIDDEN.matcher(String.valueOf(text))

@@ -10,6 +10,7 @@ import io.tidemark.node.FileWarnings;
 import io.tidemark.node.HttpProbe;
 import io.tidemark.node.Moment;
 import io.tidemark.node.ProcessStart;
+import io.tidemark.node.TerminalStream;
 import io.tidemark.quorum.status.StatusMain;
 import io.tidemark.tls.Operator;
 import java.io.IOException;
@@ -131,7 +132,13 @@ public final class NodeFileMain {
             throw new IOException("no health port of a broker is known; run the command with the file of a broker");
         }
         return WhyMain.run(
-                System.out, "--brokers", list(brokers), "--json=" + json, "--", partition.group(1), partition.group(2));
+                TerminalStream.standardOut(),
+                "--brokers",
+                list(brokers),
+                "--json=" + json,
+                "--",
+                partition.group(1),
+                partition.group(2));
     }
 
     @Command(name = "console", description = "Prints the address of this broker's web console.")
@@ -185,7 +192,7 @@ public final class NodeFileMain {
         if (!healthIsClosed() && !cluster.healthOfAll().isEmpty()) {
             words.addAll(List.of("--nodes", list(cluster.healthOfAll().values())));
         }
-        return StatusMain.run(System.out, words.toArray(String[]::new));
+        return StatusMain.run(TerminalStream.standardOut(), words.toArray(String[]::new));
     }
 
     private static String list(Collection<?> items) {

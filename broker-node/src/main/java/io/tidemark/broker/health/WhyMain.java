@@ -4,6 +4,7 @@ import io.tidemark.config.QuorumVoter;
 import io.tidemark.model.codec.Json;
 import io.tidemark.node.HttpProbe;
 import io.tidemark.node.ProcessStart;
+import io.tidemark.node.TerminalStream;
 import java.io.PrintStream;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -60,7 +61,7 @@ public final class WhyMain implements Callable<Integer> {
 
     public static void main(String[] arguments) {
         ProcessStart.begin();
-        System.exit(run(System.out, arguments));
+        System.exit(run(TerminalStream.standardOut(), arguments));
     }
 
     /** Returns the exit status. */

@@ -1,12 +1,12 @@
 package io.tidemark.broker.inspect;
 
 import io.tidemark.node.ProcessStart;
+import io.tidemark.node.TerminalStream;
 import io.tidemark.tools.log.LogTool;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 
 /** Starts the tool behind {@code scripts/log.sh}. */
 public final class LogMain {
@@ -14,10 +14,8 @@ public final class LogMain {
 
     public static void main(String[] arguments) {
         ProcessStart.begin();
-        PrintStream out = new PrintStream(
-                new BufferedOutputStream(new FileOutputStream(FileDescriptor.out), 1 << 16),
-                false,
-                StandardCharsets.UTF_8);
+        PrintStream out = TerminalStream.of(
+                new BufferedOutputStream(new FileOutputStream(FileDescriptor.out), 1 << 16), System.console() != null);
         int status = LogTool.run(out, System.err, arguments);
         out.flush();
         System.exit(status);

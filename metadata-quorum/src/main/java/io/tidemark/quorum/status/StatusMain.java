@@ -13,6 +13,7 @@ import io.tidemark.node.ClusterCommand;
 import io.tidemark.node.Moment;
 import io.tidemark.node.NodeFacts;
 import io.tidemark.node.ProcessStart;
+import io.tidemark.node.TerminalStream;
 import io.tidemark.node.Versions;
 import io.tidemark.quorum.ratis.ControllerClient;
 import io.tidemark.quorum.ratis.QuorumAdmin;
@@ -125,7 +126,7 @@ public final class StatusMain implements Callable<Integer> {
 
     public static void main(String[] arguments) {
         ProcessStart.begin();
-        System.exit(run(System.out, arguments));
+        System.exit(run(TerminalStream.standardOut(), arguments));
     }
 
     /** Returns the exit status. */
