@@ -1,5 +1,11 @@
 package io.tidemark.schema;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.json.JsonReadFeature;
+import com.google.common.base.Strings;
 import com.google.common.collect.Iterables;
 import io.tidemark.model.codec.Json;
 import java.io.IOException;
@@ -26,6 +32,12 @@ import org.apache.avro.io.DecoderFactory;
  * claim, and may load a class that the schema names. A union appears as its value, and bytes appear in Base64.
  */
 final class AvroReader {
+    private static final JsonFactory JSON =
+            JsonFactory.builder().enable(JsonReadFeature.ALLOW_JAVA_COMMENTS).build();
+
+    /** Avro's parser starts a walk through the schema from each record. */
+    private static final int MOST_RECORDS = 1_000;
+
     private final BinaryDecoder in;
     private final int size;
     private final Elements elements = new Elements();
@@ -45,6 +57,35 @@ final class AvroReader {
             Undecodable.unless(reader.in.isEnd(), Decoder.WRONG_BYTES);
             return Json.of(value);
         };
+    }
+
+    /**
+     * Estimates the memory of the full names before the parser makes them: any string may be a name that inherits the longest
+     * namespace. Throws Undecodable if the parser would need too much.
+     */
+    static int typeBytes(List<String> texts) throws IOException {
+        long strings = 0;
+        int longest = 0;
+        int records = 0;
+        for (String text : texts) {
+            try (JsonParser parser = JSON.createParser(text)) {
+                for (JsonToken token = parser.nextValue(); token != null; token = parser.nextValue()) {
+                    String key = Strings.nullToEmpty(parser.currentName());
+                    if (token == JsonToken.VALUE_STRING) {
+                        strings++;
+                        longest = Math.max(longest, key.startsWith("name") ? parser.getTextLength() : 0);
+                    } else if (token == JsonToken.START_ARRAY && key.equals("fields")) {
+                        records++;
+                    }
+                }
+            } catch (JsonProcessingException e) {
+                throw new Undecodable("the schema cannot be parsed: " + e.getOriginalMessage());
+            }
+        }
+        long bytes = strings * (60 + longest);
+        Undecodable.unless(
+                records <= MOST_RECORDS && bytes <= SchemaRegistry.MOST_TYPE_BYTES, SchemaRegistry.TOO_MANY_TYPES);
+        return (int) bytes;
     }
 
     private Object read(Schema schema, int level) throws IOException {

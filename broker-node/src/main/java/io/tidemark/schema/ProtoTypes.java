@@ -1,6 +1,7 @@
 package io.tidemark.schema;
 
 import com.google.common.base.Ascii;
+import com.google.common.base.CharMatcher;
 import com.google.common.collect.Iterables;
 import com.google.common.io.Resources;
 import com.google.protobuf.DescriptorProtos.DescriptorProto;
@@ -34,6 +35,9 @@ final class ProtoTypes {
     /** Bounds the memory and the time for names, each of which repeats its package. */
     private static final int LONGEST_NAME = 500;
 
+    /** The type of a field is searched in each scope around it. */
+    static final int MOST_SCOPES = 32;
+
     /** Serializers import this type without registering it. */
     private static final String DECIMAL =
             "syntax = 'proto3'; package confluent.type; message Decimal { bytes value = 1; int32 scale = 3; }";
@@ -57,6 +61,8 @@ final class ProtoTypes {
     /** The messages at the top of the schema's own file. */
     private List<Type> messages;
 
+    private int bytes;
+
     /** @param texts a schema, after those that it refers to */
     ProtoTypes(List<String> texts) throws IOException {
         addFile(DECIMAL);
@@ -76,7 +82,7 @@ final class ProtoTypes {
                     file.getMessageTypeList(),
                     file.getEnumTypeList());
         }
-        ProtoFileElement file = new ProtoParser(Location.get("schema.proto"), text.toCharArray()).readProtoFile();
+        ProtoFileElement file = new ProtoParser(Location.get("schema.proto"), ProtoText.bounded(text)).readProtoFile();
         addOfGoogle(Iterables.concat(file.getImports(), file.getPublicImports()));
         return addTypes(file.getPackageName() == null ? "" : "." + file.getPackageName(), file.getTypes());
     }
@@ -140,11 +146,15 @@ final class ProtoTypes {
     private Type define(String name) {
         Type type = new Type(checked(name), new HashMap<>(), new ArrayList<>(), new HashMap<>());
         types.put(name, type);
+        bytes += 500 + name.length();
+        Undecodable.unless(bytes <= SchemaRegistry.MOST_TYPE_BYTES, SchemaRegistry.TOO_MANY_TYPES);
         return type;
     }
 
-    private static String checked(String name) {
+    static String checked(String name) {
         Undecodable.unless(name.length() <= LONGEST_NAME, "the name of a type has more than 500 characters");
+        Undecodable.unless(
+                CharMatcher.is('.').countIn(name) <= MOST_SCOPES, "the name of a type has more than 32 parts");
         return name;
     }
 
@@ -160,6 +170,11 @@ final class ProtoTypes {
             shape = Shape.MAP;
         }
         message.fields().put(field.getTag(), new Member(field.getName(), type, shape));
+    }
+
+    /** Estimates the memory of the types with their full names. */
+    int bytes() {
+        return bytes;
     }
 
     List<Type> messages() {

@@ -26,6 +26,10 @@ import java.util.function.Supplier;
  */
 public final class SchemaRegistry {
     static final String TOO_LARGE = "the schema is larger than 1 MB";
+    static final String TOO_MANY_TYPES = "the schema has too many types, or their names are too long";
+
+    /** The memory that the types of one schema may need beyond their text. The largest schema still fits the cache. */
+    static final int MOST_TYPE_BYTES = 4_000_000;
 
     private static final int MOST_CHARS = 1 << 20;
     private static final int MOST_REFERENCES = 100;
@@ -40,13 +44,8 @@ public final class SchemaRegistry {
         String json(byte[] bytes) throws IOException;
     }
 
-    /** @param chars of the text and of its references */
-    record Schema(String format, String text, int chars, Reader reader) {
-        /** Estimates the memory of the parsed schema. */
-        int bytes() {
-            return 4_096 + 12 * chars;
-        }
-    }
+    /** @param bytes estimates the memory of the parsed schema and of its references */
+    record Schema(String format, String text, int bytes, Reader reader) {}
 
     private final Supplier<RegistryClient> client;
     private final Duration patience;
@@ -121,10 +120,14 @@ public final class SchemaRegistry {
         Schema schema(String id) throws IOException {
             String type = fetch((id.contains("-") ? "/schemas/guids/" : "/schemas/ids/") + id);
             String text = Iterables.getLast(texts);
+            int bytes = 4_096 + 12 * chars;
             return switch (type) {
-                case "AVRO" -> new Schema("Avro", text, chars, AvroReader.of(texts));
-                case "PROTOBUF" -> new Schema("Protobuf", text, chars, ProtoReader.of(new ProtoTypes(texts)));
-                case "JSON" -> new Schema("JSON", text, chars, Decoder::checkedJson);
+                case "AVRO" -> new Schema("Avro", text, bytes + AvroReader.typeBytes(texts), AvroReader.of(texts));
+                case "PROTOBUF" -> {
+                    ProtoTypes types = new ProtoTypes(texts);
+                    yield new Schema("Protobuf", text, bytes + types.bytes(), ProtoReader.of(types));
+                }
+                case "JSON" -> new Schema("JSON", text, bytes, Decoder::checkedJson);
                 default -> throw new Undecodable("the format " + type + " is unknown");
             };
         }

@@ -11,6 +11,7 @@ import com.google.common.primitives.Bytes;
 import com.google.common.primitives.Longs;
 import com.google.protobuf.Struct;
 import com.google.protobuf.util.JsonFormat;
+import com.sun.management.ThreadMXBean;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import io.tidemark.config.SchemaRegistryConfig;
@@ -18,6 +19,7 @@ import io.tidemark.model.fuzz.TestSeed;
 import io.tidemark.tls.Certificates;
 import io.tidemark.tls.TestIssuer;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -27,6 +29,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -200,6 +204,61 @@ class DecoderTest {
         assertThat(read(61, "00")).contains("cannot be parsed");
         IntStream.rangeClosed(100, 200).forEach(id -> registry.add(id, "JSON", "{}", id + 1));
         assertThat(read(100, "31")).endsWith("more than 100 references");
+    }
+
+    private static String numbered(int count, IntFunction<String> part) {
+        return IntStream.rangeClosed(1, count).mapToObj(part).collect(Collectors.joining());
+    }
+
+    /** Parsers repeat names, comments and visits, so a schema below 1 MB could cost gigabytes. */
+    @ParameterizedTest
+    @CsvSource({
+        "AVRO, namespace",
+        "AVRO, chain",
+        "PROTOBUF, package",
+        "PROTOBUF, nesting",
+        "PROTOBUF, comments",
+        "PROTOBUF, scopes"
+    })
+    void smallSchemaCannotCostMuch(String format, String costly) {
+        registry.add(
+                50,
+                format,
+                switch (costly) {
+                    case "namespace" ->
+                        "{'type':'fixed','size':1,'name':'F','namespace':'" + "n".repeat(200_000) + "','aliases':["
+                                + numbered(1_000, i -> "'a" + i + "',") + "'a']}";
+                    case "chain" ->
+                        "[{'type':'fixed','size':1,'name':'R0'}"
+                                + numbered(
+                                        3_000,
+                                        i -> ",{'type':'record','name':'R" + i + "','fields':[{'name':'f','type':'R"
+                                                + (i - 1) + "'}]}")
+                                + "]";
+                    case "package" -> "package " + "p".repeat(500_000) + ";" + "message M {}".repeat(400);
+                    case "nesting" -> ("message " + "M".repeat(490) + " { reserved '}'; /* } */").repeat(900);
+                    case "comments" -> "//\n".repeat(20_000) + "message M {}";
+                    default ->
+                        "package " + "p.".repeat(240) + "p; message M {"
+                                + numbered(2_000, i -> "optional X f = " + i + ";") + "}";
+                });
+        String fields = numbered(2_000, i -> "%02x%02x00".formatted((i << 3 & 0x7f) | 0x80, i >> 4));
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        long before = threads.getCurrentThreadAllocatedBytes();
+        assertThat(read(50, "00" + fields)).isNotEmpty();
+        assertThat(threads.getCurrentThreadAllocatedBytes() - before).as(costly).isLessThan(64 << 20);
+    }
+
+    @Test
+    void cacheCountsTheFullNamesOfTypes() {
+        decoder = new Decoder(
+                SchemaRegistry.of(new SchemaRegistryConfig(List.of(registry.url()), "", Map.of()), PATIENCE), 99);
+        String text = "package " + "p".repeat(480) + ";" + numbered(4_000, i -> "enum E" + i + "{}") + "message M {}";
+        for (int id : List.of(50, 51, 52, 53, 54, 55, 56, 50)) {
+            registry.add(id, "PROTOBUF", text);
+            assertThat(read(id, "00")).isEqualTo("{}");
+        }
+        assertThat(registry.asked).hasSize(8);
     }
 
     @Test
