@@ -132,6 +132,28 @@ class DailyTasksTest {
     }
 
     @Test
+    void skipDoesNotPassADamagedBatch() throws Exception {
+        cluster.topic("worn", 1);
+        cluster.fill("worn", 0, 3);
+        cluster.commit("careful", "worn", 0, 0);
+        browser.open("groups/careful").shows("Skip");
+        // The search answers as if the first two records were in a damaged batch.
+        browser.driver.executeScript("""
+                const real = fetch;
+                window.fetch = async (url, options) => {
+                  const answer = await real(url, options);
+                  if (!url.includes("worn/records")) return answer;
+                  const page = await answer.json();
+                  return Response.json({ ...page, records: page.records.slice(2), problems: ["a batch is damaged"] });
+                };""");
+        browser.click("Skip")
+                .showsIn("dialog", "batch is damaged")
+                .type("confirm", "careful\n")
+                .showsIn("dialog", "no record to skip");
+        assertThat(offsets("careful")).isEqualTo(Map.of(0, 0L));
+    }
+
+    @Test
     void groupIsDeletedAtAnyBrokerWithTheRightAndItsName() throws Exception {
         cluster.topic("visits", 1);
         ConsoleClient reader = cluster.addUser("reader", allow("reader", AclOperation.READ, ResourceType.GROUP, "old"));

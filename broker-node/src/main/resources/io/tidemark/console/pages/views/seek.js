@@ -74,7 +74,8 @@ const behind = (offset) => String(BigInt(offset) + 1n);
 function NextRecord({ group, topic, partition, committed }) {
   const result = useApi(["topics", topic, "records"], { partition, from: committed }, () => null);
   return loaded(result, ({ records: [record], problems }) => {
-    return record
+    // The search passes a damaged batch, whose records the skip would pass too.
+    return record && (problems.length === 0 || String(record.offset) === committed)
       ? [
           h("div.card", null, h(Record, { topic, record })),
           h("input", { type: "hidden", name: "offset", value: record.offset }),
