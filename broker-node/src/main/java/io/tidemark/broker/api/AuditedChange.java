@@ -124,14 +124,13 @@ final class AuditedChange {
     /** The errors of the response's rows, by whatever identifies a row. */
     private final SetMultimap<String, Errors> errors = HashMultimap.create();
 
-    /** The outcome of a row that the response does not name. */
-    private final Set<Errors> overall;
+    /** The outcome of a row that the response does not name. It is never a success, because no right may have been checked. */
+    private final Set<Errors> failures;
 
     private AuditedChange(Rights rights, ClusterImage image, AbstractResponse response) {
         this.rights = rights;
         this.image = image;
-        Set<Errors> failures = Set.copyOf(Sets.difference(response.errorCounts().keySet(), Set.of(Errors.NONE)));
-        this.overall = failures.isEmpty() ? Set.of(Errors.NONE) : failures;
+        this.failures = Set.copyOf(Sets.difference(response.errorCounts().keySet(), Set.of(Errors.NONE)));
     }
 
     @SuppressWarnings("unchecked") // The API determines both types.
@@ -182,7 +181,11 @@ final class AuditedChange {
     }
 
     private Set<Errors> outcomeOf(Object row) {
-        return errors.containsKey(String.valueOf(row)) ? errors.get(String.valueOf(row)) : overall;
+        return errors.containsKey(String.valueOf(row)) ? errors.get(String.valueOf(row)) : failures;
+    }
+
+    private Set<Errors> overall() {
+        return failures.isEmpty() ? Set.of(Errors.NONE) : failures;
     }
 
     private void line(Object row, String resource, String detail) {
@@ -195,6 +198,10 @@ final class AuditedChange {
                 .map(text)
                 .map(String::valueOf)
                 .collect(Collectors.joining(", ", "[", "]"));
+    }
+
+    private static <T> String sorted(Collection<T> items, Function<T, String> text) {
+        return list(items.stream().limit(MOST_ITEMS).map(text).sorted().toList(), one -> one);
     }
 
     private String topic(String name, Uuid id) {
@@ -325,10 +332,10 @@ final class AuditedChange {
 
     private void alterClientQuotas(AlterClientQuotasRequestData request, AlterClientQuotasResponseData response) {
         for (var row : response.entries()) {
-            outcome(list(row.entity(), one -> one.entityType() + "=" + one.entityName()), row.errorCode());
+            outcome(sorted(row.entity(), one -> one.entityType() + "=" + one.entityName()), row.errorCode());
         }
         for (var row : request.entries()) {
-            String entity = list(row.entity(), one -> one.entityType() + "=" + one.entityName());
+            String entity = sorted(row.entity(), one -> one.entityType() + "=" + one.entityName());
             line(
                     entity,
                     "quota:" + entity,
@@ -412,19 +419,25 @@ final class AuditedChange {
 
     private void updateFeatures(UpdateFeaturesRequestData request, UpdateFeaturesResponseData response) {
         rights.noteChange(
-                "cluster", list(request.featureUpdates(), one -> one.feature() + "=" + one.maxVersionLevel()), overall);
+                "cluster",
+                list(request.featureUpdates(), one -> one.feature() + "=" + one.maxVersionLevel()),
+                overall());
     }
 
     private void unregisterBroker(UnregisterBrokerRequestData request, UnregisterBrokerResponseData response) {
-        rights.noteChange("broker:" + request.brokerId(), null, overall);
+        rights.noteChange("broker:" + request.brokerId(), null, overall());
     }
 
     private void writeTxnMarkers(WriteTxnMarkersRequestData request, WriteTxnMarkersResponseData response) {
+        for (var row : response.markers()) {
+            row.topics()
+                    .forEach(topic -> topic.partitions().forEach(one -> outcome(row.producerId(), one.errorCode())));
+        }
         for (var row : request.markers()) {
-            rights.noteChange(
+            line(
+                    row.producerId(),
                     "producer:" + row.producerId(),
-                    (row.transactionResult() ? "commit " : "abort ") + list(row.topics(), one -> one.name()),
-                    overall);
+                    (row.transactionResult() ? "commit " : "abort ") + list(row.topics(), one -> one.name()));
         }
     }
 }

@@ -18,7 +18,7 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
  * @param action the name of an API, or "Login"
  * @param resource such as "topic:orders"
  * @param detail the operation, or what a change asks for; never a secret
- * @param outcome {@link #OK}, {@link #DENIED}, or the names of Kafka's errors
+ * @param outcome {@link #OK}, {@link #DENIED}, the names of Kafka's errors, or "none" if nothing was asked for
  */
 public record AuditEvent(Kind kind, Who who, String action, String resource, String detail, String outcome) {
     public static final String OK = "ok";
@@ -67,7 +67,8 @@ public record AuditEvent(Kind kind, Who who, String action, String resource, Str
                 .sorted()
                 .map(error -> error == Errors.NONE ? OK : error.name())
                 .collect(Collectors.joining(","));
-        return new AuditEvent(made ? kind : Kind.REFUSAL, who, action, resource, detail, outcome);
+        return new AuditEvent(
+                made ? kind : Kind.REFUSAL, who, action, resource, detail, errors.isEmpty() ? "none" : outcome);
     }
 
     private static String cut(String text, int longest) {

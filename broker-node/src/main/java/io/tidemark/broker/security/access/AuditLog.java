@@ -34,6 +34,9 @@ public final class AuditLog implements AutoCloseable {
     /** All senders together have the room of this many. */
     private static final int FULL_SENDERS = 5;
 
+    /** A principal is quiet up to this many bytes of a kind. The last fifth of all room is kept for the quiet. */
+    private static final int QUIET_BYTES = 10_000;
+
     private static final int MOST_REPEATS = 10;
     private static final int MOST_COUNTED_SENDERS = 100;
     private static final int MOST_WAITING_BYTES = 16_000_000;
@@ -47,6 +50,7 @@ public final class AuditLog implements AutoCloseable {
 
     // The figures of the present minute. Guarded by this.
     private final Multiset<Sender> bytesOfSender = HashMultiset.create();
+    private final Multiset<Sender> bytesOfPrincipal = HashMultiset.create();
     private final Multiset<Kind> bytesOfKind = HashMultiset.create();
     private final Multiset<AuditEvent> repeats = HashMultiset.create();
     private final Multiset<Sender> omitted = HashMultiset.create();
@@ -95,12 +99,15 @@ public final class AuditLog implements AutoCloseable {
         Kind kind = event.kind();
         Sender sender = new Sender(kind, event.who().principal(), event.who().address());
         int room = kind == Kind.CHANGE ? SENDER_BYTES_OF_CHANGES : SENDER_BYTES;
+        Sender principal = sender.principal == null ? sender : new Sender(kind, sender.principal, null);
+        int shares = bytesOfPrincipal.count(principal) < QUIET_BYTES ? FULL_SENDERS : FULL_SENDERS - 1;
         boolean fits = bytesOfSender.count(sender) < room
-                && bytesOfKind.count(kind) < FULL_SENDERS * room
-                && waitingBytes.get() < MOST_WAITING_BYTES;
+                && bytesOfKind.count(kind) < shares * room
+                && waitingBytes.get() < MOST_WAITING_BYTES / FULL_SENDERS * shares;
         if (fits && (kind == Kind.CHANGE || repeats.add(event, 1) < MOST_REPEATS)) {
             int bytes = write(event);
             bytesOfSender.add(sender, bytes);
+            bytesOfPrincipal.add(principal, bytes);
             bytesOfKind.add(kind, bytes);
         } else {
             omitted.add(
@@ -132,7 +139,8 @@ public final class AuditLog implements AutoCloseable {
                     null,
                     Integer.toString(count),
                     null)));
-            List.of(bytesOfSender, bytesOfKind, repeats, omitted).forEach(Multiset::clear);
+            List.of(bytesOfSender, bytesOfPrincipal, bytesOfKind, repeats, omitted)
+                    .forEach(Multiset::clear);
         }
     }
 

@@ -57,4 +57,15 @@ class AuditLogTest {
         log.close();
         assertThat(String.join("", lines).length()).isBetween(1_000_000, 1_030_000);
     }
+
+    @Test
+    void applicationOnManyHostsHidesNoOtherUser() {
+        for (int i = 0; i < 3_000; i++) {
+            log.add(new AuditEvent(
+                    Kind.OFFSETS, new Who("loud", "host" + i, "c"), "OffsetCommit", "g", "d".repeat(500), "ok"));
+        }
+        lines.clear();
+        add(Kind.OFFSETS, "admin", "group:billing");
+        assertThat(lines).hasSize(1);
+    }
 }
