@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.tidemark.broker.api.admin.AuditedMirrors;
+import io.tidemark.broker.api.admin.AuditedCommands;
 import io.tidemark.broker.api.admin.LogLevels;
 import io.tidemark.broker.app.BrokerCluster;
 import io.tidemark.broker.app.GroupClients;
@@ -42,10 +42,12 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.apache.kafka.common.message.DeleteRecordsRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.requests.ApiVersionsRequest;
 import org.apache.kafka.common.requests.ApiVersionsResponse;
+import org.apache.kafka.common.requests.DeleteRecordsRequest;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.logging.log4j.Level;
 import org.awaitility.Awaitility;
@@ -195,7 +197,7 @@ class AuditTest {
                 .map(name -> new MirrorOrder.SourceTopic(name, "", 1, 0, Map.of()))
                 .toList();
         try (AuditLog audit = AuditLog.open(9)) {
-            assertThat(new AuditedMirrors(quorum, audit)
+            assertThat(new AuditedCommands(quorum, audit)
                             .submit(new QuorumCommand.OrderMirror(
                                     new MirrorOrder.Follow("old", 1, topics), "mirror-old")))
                     .isCompleted();
@@ -243,6 +245,14 @@ class AuditTest {
                             .filteredOn(api -> lines(api).isEmpty())
                             .isEmpty());
             assertThat(lines()).noneMatch(line -> line.contains("cannot be described"));
+            assertThat(lines("none")).as("rows whose outcome is not found").isEmpty();
+
+            // No right is checked for a topic without partitions, so anybody could leave this line.
+            client.call(new DeleteRecordsRequest.Builder(new DeleteRecordsRequestData()
+                            .setTopics(List.of(new DeleteRecordsRequestData.DeleteRecordsTopic().setName("untouched"))))
+                    .build());
+            logged("topic:untouched");
+            assertThat(lines("topic:untouched", "ok")).isEmpty();
         }
     }
 

@@ -3,7 +3,7 @@ package io.tidemark.broker.app;
 import io.tidemark.broker.api.ApiDispatcher;
 import io.tidemark.broker.api.ClusterFeatures;
 import io.tidemark.broker.api.OwnHandlers;
-import io.tidemark.broker.api.admin.AuditedMirrors;
+import io.tidemark.broker.api.admin.AuditedCommands;
 import io.tidemark.broker.controllers.QuorumPort;
 import io.tidemark.broker.controllers.link.LinkSettings;
 import io.tidemark.broker.controllers.link.MetadataListener.IndexedEntry;
@@ -139,7 +139,7 @@ public final class Broker {
         parts.add(new CutWiring(broker, quorum.link(), loops, coordinators, network));
         MirrorWiring mirrors = parts.add(new MirrorWiring(broker, partitions, network));
         parts.add(new DriverWiring(
-                broker, new AuditedMirrors(policed, access.audit()), loops, coordinators.groups(), network, mirrors));
+                broker, new AuditedCommands(policed, access.audit()), loops, coordinators.groups(), network, mirrors));
         parts.add(new TelemetryWiring(broker));
         LatencyWiring latency = parts.add(new LatencyWiring(broker, network, partitions));
         FigureWiring figures = parts.add(new FigureWiring(broker, partitions, coordinators, network));

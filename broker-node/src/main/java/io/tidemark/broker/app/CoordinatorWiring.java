@@ -1,6 +1,7 @@
 package io.tidemark.broker.app;
 
 import io.tidemark.broker.api.ApiDispatcher;
+import io.tidemark.broker.api.admin.AuditedCommands;
 import io.tidemark.broker.api.admin.StreamsTopics;
 import io.tidemark.broker.api.groups.GroupApis;
 import io.tidemark.broker.api.groups.StreamsApis;
@@ -47,7 +48,14 @@ final class CoordinatorWiring implements Part {
         this.streamsTopics = new StreamsTopics(broker.image(), policed, loops.publisher(), MonoClock.SYSTEM);
         GroupSettings settings = new GroupSettings(broker.config().groups());
         GroupConfigs configs = new GroupConfigs(settings);
-        this.shares = new ShareWiring(broker, settings.share(), configs, partitions, link, network);
+        this.shares = new ShareWiring(
+                broker,
+                settings.share(),
+                configs,
+                partitions,
+                link,
+                new AuditedCommands(policed, access.audit()),
+                network);
         this.groups = new Groups(
                 broker.id(),
                 configs,

@@ -3,6 +3,7 @@ package io.tidemark.broker.app;
 import io.tidemark.broker.api.groups.ShareGroupApis;
 import io.tidemark.broker.api.share.ShareHandler;
 import io.tidemark.broker.api.share.ShareSessions;
+import io.tidemark.broker.controllers.QuorumPort;
 import io.tidemark.broker.controllers.link.QuorumLink;
 import io.tidemark.broker.coordinator.group.GroupConfigs;
 import io.tidemark.broker.coordinator.group.Groups;
@@ -37,6 +38,7 @@ final class ShareWiring {
             GroupConfigs configs,
             Partitions partitions,
             QuorumLink link,
+            QuorumPort policed,
             NetworkWiring network) {
         this.config = broker.config();
         SharePeers peers = new SharePeers(
@@ -44,7 +46,14 @@ final class ShareWiring {
                 config.listeners().interBrokerName(),
                 TransactionWiring.peers(config, "share-groups", network));
         this.context = new ShareContext(
-                broker.id(), settings, BrokerSettings.topicDefaults(config), broker.image(), partitions, link, peers);
+                broker.id(),
+                settings,
+                BrokerSettings.topicDefaults(config),
+                broker.image(),
+                partitions,
+                link,
+                policed,
+                peers);
         this.states = new ShareStates(context);
         this.queues = new Queues(context, states, configs);
         this.letters = new LetterSearch(queues, states, configs);

@@ -97,7 +97,7 @@ public final class DeadLetters {
         String client = "broker-" + place.context().brokerId() + "-dead-letters";
         // Whatever the answer is, the next attempt looks at the image.
         place.context()
-                .quorum()
+                .policed()
                 .submit(new QuorumCommand.CreateTopics(List.of(topic), false, client))
                 .whenComplete((answer, failure) -> failed(missing(name)));
     }

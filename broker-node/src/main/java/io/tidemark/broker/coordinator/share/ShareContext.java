@@ -11,6 +11,7 @@ import java.util.function.Supplier;
  * The parts of a broker that share groups need. All of them may be called on any thread.
  *
  * @param image returns the image that this broker has applied
+ * @param policed reaches the controllers through the policies and the audit log, for topics that users name
  */
 public record ShareContext(
         int brokerId,
@@ -19,6 +20,7 @@ public record ShareContext(
         Supplier<ClusterImage> image,
         Partitions partitions,
         QuorumPort quorum,
+        QuorumPort policed,
         SharePeers peers) {
     /** Says why this broker serves no share groups now; null if it does (Q2.8). */
     public String refusal() {

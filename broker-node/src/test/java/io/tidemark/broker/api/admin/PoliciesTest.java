@@ -6,7 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tidemark.broker.app.BrokerCluster;
 import io.tidemark.broker.app.GroupClients;
+import io.tidemark.broker.coordinator.share.QueueClients;
+import io.tidemark.broker.net.LogLines;
 import io.tidemark.broker.net.RawClient;
+import io.tidemark.broker.security.access.AuditLog;
 import io.tidemark.config.PolicyConfig;
 import io.tidemark.console.ConsoleClient;
 import io.tidemark.model.metadata.BackupOrder;
@@ -28,12 +31,14 @@ import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.requests.MetadataRequest;
 import org.apache.kafka.server.policy.AlterConfigPolicy;
 import org.apache.kafka.server.policy.CreateTopicPolicy;
+import org.apache.logging.log4j.Level;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -91,6 +96,18 @@ class PoliciesTest {
                         Rules.class.getName(),
                         PolicyConfig.ALTER,
                         Rules.class.getName(),
+                        "offsets.topic.replication.factor",
+                        "1",
+                        "share.coordinator.state.topic.replication.factor",
+                        "1",
+                        "share.coordinator.state.topic.min.isr",
+                        "1",
+                        "audit.log.enable",
+                        "true",
+                        "errors.deadletterqueue.auto.create.topics.enable",
+                        "true",
+                        "errors.deadletterqueue.topic.name.prefix",
+                        "bad",
                         "rules.most",
                         "3"));
         admin = GroupClients.admin(cluster);
@@ -212,5 +229,28 @@ class PoliciesTest {
     void missingClassStopsTheStart() {
         assertThatThrownBy(() -> new Policies(new PolicyConfig(Map.of(PolicyConfig.ALTER, "no.Such"))))
                 .hasMessageContainingAll(PolicyConfig.ALTER, "no.Such", "class path");
+    }
+
+    @Test
+    void automaticTopicOfDeadLettersIsCheckedAndAudited() throws Exception {
+        QueueClients clients = new QueueClients(admin, Map.of("bootstrap.servers", cluster.bootstrap()));
+        GroupClients.createTopic(cluster, "jobs", 1, 1);
+        clients.set(ConfigResource.Type.GROUP, "jobs", "errors.deadletterqueue.topic.name", "bad-letters");
+        clients.seek("jobs", 0);
+        clients.write("jobs", List.of("poison"));
+        LogLevels.set(AuditLog.LOGGER, "INFO");
+        try (LogLines log = new LogLines(Level.INFO);
+                var member = clients.member("jobs", Map.of("share.acknowledgement.mode", "explicit"))) {
+            member.acknowledge(QueueClients.take(member, 1).get(0), AcknowledgeType.REJECT);
+            QueueClients.commit(member);
+            Awaitility.await()
+                    .atMost(BrokerCluster.PATIENCE)
+                    .failFast(() -> cluster.image().topic("bad-letters") != null)
+                    .untilAsserted(() -> assertThat(log.all())
+                            .anyMatch(line -> line.contains("topic:bad-letters") && line.contains("POLICY_VIOLATION")));
+        } finally {
+            LogLevels.reset(AuditLog.LOGGER);
+        }
+        assertThat(SEEN).noneMatch(question -> question.startsWith("__"));
     }
 }

@@ -18,8 +18,8 @@ import java.util.function.Function;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** Stands between the drivers of mirrors and the controllers, and tells the audit log of their changes, which no request causes. */
-public record AuditedMirrors(QuorumPort quorum, AuditLog log) implements QuorumPort {
+/** Passes commands to the controllers, and tells the audit log of the changes that no request causes: those of mirrors and queues. */
+public record AuditedCommands(QuorumPort quorum, AuditLog log) implements QuorumPort {
     @Override
     public CompletionStage<QuorumReply.Answer> submit(QuorumCommand command) {
         return quorum.submit(command).whenComplete((answer, failure) -> {
@@ -35,7 +35,9 @@ public record AuditedMirrors(QuorumPort quorum, AuditLog log) implements QuorumP
     }
 
     private void note(QuorumCommand command, QuorumReply.Answer answer) {
-        if (command instanceof QuorumCommand.AlterConfigs groups) {
+        if (command instanceof QuorumCommand.CreateTopics create) {
+            lines(create.client(), "CreateTopics", create.topics(), row -> "topic:" + row.name(), answer);
+        } else if (command instanceof QuorumCommand.AlterConfigs groups) {
             lines(
                     groups.client(),
                     "MirrorSettings",
@@ -59,11 +61,7 @@ public record AuditedMirrors(QuorumPort quorum, AuditLog log) implements QuorumP
     private <T> void lines(
             String client, String action, List<T> rows, Function<T, String> resource, QuorumReply.Answer answer) {
         for (int i = 0; i < rows.size(); i++) {
-            ErrorCode error = answer == null
-                    ? ErrorCode.REQUEST_TIMED_OUT
-                    : answer.reply() instanceof QuorumReply.Rows each
-                            ? each.rows().get(i).error()
-                            : answer.error();
+            ErrorCode error = answer == null ? ErrorCode.REQUEST_TIMED_OUT : errorOfRow(answer, i);
             log.add(AuditEvent.ofChange(
                     Kind.CHANGE,
                     new Who(null, null, client),
@@ -72,5 +70,14 @@ public record AuditedMirrors(QuorumPort quorum, AuditLog log) implements QuorumP
                     error == ErrorCode.NONE ? rows.get(i).toString() : null,
                     Set.of(Errors.forCode(error.clientCode()))));
         }
+    }
+
+    private static ErrorCode errorOfRow(QuorumReply.Answer answer, int row) {
+        if (answer.reply() instanceof QuorumReply.Topics topics) {
+            return topics.results().get(row).error();
+        }
+        return answer.reply() instanceof QuorumReply.Rows each
+                ? each.rows().get(row).error()
+                : answer.error();
     }
 }
