@@ -35,8 +35,8 @@ final class AvroReader {
     private static final JsonFactory JSON =
             JsonFactory.builder().enable(JsonReadFeature.ALLOW_JAVA_COMMENTS).build();
 
-    /** Avro's parser starts a walk through the schema from each record. */
-    private static final int MOST_RECORDS = 1_000;
+    /** Avro's parser walks through the schema from each record, and again for each reference. */
+    private static final int MOST_STEPS = 20_000_000;
 
     private final BinaryDecoder in;
     private final int size;
@@ -67,6 +67,7 @@ final class AvroReader {
         long strings = 0;
         int longest = 0;
         int records = 0;
+        long steps = 0;
         for (String text : texts) {
             try (JsonParser parser = JSON.createParser(text)) {
                 for (JsonToken token = parser.nextValue(); token != null; token = parser.nextValue()) {
@@ -81,10 +82,11 @@ final class AvroReader {
             } catch (JsonProcessingException e) {
                 throw new Undecodable("the schema cannot be parsed: " + e.getOriginalMessage());
             }
+            steps += records * strings;
         }
         long bytes = strings * (60 + longest);
         Undecodable.unless(
-                records <= MOST_RECORDS && bytes <= SchemaRegistry.MOST_TYPE_BYTES, SchemaRegistry.TOO_MANY_TYPES);
+                steps <= MOST_STEPS && bytes <= SchemaRegistry.MOST_TYPE_BYTES, SchemaRegistry.TOO_MANY_TYPES);
         return (int) bytes;
     }
 

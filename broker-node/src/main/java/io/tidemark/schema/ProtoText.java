@@ -4,8 +4,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Prepares the text of a Protobuf schema for Wire's parser. That parser copies the enclosing names for each message, and
- * a comment for each of its lines, so a text of 1 MB could cost gigabytes.
+ * Prepares the text of a Protobuf schema for Wire's parser. That parser has no limits of its own, and copies a comment
+ * for each of its lines, so a text of 1 MB could hold a worker for long.
  */
 final class ProtoText {
     private static final Pattern TOKEN = Pattern.compile(
