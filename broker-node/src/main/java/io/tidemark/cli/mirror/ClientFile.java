@@ -9,6 +9,7 @@ import io.tidemark.tls.SecretFile;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.UserPrincipal;
@@ -23,7 +24,16 @@ import org.apache.kafka.common.KafkaException;
 record ClientFile(Path path, Map<String, String> properties) {
     /** Makes the paths of key stores absolute, because brokers have another working directory. */
     static ClientFile read(Path path) throws IOException {
-        Map<String, String> properties = SavedText.withHome(SavedText.properties(path));
+        Map<String, String> properties;
+        try {
+            properties = SavedText.withHome(SavedText.properties(path));
+        } catch (FileSystemException namesTheFile) {
+            throw namesTheFile;
+        } catch (IOException e) {
+            throw new Failure(path + ": " + e.getMessage());
+        } catch (IllegalArgumentException badEscape) {
+            throw new Failure(path + ": a backslash begins an escape; write paths with / and other backslashes twice");
+        }
         if (properties.getOrDefault(Cluster.SERVERS, "").isEmpty()) {
             throw new Failure(path + " does not name the other cluster; add " + Cluster.SERVERS + "=HOST:PORT");
         }
@@ -49,7 +59,10 @@ record ClientFile(Path path, Map<String, String> properties) {
         try {
             return new LiveSite(Cluster.connect(properties, "in that file", timeout, terminal));
         } catch (Failure | KafkaException e) {
-            throw new Failure(path + ": " + Failure.describe(e).replace("the file of --command-config", "that file"));
+            throw new Failure(path + ": "
+                    + Failure.describe(e)
+                            .replace("the file of --command-config", "that file")
+                            .replace("give --command-config a file with", "that file needs"));
         }
     }
 

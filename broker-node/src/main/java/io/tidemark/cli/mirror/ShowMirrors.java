@@ -68,9 +68,10 @@ final class ShowMirrors extends ClientCommand {
         }
     }
 
-    private static MirrorStatus awaitCaughtUp(MirrorHandle local, Patience limit) throws IOException {
+    private MirrorStatus awaitCaughtUp(MirrorHandle local, Patience limit) throws IOException {
         long beganMs = limit.host().nowMs();
-        local.sync(limit);
+        limit.get(local::status).obstacles().forEach(line -> terminal.note("waiting, but this is in the way: " + line));
+        local.sync(limit.since(beganMs));
         return limit.since(beganMs).get(() -> {
             MirrorStatus status = local.status();
             expectNone(status.obstacles());

@@ -69,7 +69,8 @@ record StartChecks(LiveSite site, LiveSite source, Mirror.Settings settings, Map
                         .keySet(),
                 "a copy would inherit the fence of an earlier switch; remove max.message.bytes=78, or the ACL that denies Write to User:*, from: ");
         if (topics.isEmpty()) {
-            warnings.add("the source shows this user no topic that matches");
+            warnings.add(
+                    "the source shows this user no topic that matches; check its rights, and --topics, where only * is a wildcard");
         }
         warn(
                 warnings,

@@ -7,6 +7,7 @@ import io.tidemark.backup.restore.Shell;
 import io.tidemark.broker.app.BrokerCluster;
 import io.tidemark.model.metadata.CopyState;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -19,6 +20,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -307,6 +309,13 @@ class MirrorCommandsTest {
         assertThat(west.run(0, "mirror start none --topics input --dry-run --from", eastFile)
                         .err())
                 .contains("these names exist here");
+        Path windows = Files.writeString(root.resolve("windows"), "a=b", StandardCharsets.UTF_16);
+        assertThat(west.run(1, "mirror start none --from", windows).err()).contains(windows + ": it is in UTF-16");
+        Files.writeString(windows, "ssl.truststore.location=C:\\users");
+        assertThat(west.run(1, "mirror start none --from", windows).err()).contains(windows + ": a backslash");
+        assertThat(west.run(0, "mirror start none --topics inp.* --dry-run --from", eastFile)
+                        .err())
+                .contains("only * is a wildcard");
         assertThat(west.run(1, "mirror start none").err()).contains("--from FILE");
         assertThat(west.run(1, "mirror start input --from", westFile).err()).contains("the source of input is");
         assertThat(west.run(1, "mirror switch input --admin", westFile).err()).contains("the source of input is");
@@ -321,5 +330,19 @@ class MirrorCommandsTest {
                         .get("phase")
                         .asText())
                 .isEqualTo("copying");
+    }
+
+    @Test
+    void statusNamesAnObstacleBeforeItWaits() {
+        east.run(0, "topic create taken");
+        west.run(0, "topic create taken");
+        eastCluster.awaitSameMetadata();
+        west.run(0, "mirror start taken --topics taken --from", eastFile);
+        Awaitility.await()
+                .atMost(BrokerCluster.PATIENCE)
+                .untilAsserted(() -> assertThat(
+                                west.run(1, "mirror status taken --wait 1").err())
+                        .contains("waiting, but this is in the way: topic taken"));
+        west.run(0, "mirror drop taken taken --yes");
     }
 }

@@ -108,7 +108,8 @@ public record OwnCluster(
             if (broker == PartitionState.NO_LEADER) {
                 results.put(
                         commit.group(),
-                        Result.failed("it has no coordinator here; check the topic __consumer_offsets"));
+                        Result.failed(
+                                "it has no coordinator here; __consumer_offsets needs leaders, and as many brokers as offsets.topic.replication.factor"));
             } else {
                 byBroker.computeIfAbsent(broker, first -> new ArrayList<>()).addAll(inBatches(commit));
             }
