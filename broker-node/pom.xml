@@ -202,6 +202,19 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <!-- The application that MigrationRecipeTest moves. -->
+    <dependency>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>kafka-streams</artifactId>
+      <version>${kafka.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <!-- BoringSSL. Versions below 2.0.84 have faults that a peer can trigger. -->
     <dependency>
       <groupId>io.netty</groupId>
