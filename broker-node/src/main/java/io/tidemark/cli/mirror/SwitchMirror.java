@@ -75,6 +75,8 @@ final class SwitchMirror extends MirrorCommand {
             return;
         }
         try (LiveSite source = connect(ClientFile.read(admin))) {
+            terminal.note(
+                    "waiting until the copy has caught up; 'tidemark mirror status " + name + "' shows how far it is");
             OptionalLong refusedMs =
                     back == null ? new Switch(local, source, this::report).run() : changeSides(local, source);
             List<String> lines =

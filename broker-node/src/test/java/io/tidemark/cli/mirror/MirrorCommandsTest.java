@@ -120,6 +120,18 @@ class MirrorCommandsTest {
     }
 
     @Test
+    void statusNamesCopiesWithOneReplicaUnlessTheUserHasChosenThat() {
+        east.run(0, "topic create --partitions 1 --replication-factor 3 single");
+        west.run(0, "mirror start single --replication-factor 1 --topics single --from", eastFile);
+        westCluster.awaitSameMetadata();
+        assertThat(west.run(0, "mirror status --wait 30 single").out()).doesNotContain("one replica");
+
+        west.run(0, "mirror start single --replication-factor 3");
+        westCluster.awaitSameMetadata();
+        assertThat(west.run(0, "mirror status --wait 30 single").out()).containsPattern("only one replica.*: single");
+    }
+
+    @Test
     void twinsChangeSidesAlthoughTheToolDiesAtEachStep() {
         mirror("twin");
         for (int step = 1; step <= 6; step++) {

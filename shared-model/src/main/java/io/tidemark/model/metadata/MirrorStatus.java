@@ -6,6 +6,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -101,6 +102,7 @@ public record MirrorStatus(
         if (progress != null && rows.size() < count) {
             notes.add("no leader has reported on " + Quantities.count(count - rows.size(), "partition"));
         }
+        singleReplicas(image, mirror).ifPresent(notes::add);
         long delayMs = copied.stream().mapToLong(MirrorStatus::delayOf).max().orElse(0);
         boolean caughtUp = obstacles.isEmpty()
                 && rows.size() >= count
@@ -126,6 +128,22 @@ public record MirrorStatus(
                 notes,
                 driver,
                 rows);
+    }
+
+    /** A team that gives each topic its own replication factor may never have changed the default of 1. */
+    private static Optional<String> singleReplicas(ClusterImage image, Mirror mirror) {
+        List<String> names = image.mirrors().topicsOf(mirror.name()).stream()
+                .map(tie -> image.anyTopic(tie.id()))
+                .filter(topic -> topic.partition(0).replicas().size() == 1)
+                .map(TopicState::name)
+                .toList();
+        return names.isEmpty()
+                        || image.brokers().size() == 1
+                        || mirror.settings().replicationFactor() == 1
+                ? Optional.empty()
+                : Optional.of(
+                        "these copies have only one replica; reassign them, and give 'tidemark mirror start' a --replication-factor for later ones: "
+                                + some(names));
     }
 
     /** Returns the delay of a partition. Whatever a failing source has taken since the last contact is missing too. */
