@@ -194,6 +194,10 @@ final class KafkaModel implements Side, Fence {
 
     // ---- the fence ----
 
+    boolean fences(String topic) {
+        return fenced.contains(topic);
+    }
+
     @Override
     public String plan(List<MirrorView.Topic> copies) {
         return "an ACL";

@@ -85,11 +85,7 @@ final class LogContent {
                     throw new Violation("log", "broker " + machine.id() + " " + host.name() + " is damaged at " + end);
                 }
                 PartitionHistory.Batch batch = batch(header, file.getInt(position + 17));
-                for (PartitionHistory.Batch original : history.mirrored != null
-                        ? history.mirrored.originals(batch, file.slice(position, header.sizeInBytes()), end)
-                        : compaction == null
-                                ? List.of(batch)
-                                : compaction.originals(batch, file.slice(position, header.sizeInBytes()), end)) {
+                for (PartitionHistory.Batch original : originals(batch, file.slice(position, header.sizeInBytes()))) {
                     if (original.next() > end) {
                         batches.put(original.base(), original);
                         news.add(original);
@@ -107,6 +103,14 @@ final class LogContent {
         }
         identity = segment == null ? null : identity();
         return news;
+    }
+
+    /** Returns the batches that the history has for a stored one. */
+    private List<PartitionHistory.Batch> originals(PartitionHistory.Batch stored, ByteBuffer bytes) {
+        if (history.mirrored != null) {
+            return history.mirrored.originals(stored, bytes, end);
+        }
+        return compaction == null ? List.of(stored) : compaction.originals(stored, bytes, end);
     }
 
     /** Called when this log wins an unclean election, with the offset up to which it has the exposed batches. */

@@ -96,7 +96,9 @@ final class MirrorChecks {
         MirroredRecords source = log.source;
         work.saw("switched from " + (work.source instanceof KafkaModel ? "Kafka" : "a twin"), log.toString(), fork);
         source.fencedAt = fork;
-        if (source.history.state() != null && !source.history.state().copy().sealed()) {
+        if (work.source instanceof KafkaModel kafka
+                ? !kafka.fences(log.topic)
+                : !source.history.state().copy().sealed()) {
             throw log.breach("MI3", "is writable, and so is its source");
         } else if (source.history.lastLoss() >= switchBegan) {
             return;

@@ -112,9 +112,6 @@ final class PartitionHistory {
 
     /** Returns the copied and the exposed records in [from, to), as they were written. */
     List<StoredRecord> records(long from, long to) {
-        if (mirrored != null) {
-            return mirrored.records(from, to);
-        }
         List<StoredRecord> all = new ArrayList<>(isCopy() ? copied : List.of());
         // An unclean leader whose empty log starts inside a batch writes the rest of its offsets anew.
         exposed.headMap(to)

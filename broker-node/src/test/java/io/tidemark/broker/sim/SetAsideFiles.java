@@ -17,11 +17,12 @@ final class SetAsideFiles {
 
     SetAsideFiles(Simulation sim, String topic, PartitionId id) {
         this.compacted = sim.compacts(topic) || MirrorWork.covers(topic);
-        Path ofTopic = Path.of("set-aside", topic);
         for (int broker = 1; broker <= sim.profile().brokers(); broker++) {
             Machine machine = sim.machine(broker);
             for (Path directory : machine.volumes.stream()
-                    .map(volume -> volume.root.resolve(ofTopic))
+                    .map(volume -> volume.root.resolve("set-aside"))
+                    // The topic may have had another name when its records were set aside.
+                    .flatMap(all -> machine.names(all).stream().map(all::resolve))
                     .flatMap(folder -> machine.names(folder).stream().map(folder::resolve))
                     .toList()) {
                 String range = directory.getFileName().toString();

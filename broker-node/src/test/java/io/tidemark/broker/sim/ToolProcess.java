@@ -9,8 +9,9 @@ import java.util.concurrent.Semaphore;
 import java.util.function.BooleanSupplier;
 
 /**
- * Runs blocking code, such as a command of a tool or the driver of a mirror, in virtual time. The command has a thread of its own, which
- * takes turns with the simulation's thread. Only one of them runs at any moment, so a seed still determines its run.
+ * Runs blocking code, such as a command of a tool or the driver of a mirror, in virtual time. The code has a thread
+ * of its own, which takes turns with the simulation's thread. Only one of them runs at any moment,
+ * so a seed still determines its run.
  */
 final class ToolProcess {
     /** The code of a command. It may wait only through its process. */
