@@ -137,6 +137,11 @@ class SchemasInConsoleTest {
             browser.click(By.cssSelector("details.record summary")).shows("Avro, schema ", "\"name\": \"Änne\"");
             browser.click("number").showsIn("details.record summary", "-90210").fits("schemas");
             browser.click("schema").showsIn("pre", "timestamp-millis");
+            browser.type("contains", "\"id\": 4711")
+                    .click("Search")
+                    .shows("No record matches", "Case and blanks count", "--registry")
+                    .shows("grep -F -e '\\\"id\\\": 4711' -e '\"id\": 4711'");
+            browser.open("groups").shows("No groups", "if you may describe it");
             browser.look(390, "dark");
             browser.open("topics/orders/records?from=4")
                     .shows("Download 3 records")

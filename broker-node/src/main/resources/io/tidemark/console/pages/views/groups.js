@@ -76,7 +76,7 @@ export function GroupTable({ topic }) {
   const empty = h(
     Empty,
     { title: topic ? "No group reads this topic" : "No groups" },
-    "A group appears here once it has committed an offset.",
+    "A group appears here once it has committed an offset, if you may describe it.",
   );
   return loaded(useApi(["groups"], { ...paging(), sort: "progress", topic }), ({ groups, problems }) => [
     problems.length > 0 && h(Notice, null, `Groups may be missing: ${problems.join("; ")}`),

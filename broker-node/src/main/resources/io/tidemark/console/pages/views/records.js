@@ -90,7 +90,8 @@ function Results({ topic, search, follow, filtered, setDecodes }) {
   );
   const [unsaved, setUnsaved] = useState();
   const decodes = records.some((record) => record.key?.format || record.value?.format);
-  useLayoutEffect(() => setDecodes(decodes), [decodes]);
+  // A search without a match says nothing about schemas, so the command keeps its --registry.
+  useLayoutEffect(() => setDecodes((before) => (records.length ? decodes : before)), [records]);
   if (!cursor) {
     return error ? h(Failed, { error, retry: more }) : h(Loading);
   }
@@ -127,7 +128,9 @@ function Results({ topic, search, follow, filtered, setDecodes }) {
             },
             search.key
               ? "“Key” must equal the whole key; “Contains” finds a part of it."
-              : "“Follow” shows new records as they arrive.",
+              : search.contains
+                ? 'Case and blanks count. Write a field of Avro or Protobuf as "id":4711 or "name":"Anna".'
+                : "“Follow” shows new records as they arrive.",
           )),
     unsaved && h(Notice, { tone: "bad" }, unsaved.message),
     (scanned > 0 || left > 0 || problems.length > 0) &&
@@ -143,6 +146,12 @@ function Results({ topic, search, follow, filtered, setDecodes }) {
   ];
 }
 
+/** `consume --json` escapes the quotes in a text, but not those of a decoded value, so both forms must match. */
+function grep(text) {
+  const escaped = JSON.stringify(text).slice(1, -1);
+  return `| grep -F ${escaped === text ? "--" : `-e ${quoted(escaped)} -e`} ${quoted(text)}`;
+}
+
 function command(topic, { from, partition, key, contains, header }, follow, decodes) {
   const start = from === "newest" ? `-${PAGE}` : from;
   return [
@@ -152,7 +161,7 @@ function command(topic, { from, partition, key, contains, header }, follow, deco
     decodes && '--registry "$REGISTRY_URL"',
     "--json",
     key && `| jq -c --arg key ${quoted(key)} 'select(.key == $key)'`,
-    ...[contains, header?.split("=").at(-1)].map((text) => text && `| grep -F -- ${quoted(text)}`),
+    ...[contains, header?.split("=").at(-1)].map((text) => text && grep(text)),
   ]
     .filter(Boolean)
     .join(" ");
