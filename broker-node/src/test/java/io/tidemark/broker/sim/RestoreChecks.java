@@ -261,6 +261,7 @@ final class RestoreChecks {
         for (MissingRecords missing : doubt.givenUp) {
             List<PartitionHistory.Batch> lost = missing.batches.stream()
                     .filter(batch -> batch.next() > history.deletedBelow())
+                    .filter(batch -> history.mirrored == null || batch.next() > history.mirrored.floor())
                     .filter(batch -> !batch.equals(history.exposedAt(batch.base())) && !files.have(batch))
                     .toList();
             for (PartitionHistory.Batch batch : lost) {
