@@ -298,7 +298,7 @@ abstract class ClusterScriptCases {
                 "up 1                      | unexpected argument 1; usage: SCRIPT up",
                 "status --nodes 1@h:1      | unknown option --nodes; usage: SCRIPT status [--json]",
                 "health t                  | unexpected argument t",
-                "wait-healthy --timeout x  | --timeout needs seconds, not x",
+                "wait-healthy --timeout x  | --timeout needs seconds or a time such as 2m, not x",
                 "why t                     | why needs the number of a partition",
                 "why t x                   | why needs the number of a partition, not x",
                 "start                     | start needs the id of a node (101 102 103 104 1); usage: SCRIPT start N",
