@@ -10,12 +10,21 @@ import io.tidemark.broker.app.BrokerCluster;
 import io.tidemark.broker.app.GroupClients;
 import io.tidemark.broker.controllers.QuorumPort;
 import io.tidemark.broker.net.Caller;
+import io.tidemark.broker.net.ListenerSecurity;
 import io.tidemark.broker.net.LogLines;
 import io.tidemark.broker.net.RawClient;
 import io.tidemark.broker.net.SampleRequests;
 import io.tidemark.broker.security.access.AuditLog;
+import io.tidemark.broker.security.login.ListenerValues;
+import io.tidemark.broker.security.login.Principals;
+import io.tidemark.config.Listener;
 import io.tidemark.config.SchemaRegistryConfig;
+import io.tidemark.config.SecurityConfig;
+import io.tidemark.config.SecurityProtocol;
+import io.tidemark.console.http.Request;
+import io.tidemark.console.login.Entrance;
 import io.tidemark.model.metadata.BackupOrder;
+import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.MirrorOrder;
 import io.tidemark.model.metadata.OwnResource;
@@ -24,6 +33,7 @@ import io.tidemark.model.metadata.QuorumReply;
 import io.tidemark.node.OwnAdmin;
 import io.tidemark.schema.RecordedRegistry;
 import java.lang.reflect.Method;
+import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,9 +41,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -100,6 +112,37 @@ class AuditTest {
         Awaitility.await(Arrays.toString(values))
                 .pollDelay(Duration.ZERO)
                 .until(() -> !lines(values).isEmpty());
+    }
+
+    @Test
+    void consoleWithoutSaslLogsEachTlsSessionOnce() throws Exception {
+        ListenerValues values =
+                ListenerValues.of("WEB", SecurityProtocol.SSL, new SecurityConfig(Map.of(), Optional.empty()));
+        Request request = new Request(
+                "GET",
+                List.of(),
+                Map.of(),
+                new byte[0],
+                null,
+                InetAddress.getByName("127.0.0.9"),
+                Optional.of(SSLContext.getDefault().createSSLEngine().getSession()));
+        try (AuditLog audit = AuditLog.open(9)) {
+            ListenerSecurity rules = new ListenerSecurity(
+                    values,
+                    new Principals(values),
+                    null,
+                    null,
+                    false,
+                    chain -> false,
+                    () -> true,
+                    ListenerSecurity.Deadlines.USUAL,
+                    audit);
+            Entrance entrance = new Entrance(
+                    new Listener("WEB", SecurityProtocol.SSL, "", 0), Optional.of(rules), ClusterImage.EMPTY::access);
+            entrance.caller(request);
+            entrance.caller(request);
+        }
+        assertThat(lines("login", "127.0.0.9", "tidemark-console")).hasSize(1);
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.tidemark.console.login;
 
 import com.google.common.base.Strings;
 import com.google.common.base.Ticker;
+import com.google.common.collect.MapMaker;
 import io.tidemark.broker.net.Caller;
 import io.tidemark.broker.net.ListenerSecurity;
 import io.tidemark.broker.security.login.Login;
@@ -14,12 +15,15 @@ import io.tidemark.model.metadata.ScramKeys;
 import io.tidemark.model.metadata.ScramUser;
 import io.tidemark.node.Complaints;
 import io.tidemark.tls.NodeName;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLSession;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.auth.PlaintextAuthenticationContext;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
@@ -47,6 +51,10 @@ public final class Entrance {
     private final FailedLogins failures = new FailedLogins(Ticker.systemTicker());
     private final Complaints complaints = new Complaints();
 
+    /** The TLS sessions that have their line in the audit log. Without SASL, the handshake is the login. */
+    private final Set<SSLSession> noted =
+            Collections.newSetFromMap(new MapMaker().weakKeys().makeMap());
+
     /** @param security empty for a plain listener */
     public Entrance(Listener listener, Optional<ListenerSecurity> security, Supplier<AccessState> access) {
         this.listener = listener;
@@ -60,6 +68,9 @@ public final class Entrance {
                 ? sessions.find(request.token())
                 : Optional.of(
                         security.map(rules -> withoutLogin(rules, request)).orElse(KafkaPrincipal.ANONYMOUS));
+        if (!listener.protocol().logsIn()) {
+            request.tls().filter(noted::add).ifPresent(first -> note(request, principal.orElseThrow(), "TLS"));
+        }
         return principal.map(known -> new Caller(
                 known,
                 request.address(),
