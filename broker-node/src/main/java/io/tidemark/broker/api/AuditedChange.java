@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
+import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
@@ -326,8 +327,18 @@ final class AuditedChange {
     private void alterUserScramCredentials(
             AlterUserScramCredentialsRequestData request, AlterUserScramCredentialsResponseData response) {
         response.results().forEach(row -> outcome(row.user(), row.errorCode()));
-        request.deletions().forEach(row -> line(row.name(), "user:" + row.name(), "delete a credential"));
-        request.upsertions().forEach(row -> line(row.name(), "user:" + row.name(), "set a credential"));
+        request.deletions()
+                .forEach(row -> line(
+                        row.name(),
+                        "user:" + row.name(),
+                        "delete a credential for "
+                                + ScramMechanism.fromType(row.mechanism()).mechanismName()));
+        request.upsertions()
+                .forEach(row -> line(
+                        row.name(),
+                        "user:" + row.name(),
+                        "set a credential for "
+                                + ScramMechanism.fromType(row.mechanism()).mechanismName()));
     }
 
     private void alterClientQuotas(AlterClientQuotasRequestData request, AlterClientQuotasResponseData response) {

@@ -47,8 +47,9 @@ record AuditedRights(Rights rights, AuditLog log, AuthorizableRequestContext req
     }
 
     private boolean noted(boolean allowed, AclOperation operation, ResourceType type, String name) {
-        boolean uses = operation == AclOperation.READ
-                || operation == AclOperation.WRITE
+        // A check by the console reads nothing yet, and the request that follows it has its own line.
+        boolean uses = request.requestType() != ApiKeys.ENVELOPE.id
+                        && (operation == AclOperation.READ || operation == AclOperation.WRITE)
                 || operation == AclOperation.CLUSTER_ACTION;
         if (!allowed || (uses && connection.isFirstUse(request.requestType(), type, name))) {
             String resource = type == ResourceType.CLUSTER ? "cluster" : Ascii.toLowerCase(type.name()) + ":" + name;
