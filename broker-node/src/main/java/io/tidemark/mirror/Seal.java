@@ -1,6 +1,5 @@
 package io.tidemark.mirror;
 
-import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import io.tidemark.model.metadata.CopyState;
 import io.tidemark.model.metadata.Mirror;
@@ -9,7 +8,6 @@ import io.tidemark.model.metadata.MirrorView;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -33,17 +31,26 @@ public record Seal(Site source, String by) implements Fence {
         order(mirror, topics.stream().map(MirrorView.Topic::sourceId), false);
     }
 
-    /** Unseals the topics whose copies were deleted after the switch. */
-    void liftWithoutCopy(Mirror mirror, MirrorView local) throws IOException {
-        Set<String> present = Set.copyOf(Lists.transform(local.topics(), MirrorView.Topic::name));
+    /**
+     * Unseals the topics whose copies were deleted after the switch. Returns the names of those that stay sealed, because
+     * a local topic outside the mirror has that name and takes writes.
+     */
+    List<String> liftWithoutCopy(Mirror mirror, MirrorView local) throws IOException {
+        Map<String, MirrorView.Topic> present = Maps.uniqueIndex(local.topics(), MirrorView.Topic::name);
+        List<MirrorView.Topic> sealed = source.view().topics().stream()
+                .filter(topic -> topic.mode() == CopyState.Mode.SEALED && mirror.matches(topic.name()))
+                .toList();
         order(
                 mirror,
-                source.view().topics().stream()
-                        .filter(topic -> topic.mode() == CopyState.Mode.SEALED
-                                && mirror.matches(topic.name())
-                                && !present.contains(topic.name()))
+                sealed.stream()
+                        .filter(topic -> !present.containsKey(topic.name()))
                         .map(MirrorView.Topic::id),
                 false);
+        return sealed.stream()
+                .map(MirrorView.Topic::name)
+                .filter(name ->
+                        present.containsKey(name) && present.get(name).mirror().isEmpty())
+                .toList();
     }
 
     private void order(Mirror mirror, Stream<String> topicIds, boolean sealed) throws IOException {

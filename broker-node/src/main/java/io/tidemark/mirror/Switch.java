@@ -253,7 +253,11 @@ public final class Switch {
         if (!mirror.fence().isEmpty()) {
             patience.until(() -> fence.lift(mirror, local.topics()));
             if (fence instanceof Seal seal) {
-                patience.until(() -> seal.liftWithoutCopy(mirror, local.view()));
+                for (String topic : patience.get(() -> seal.liftWithoutCopy(mirror, local.view()))) {
+                    steps.accept("warning: " + topic
+                            + " stays sealed at the source, because this cluster has another topic of that name;"
+                            + " to go back, delete that one, and run 'tidemark mirror unseal' at the source");
+                }
             }
             local.enter(Phase.COPYING, local.step(Kind.FENCE_LIFTED));
         }

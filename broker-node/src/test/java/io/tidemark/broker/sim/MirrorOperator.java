@@ -40,6 +40,9 @@ final class MirrorOperator {
     /** True from the first attempt at a rejoin until the twins have changed roles. */
     private boolean rejoining;
 
+    /** True once the tool has warned of a topic that stays sealed at the source. */
+    private boolean toldToUnseal;
+
     private boolean hasSwitched;
     private String unfinished = "the mirror has not started";
     private String lastError = "none";
@@ -95,6 +98,11 @@ final class MirrorOperator {
                 return;
             }
         }
+        if (toldToUnseal && work.source instanceof TidemarkSide twin) {
+            twin.sim.topics().stream()
+                    .filter(topic -> topic.mode() == CopyState.Mode.SEALED)
+                    .forEach(topic -> unseal(twin, topic));
+        }
         boolean due = sim.faultsGoOn()
                 && sim.queue().now() >= switchesFrom
                 && !work.partitions(work.copy).isEmpty();
@@ -113,16 +121,20 @@ final class MirrorOperator {
 
     /** Deletes a topic that only the old source has, because its twin may create that name (M5). It may be sealed. */
     private void removeOrphan(TopicState topic) {
-        MetadataRecord.SealOrdered seal = work.copy.image().mirrors().seal(topic.id());
         if (topic.mode() == CopyState.Mode.SEALED) {
-            topic.partitions().forEach(one -> work.checks.of(one.id()).fencedAt = Long.MAX_VALUE);
-            MirrorOrder unseal = new MirrorOrder.Seal(
-                    seal.by(), seal.version() + 1, List.of(topic.id().toString()), false);
-            work.copy.quorum.submit(new QuorumCommand.OrderMirror(unseal, "operator"));
+            unseal(work.copy, topic);
         } else {
             work.copy.delete(topic.name());
         }
         later();
+    }
+
+    private void unseal(TidemarkSide side, TopicState topic) {
+        MetadataRecord.SealOrdered seal = side.image().mirrors().seal(topic.id());
+        topic.partitions().forEach(one -> work.checks.of(one.id()).fencedAt = Long.MAX_VALUE);
+        MirrorOrder order = new MirrorOrder.Seal(
+                seal.by(), seal.version() + 1, List.of(topic.id().toString()), false);
+        side.quorum.submit(new QuorumCommand.OrderMirror(order, "operator"));
     }
 
     private void afterSwitch(Mirror mirror) {
@@ -235,6 +247,7 @@ final class MirrorOperator {
     }
 
     private void note(String line) {
+        toldToUnseal |= line.contains("mirror unseal");
         sim.trace().note("tool says", line);
     }
 }

@@ -36,6 +36,14 @@ class MirrorSeedsTest {
                 .contains("offset copied", "producer changes sides", "transaction from before the fork ends");
     }
 
+    /** A copy is deleted and created again before the undo. The operator unseals its original only if the tool says so. */
+    @Test
+    void anUndoNamesTheTopicThatStaysSealed() {
+        try (ErrorLog errors = new ErrorLog()) {
+            assertThat(errors.watch(Mix.MIRRORS_FROM + 235).run(0).breach()).isNull();
+        }
+    }
+
     /** The drivers and the commands run on threads of their own. */
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2, 3})
