@@ -292,6 +292,9 @@ final class ReplicaChecks {
             checks.restores().uncleanElection(host.id());
             // Its log may continue with batches that an earlier election lost: from now on they are exposed again.
             one.exposedTo = Math.min(one.exposedTo, history.end());
+        } else if (history.mirrored != null && checks.restores().mayLack(process.id(), host.id())) {
+            // A snapshot from before a rewind brings the cut records back.
+            one.exposedTo = Math.min(one.exposedTo, history.end());
         }
         if (epoch > history.leaderEpoch()) {
             history.led(process, epoch, LeaderProbe.storedLogStart(replica));
