@@ -33,6 +33,9 @@ final class OffsetCopier {
 
         /** The offset of the last row that the coordinator has taken. After a switch it is only renewed. */
         long copied = -1;
+
+        /** The leader epoch of the partition's last rewind, at which the tool may have lowered the group's offset. */
+        int rewoundEpoch;
     }
 
     private final Map<String, Map<PartitionId, Position>> positions = new HashMap<>();
@@ -113,6 +116,10 @@ final class OffsetCopier {
             position.loweredFrom = Math.max(position.loweredFrom, position.atSource);
         }
         position.atSource = offset.offset();
+        if (position.rewoundEpoch != state.copy().rewoundEpoch()) {
+            position.rewoundEpoch = state.copy().rewoundEpoch();
+            position.taken = null;
+        }
         // A consumer would wait for a leader of a higher epoch (M11). The epoch of a clamped offset is unknown.
         int epoch = offset.offset() <= limit && offset.leaderEpoch() < state.leaderEpoch() ? offset.leaderEpoch() : -1;
         Row row = new Row(

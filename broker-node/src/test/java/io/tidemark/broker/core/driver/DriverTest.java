@@ -148,6 +148,14 @@ class DriverTest {
     }
 
     @Test
+    void offsetThatARewindHasLoweredIsCopiedAgain() {
+        copied(90);
+        copy.offsets.put("g", 80L);
+        order(new MirrorOrder.Rewind("old", version(), List.of(new MirrorOrder.CutBack("in", 0, 80)), List.of()));
+        assertThat(copied(90)).isEqualTo(90);
+    }
+
+    @Test
     void offsetsOfAnotherTopicOrClusterAreNotCopied() {
         source.clusterId = "other";
         assertThat(copied(5)).isNull();
