@@ -2,10 +2,6 @@ package io.tidemark.quorum.core;
 
 import static io.tidemark.quorum.core.MirrorChange.require;
 
-import com.google.common.base.Strings;
-import com.google.common.collect.Iterables;
-import com.google.common.collect.ListMultimap;
-import com.google.common.collect.Multimaps;
 import io.tidemark.model.WallTime;
 import io.tidemark.model.metadata.Acl;
 import io.tidemark.model.metadata.BackupOrder;
@@ -26,7 +22,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.UUID;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -47,15 +43,15 @@ final class MirrorRewinds {
     private final Seeded aclIds;
 
     /** The ACLs of topics, by the name or prefix in them. */
-    private final ListMultimap<String, Acl> acls;
+    private final Map<String, List<Acl>> acls;
 
     MirrorRewinds(MirrorChange change) {
         this.change = change;
         // A rejoin draws the id of its mirror from the same number, and that id would mark an ACL as copied.
         this.aclIds = new Seeded(~change.context.random());
-        this.acls = Multimaps.index(
-                Iterables.filter(change.image.access().acls().values(), acl -> acl.resourceType() == Acl.TOPIC),
-                Acl::name);
+        this.acls = change.image.access().acls().values().stream()
+                .filter(acl -> acl.resourceType() == Acl.TOPIC)
+                .collect(Collectors.groupingBy(Acl::name));
     }
 
     void rewind(MirrorOrder.Rewind order) {
@@ -102,8 +98,8 @@ final class MirrorRewinds {
 
     /** Repeats the ACLs that the new name would escape. Else an ACL for a prefix could open the records to a denied user. */
     private void keepAcls(String before, String after) {
-        IntStream.rangeClosed(Strings.commonPrefix(before, after).length(), before.length())
-                .mapToObj(length -> acls.get(before.substring(0, length)))
+        IntStream.rangeClosed(1, before.length())
+                .mapToObj(length -> acls.getOrDefault(before.substring(0, length), List.of()))
                 .flatMap(List::stream)
                 .filter(acl ->
                         acl.patternType() == Acl.LITERAL ? before.equals(acl.name()) : !after.startsWith(acl.name()))
@@ -111,8 +107,7 @@ final class MirrorRewinds {
                         Acl.TOPIC, after, Acl.LITERAL, acl.principal(), acl.host(), acl.operation(), acl.permission()))
                 .distinct()
                 .filter(acl -> !change.image.access().contains(acl))
-                .forEach(acl ->
-                        change.records.add(new MetadataRecord.AclCreated(new UUID(aclIds.next(), aclIds.next()), acl)));
+                .forEach(acl -> change.records.add(MetadataRecord.AclCreated.of(aclIds.next(), aclIds.next(), acl)));
     }
 
     private String freeName(String topic) {

@@ -16,9 +16,7 @@ import io.tidemark.model.metadata.MirroredTopic;
 import io.tidemark.model.metadata.QuorumReply;
 import io.tidemark.model.metadata.TopicState;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.UUID;
 import java.util.stream.Collectors;
 
 /**
@@ -121,18 +119,18 @@ final class TwinDecisions {
     static QuorumReply adoptAcls(MirrorChange change) {
         change.requirePhase(Phase.COPYING);
         MirrorScope scope = new MirrorScope(change.image, change.mirror);
-        Set<Long> mirrors = change.image.mirrors().all().stream()
+        Set<Acl> owned = change.image.mirrors().all().stream()
                 .filter(one -> !one.phase().switched())
-                .map(Mirror::id)
+                .flatMap(one -> one.aclsIn(change.image.access()).stream())
                 .collect(Collectors.toSet());
         Seeded ids = new Seeded(change.context.random());
-        for (Map.Entry<UUID, Acl> one : change.image.access().acls().entrySet()) {
-            if (!mirrors.contains(one.getKey().getMostSignificantBits()) && scope.includes(one.getValue())) {
+        for (Acl acl : change.image.access().acls().values()) {
+            if (!owned.contains(acl) && scope.includes(acl)) {
                 if (change.records.size() >= ADOPTION_RECORDS) {
                     return new QuorumReply.Refused(ErrorCode.UNFINISHED, "the ACLs need a further entry");
                 }
-                change.records.add(change.image.access().removalOf(one.getValue()));
-                change.records.add(change.mirror.creationOf(one.getValue(), ids.next()));
+                change.records.add(change.image.access().removalOf(acl));
+                change.records.add(change.mirror.creationOf(acl, ids.next()));
             }
         }
         return new QuorumReply.Done();

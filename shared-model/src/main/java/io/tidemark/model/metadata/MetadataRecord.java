@@ -127,7 +127,12 @@ public sealed interface MetadataRecord {
     record ProducerIdsAllocated(int brokerId, long brokerEpoch, long nextProducerId) implements MetadataRecord {}
 
     /** Adds an ACL (U3.7). This record and the following ones need {@link MetadataLevel#ACCESS}. */
-    record AclCreated(UUID id, Acl acl) implements MetadataRecord {}
+    record AclCreated(UUID id, Acl acl) implements MetadataRecord {
+        /** Takes the two halves of the id, for a core that draws them from its seed. */
+        public static AclCreated of(long high, long low, Acl acl) {
+            return new AclCreated(new UUID(high, low), acl);
+        }
+    }
 
     /** Removes an ACL. The record repeats the ACL, so that the log alone says which right was removed. */
     record AclRemoved(UUID id, Acl acl) implements MetadataRecord {}
