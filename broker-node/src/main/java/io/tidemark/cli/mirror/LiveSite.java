@@ -24,6 +24,7 @@ import io.tidemark.model.metadata.MirrorScope;
 import io.tidemark.model.metadata.MirrorStatus;
 import io.tidemark.model.metadata.MirrorView;
 import io.tidemark.model.metadata.OwnResource;
+import io.tidemark.node.KafkaAcls;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.Comparator;
@@ -162,14 +163,7 @@ final class LiveSite implements Site, AutoCloseable {
             return List.of();
         }
         return Sets.difference(acls().orElse(Set.of()), copy.acls().orElse(Set.of())).stream()
-                .map(acl -> new Acl(
-                        acl.pattern().resourceType().code(),
-                        acl.pattern().name(),
-                        acl.pattern().patternType().code(),
-                        acl.entry().principal(),
-                        acl.entry().host(),
-                        acl.entry().operation().code(),
-                        acl.entry().permissionType().code()))
+                .map(KafkaAcls::of)
                 .filter(new MirrorScope(mirror.view(), mirror.mirror())::includes)
                 .map(Acl::toString)
                 .sorted()

@@ -12,6 +12,7 @@ import io.tidemark.cli.common.Group;
 import io.tidemark.model.EpochAndOffset;
 import io.tidemark.model.metadata.Acl;
 import io.tidemark.model.metadata.QuotaEntity;
+import io.tidemark.node.KafkaAcls;
 import io.tidemark.node.KafkaIds;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -264,14 +265,7 @@ final class AdminSource implements SourceCluster, AutoCloseable {
                         "ACLs")
                 .orElse(List.of())
                 .stream()
-                .map(acl -> new Acl(
-                        acl.pattern().resourceType().code(),
-                        acl.pattern().name(),
-                        acl.pattern().patternType().code(),
-                        acl.entry().principal(),
-                        acl.entry().host(),
-                        acl.entry().operation().code(),
-                        acl.entry().permissionType().code()))
+                .map(KafkaAcls::of)
                 .toList();
     }
 
