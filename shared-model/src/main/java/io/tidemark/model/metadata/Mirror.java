@@ -45,7 +45,7 @@ public record Mirror(
             "__cluster_metadata",
             "__remote_log_metadata");
 
-    /** Where a mirror stands. Records store the ordinal. */
+    /** The phases of a mirror. Records store the ordinal. */
     public enum Phase {
         COPYING,
         /** A planned switch runs. Records are still copied. */

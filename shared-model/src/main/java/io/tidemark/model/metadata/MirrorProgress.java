@@ -23,7 +23,7 @@ public record MirrorProgress(
         Stop stop) {
 
     /**
-     * What the leader has learnt from the source. Another leader inherits only the {@link MirroredTopic.Finding}.
+     * The leader's view of the source. Another leader inherits only the {@link MirroredTopic.Finding}.
      *
      * @param highWatermark the source's; -1 until the source has confirmed that the logs do not diverge
      * @param pendingStart a log start offset of the source that the copy has yet to adopt, or -1 (M13)
