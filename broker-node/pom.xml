@@ -553,7 +553,7 @@
             </configuration>
           </execution>
           <execution>
-            <!-- Only "tidemark backup" gets these jars. Nodes would keep them all open, and the JUnit library needs none. -->
+            <!-- SdkLoader loads these jars for the first bucket. Nodes would keep them all open, and the JUnit library needs none. -->
             <id>lib-s3</id>
             <phase>package</phase>
             <goals>

@@ -161,7 +161,6 @@ fetch_libraries() {
 }
 
 # Sets CLASS_PATH to the jars of a node. If TIDEMARK_CLASSPATH is set, uses that; otherwise builds outdated jars first.
-# S3_JARS has the further jars for stores in S3.
 require_class_path() {
   if [[ -n ${TIDEMARK_CLASSPATH:-} ]]; then
     CLASS_PATH=$TIDEMARK_CLASSPATH
@@ -174,13 +173,11 @@ require_class_path() {
     # No archive can hold picocli's classes, so its jar is the first to be searched.
     [[ ! -d $ROOT/runtime ]] || CLASS_PATH=$(LC_ALL=C && jars=("$ROOT"/lib/{picocli,}*.jar) && IFS=: && echo "${jars[*]}")
     CLASS_ARCHIVES=$ROOT/archives
-    S3_JARS=$ROOT/lib/s3/'*'
     return
   fi
   # To stderr, because the output of the caller may be JSON.
   [[ -n ${TIDEMARK_BUILT:-} ]] || "$ROOT/scripts/dev/build.sh" >&2 || exit 1
   CLASS_ARCHIVES=$ROOT/broker-node/target
-  S3_JARS=$ROOT/broker-node/target/lib/s3/'*'
   CLASS_PATH=$ROOT/broker-node/target/broker-node-$(own_version).jar:$ROOT/broker-node/target/lib/'*'
 }
 

@@ -21,9 +21,9 @@ final class Locations {
 
     private Locations() {}
 
-    static Store open(String location, boolean create) throws StoreException {
+    static Store open(String location, boolean create, Patience patience) throws StoreException {
         return location.startsWith("s3:")
-                ? bucket(location, System.getenv(), Patience.USUAL)
+                ? bucket(location, System.getenv(), patience)
                 : DirectoryStore.open(directory(location), create);
     }
 
@@ -33,12 +33,7 @@ final class Locations {
         if (location.length() > LONGEST_URL || !url.matches()) {
             throw malformed();
         }
-        try {
-            return S3Store.open(url.group(1), url.group(2), environment, patience);
-        } catch (NoClassDefFoundError e) {
-            throw new StoreException(
-                    Kind.INVALID, "S3 needs the jars of the folder lib/s3. Add them to the class path.", e);
-        }
+        return SdkLoader.open(url.group(1), url.group(2), environment, patience);
     }
 
     private static Path directory(String location) throws StoreException {

@@ -13,6 +13,7 @@ import java.util.concurrent.ThreadLocalRandom;
  */
 record Patience(Duration silence, Duration retrying) {
     static final Patience USUAL = new Patience(Duration.ofSeconds(30), Duration.ofSeconds(60));
+    static final Patience BROKER = new Patience(Duration.ofSeconds(10), Duration.ofSeconds(1));
 
     /** An attempt may take {@link #silence} longer for every so many bytes. */
     private static final long BYTES_PER_SILENCE = 8 << 20;

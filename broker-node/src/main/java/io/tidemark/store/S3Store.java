@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -64,8 +65,10 @@ final class S3Store implements Store {
     }
 
     /** Asks the server once, so that a wrong setting shows at once. Some servers would create a mistyped bucket at a put. */
-    static Store open(String bucket, String prefix, Map<String, String> environment, Patience patience)
+    static Store open(
+            String bucket, String prefix, Map<String, String> environment, Duration silence, Duration retrying)
             throws StoreException {
+        Patience patience = new Patience(silence, retrying);
         S3Store store = new S3Store(bucket, prefix, new S3Settings(environment), patience);
         try {
             store.page("", null, 1, patience.atFirst());

@@ -2,6 +2,7 @@ package io.tidemark.store;
 
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 
 /**
  * A directory or a part of a bucket that holds named files, such as those of backups. It offers only what every S3
@@ -17,12 +18,22 @@ public interface Store extends AutoCloseable {
 
     /** Opens a store that exists. The location is a path, {@code file:///path} or {@code s3://bucket/prefix}. */
     static Store open(String location) throws StoreException {
-        return Locations.open(location, false);
+        return Locations.open(location, false, Patience.USUAL);
     }
 
     /** Opens a store, and creates its directory if the parent exists. It never creates a bucket. */
     static Store openOrCreate(String location) throws StoreException {
-        return Locations.open(location, true);
+        return Locations.open(location, true, Patience.USUAL);
+    }
+
+    /** Like {@link #open}, but calls to a bucket fail sooner: a broker retries by itself, and reports the reason meanwhile. */
+    static Store openForBroker(String location) throws StoreException {
+        return Locations.open(location, false, Patience.BROKER);
+    }
+
+    /** Opens a bucket with these variables {@code AWS_*} in place of those of the process. */
+    static Store openBucket(String location, Map<String, String> environment) throws StoreException {
+        return Locations.bucket(location, environment, Patience.USUAL);
     }
 
     /**

@@ -31,7 +31,7 @@ public final class StoreException extends IOException {
         this.kind = kind;
     }
 
-    static StoreException noFile(Store store, String name) {
+    public static StoreException noFile(Store store, String name) {
         return new StoreException(Kind.NO_FILE, "The file " + name + " is missing in " + store.location() + ".");
     }
 
