@@ -102,6 +102,8 @@ class ArchitectureTest {
             "core.mirror",
             "core.transaction",
             "core.share",
+            "core.tier",
+            "storage.remote",
             "storage.directory",
             "storage.log",
             "storage.io");

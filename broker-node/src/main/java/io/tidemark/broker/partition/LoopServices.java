@@ -4,6 +4,7 @@ import io.tidemark.broker.latency.LoopWatch;
 import io.tidemark.broker.partition.traffic.Tally;
 import io.tidemark.broker.storage.directory.LogDirectory;
 import io.tidemark.broker.storage.log.LogName;
+import io.tidemark.broker.storage.remote.RemoteStore;
 import io.tidemark.model.MonoTime;
 import io.tidemark.model.PartitionId;
 import java.util.concurrent.Executor;
@@ -66,6 +67,9 @@ public interface LoopServices {
 
     /** Returns null if this loop cannot copy from other clusters. */
     Sources sources();
+
+    /** Returns the store of the tier; null if this broker has none. */
+    RemoteStore store();
 
     TransactionLinks transactions();
 

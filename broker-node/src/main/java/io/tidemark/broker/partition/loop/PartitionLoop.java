@@ -17,6 +17,7 @@ import io.tidemark.broker.storage.directory.Removal;
 import io.tidemark.broker.storage.log.LogName;
 import io.tidemark.broker.storage.log.OpenedLog;
 import io.tidemark.broker.storage.log.TopicSettings;
+import io.tidemark.broker.storage.remote.RemoteStore;
 import io.tidemark.model.MonoTime;
 import io.tidemark.model.PartitionId;
 import io.tidemark.node.MonoClock;
@@ -136,6 +137,7 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
     private LoopWatch stalls = LoopWatch.none();
     private volatile TransactionLinks transactions;
     private volatile Sources sources;
+    private volatile RemoteStore store;
     private volatile Waker waker = new ByHand();
     private volatile Thread thread;
     private long nextToken;
@@ -189,6 +191,16 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
     @Override
     public Sources sources() {
         return sources;
+    }
+
+    /** Must be called before a tiered partition receives metadata. May be called on any thread. */
+    public void store(RemoteStore ofTier) {
+        this.store = ofTier;
+    }
+
+    @Override
+    public RemoteStore store() {
+        return store;
     }
 
     public void waker(Waker host) {
