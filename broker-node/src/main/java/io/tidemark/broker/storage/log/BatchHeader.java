@@ -150,7 +150,7 @@ public record BatchHeader(
     }
 
     /** The largest timestamp of the records, ms; -1 for an empty batch, whose header may keep one for its producer. */
-    long newestRecordMs() {
+    public long newestRecordMs() {
         return count == 0 ? -1 : maxTimestamp;
     }
 

@@ -1,0 +1,149 @@
+package io.tidemark.broker.storage.remote;
+
+import io.tidemark.broker.storage.log.ProducerStates;
+import io.tidemark.model.Check;
+import io.tidemark.model.EpochHistory;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongSupplier;
+
+/**
+ * Makes the manifest of the next commit from the current one. It reads only the pages whose objects change, and writes
+ * nothing itself. Not thread-safe.
+ */
+public final class ManifestEdit {
+    /**
+     * @param pages the new pages, which the caller writes before the manifest
+     * @param dropped the files that are dead once the commit has taken effect, with the former manifest (H12)
+     */
+    public record Result(Manifest manifest, List<Page> pages, List<RemoteName> dropped) {}
+
+    private final Page.Source source;
+
+    /** The unchanged pages, and the objects that are in none of them, in the order of their offsets. */
+    private final List<Span> spans = new ArrayList<>();
+
+    private final List<RemoteName> added = new ArrayList<>();
+    private final List<RemoteName> dropped = new ArrayList<>();
+    private long start;
+    private long end;
+    private ProducerStates producers = new ProducerStates();
+    private EpochHistory epochs = EpochHistory.EMPTY;
+    private Compacted compacted = Compacted.NEVER;
+
+    /** Begins the first manifest of a partition at this offset. */
+    public ManifestEdit(long start) {
+        this.source = null;
+        this.start = start;
+        this.end = start;
+    }
+
+    public ManifestEdit(Manifest current, Page.Source source) {
+        this.source = source;
+        this.start = current.start();
+        this.end = current.end();
+        this.producers = current.producers();
+        this.epochs = current.epochs();
+        this.compacted = current.compacted();
+        spans.addAll(current.pages());
+        spans.addAll(current.objects());
+        dropped.add(current.name());
+    }
+
+    /** Adds an object at the end. If there is no other one, it may also begin below the start. */
+    public void append(RemoteObject object) {
+        spans.add(object);
+        added.add(object.name());
+        end = object.end();
+    }
+
+    /** Sets the producers and leader epochs at the new end. Epochs that begin there or later are left out. */
+    public void endsWith(ProducerStates producersAtEnd, EpochHistory history) {
+        producers = producersAtEnd;
+        epochs = history;
+    }
+
+    public void compacted(Compacted state) {
+        compacted = state;
+    }
+
+    /** Raises the start, and drops the objects below it. An offset above the end raises the end too. */
+    public void dropBelow(long offset) throws IOException {
+        start = Math.max(start, offset);
+        end = Math.max(end, start);
+        openPages(0, start);
+        drop(spans.subList(0, Span.indexFrom(spans, start)));
+    }
+
+    /** Puts an object in the place of those that have exactly its offsets. */
+    public void replace(RemoteObject object) throws IOException {
+        openPages(object.first(), object.end());
+        List<Span> originals =
+                spans.subList(Span.indexFrom(spans, object.first()), Span.indexFrom(spans, object.end()));
+        Check.that(Span.cover(originals, object.first(), object.end()), "an object replaces whole objects");
+        drop(originals);
+        originals.add(object);
+        added.add(object.name());
+    }
+
+    /** Replaces each page by its objects if one of them ends above {@code from} and at or below {@code to}. */
+    private void openPages(long from, long to) throws IOException {
+        for (int i = Span.indexFrom(spans, from);
+                i < spans.size() && spans.get(i).first() < to;
+                i++) {
+            if (spans.get(i) instanceof Page.Ref page) {
+                List<RemoteObject> objects = source.page(page).objects();
+                if (objects.get(0).end() <= to) {
+                    spans.remove(i);
+                    spans.addAll(i, objects);
+                    dropped.add(page.name());
+                }
+            }
+        }
+    }
+
+    private void drop(List<Span> objects) {
+        objects.forEach(object -> dropped.add(((RemoteObject) object).name()));
+        objects.clear();
+    }
+
+    /** @param random gives the random part of each new name */
+    public Result finish(
+            long commit, int leaderEpoch, LongSupplier random, Manifest.Topic topic, long nowMs, RemoteSizes sizes) {
+        // A sweep may already have deleted an object with an earlier number (H6).
+        Check.that(added.stream().allMatch(name -> name.commit() == commit), "a commit adds only its own objects");
+        List<Page.Ref> refs = new ArrayList<>();
+        List<Page> pages = new ArrayList<>();
+        List<RemoteObject> loose = new ArrayList<>();
+        for (Span span : spans) {
+            if (span instanceof RemoteObject object) {
+                loose.add(object);
+            }
+            while (loose.size() > (span instanceof Page.Ref ? 0 : sizes.manifestObjects())) {
+                List<RemoteObject> oldest = loose.subList(0, Math.min(loose.size(), sizes.manifestObjects() / 2));
+                Page page = new Page(new RemoteName(RemoteName.Kind.PAGE, commit, random.getAsLong()), oldest);
+                pages.add(page);
+                refs.add(page.ref());
+                oldest.clear();
+            }
+            if (span instanceof Page.Ref page) {
+                refs.add(page);
+            }
+        }
+        RemoteName name = RemoteName.manifest(commit, random.getAsLong());
+        Manifest manifest = new Manifest(
+                name,
+                leaderEpoch,
+                nowMs,
+                topic,
+                start,
+                end,
+                refs,
+                loose,
+                producers,
+                epochs.truncateFromEnd(end),
+                compacted);
+        return new Result(manifest, pages, List.copyOf(dropped));
+    }
+}

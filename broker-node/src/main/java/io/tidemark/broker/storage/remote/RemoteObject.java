@@ -1,0 +1,43 @@
+package io.tidemark.broker.storage.remote;
+
+import com.google.common.io.ByteArrayDataOutput;
+import io.tidemark.model.Check;
+import java.nio.ByteBuffer;
+
+/**
+ * Describes an object in a manifest or a page. The file has {@code bytes} of batches, and then its {@link Footer}.
+ *
+ * @param firstTimestamp the largest timestamp of the first batch that has one, ms; -1 if none has
+ * @param agesFromMs the time from which retention counts the object's age (G2.1)
+ */
+public record RemoteObject(
+        RemoteName name,
+        long first,
+        long end,
+        long firstTimestamp,
+        long maxTimestamp,
+        long agesFromMs,
+        int bytes,
+        int footerBytes)
+        implements Span {
+    public RemoteObject {
+        Check.that(bytes > 0 && footerBytes > 0, "an object has batches and a footer");
+    }
+
+    /** The size that a listing shows. */
+    public long fileBytes() {
+        return (long) bytes + footerBytes;
+    }
+
+    void write(ByteArrayDataOutput out) {
+        Frame.writeLongs(out, name.commit(), name.random(), first, end, firstTimestamp, maxTimestamp, agesFromMs);
+        out.writeInt(bytes);
+        out.writeInt(footerBytes);
+    }
+
+    static RemoteObject read(ByteBuffer in) {
+        RemoteName name = Frame.name(in, RemoteName.Kind.OBJECT);
+        return new RemoteObject(
+                name, in.getLong(), in.getLong(), in.getLong(), in.getLong(), in.getLong(), in.getInt(), in.getInt());
+    }
+}
