@@ -35,6 +35,7 @@ public final class Keys {
         add(Set.of(NodeRole.BROKER), logs());
         add(Set.of(NodeRole.BROKER), connections());
         add(Set.of(NodeRole.BROKER), TransactionKeys.rows());
+        add(Set.of(NodeRole.BROKER), TierConfig.rows());
         add(Set.of(NodeRole.BROKER), ConsoleConfig.rows());
         add(Set.of(NodeRole.BROKER), SchemaRegistryConfig.rows());
         add(Set.of(NodeRole.BROKER), PolicyConfig.rows());

@@ -11,8 +11,6 @@ public final class TopicKeys {
     /** Begins the description of a key that is accepted and changes nothing; the reason follows. */
     public static final String NO_EFFECT = "No effect: ";
 
-    private static final String NO_TIERS = "No effect: there is no tiered storage.";
-
     private static final Map<String, String> OWN = Map.ofEntries(
             Map.entry(
                     "deletion.protection",
@@ -31,13 +29,13 @@ public final class TopicKeys {
                     "leader.replication.throttled.replicas",
                     "Replicas, as partition:broker or * for all, that send at most leader.replication.throttled.rate"
                             + " bytes per second in total."),
-            Map.entry("local.retention.bytes", NO_TIERS),
-            Map.entry("local.retention.ms", NO_TIERS),
-            Map.entry("remote.copy.lag.bytes", NO_TIERS),
-            Map.entry("remote.copy.lag.ms", NO_TIERS),
-            Map.entry("remote.log.copy.disable", NO_TIERS),
-            Map.entry("remote.log.delete.on.disable", NO_TIERS),
-            Map.entry("remote.storage.enable", "No effect: there is no tiered storage, and true is refused."),
+            Map.entry(
+                    "remote.log.copy.disable",
+                    "True stops the uploads of a tiered topic; the store's records stay readable."),
+            Map.entry(
+                    "remote.log.delete.on.disable",
+                    "True allows turning the tier off, which deletes the records that only the store has."),
+            Map.entry("remote.storage.enable", "True uploads closed segments to the store of the cold tier."),
             Map.entry("retention.ms", "Milliseconds that closed segments are kept, -1 for ever."),
             Map.entry(
                     "segment.jitter.ms",

@@ -9,11 +9,13 @@ import io.tidemark.broker.net.peer.FollowerFetchers;
 import io.tidemark.broker.net.peer.PeerSecurity;
 import io.tidemark.broker.net.peer.PeerSettings;
 import io.tidemark.broker.storage.log.LogSettings;
+import io.tidemark.broker.storage.log.TierSettings;
 import io.tidemark.broker.storage.log.TopicSettings;
 import io.tidemark.config.BrokerConfig;
 import io.tidemark.config.LogConfig;
 import io.tidemark.config.QuorumRpc;
 import io.tidemark.config.RecordConfig;
+import io.tidemark.config.TierConfig;
 import io.tidemark.tls.NodeIdentity;
 import java.util.Optional;
 import java.util.function.LongSupplier;
@@ -25,15 +27,23 @@ final class BrokerSettings {
     /** Settings of topics without a configuration of their own. */
     static TopicSettings topicDefaults(BrokerConfig config) {
         RecordConfig records = config.log().records();
+        TierConfig tier = config.tier();
         return new TopicSettings(
-                logs(config.log()),
-                records.compression(),
-                records.levels(),
-                records.timestampType().equals("LogAppendTime"),
-                records.timestampBeforeMaxMs(),
-                records.timestampAfterMaxMs(),
-                records.maxUnpackedBytes(),
-                records.cleanupPolicy());
+                        logs(config.log()),
+                        records.compression(),
+                        records.levels(),
+                        records.timestampType().equals("LogAppendTime"),
+                        records.timestampBeforeMaxMs(),
+                        records.timestampAfterMaxMs(),
+                        records.maxUnpackedBytes(),
+                        records.cleanupPolicy())
+                .withTier(new TierSettings(
+                        false,
+                        false,
+                        tier.localRetentionMs(),
+                        tier.localRetentionBytes(),
+                        tier.copyLagMs(),
+                        tier.copyLagBytes()));
     }
 
     private static LogSettings logs(LogConfig log) {

@@ -23,6 +23,7 @@ import io.tidemark.broker.storage.log.LogName;
 import io.tidemark.broker.storage.log.LogSettings;
 import io.tidemark.broker.storage.log.MemoryOffsetIndex;
 import io.tidemark.broker.storage.log.SimDisk;
+import io.tidemark.broker.storage.log.TierSettings;
 import io.tidemark.broker.storage.log.TopicSettings;
 import io.tidemark.model.MonoTime;
 import io.tidemark.model.PartitionId;
@@ -220,7 +221,8 @@ class LogMoveTest {
                         usual.maxUnpackedBytes(),
                         usual.cleanupPolicy(),
                         all,
-                        all));
+                        all,
+                        TierSettings.OFF));
         loop.ports().quotas().leader().rate(1);
         SessionClock session = new SessionClock();
         List<Boolean> served = new ArrayList<>();

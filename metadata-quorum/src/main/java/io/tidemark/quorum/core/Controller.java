@@ -77,6 +77,10 @@ public final class Controller {
             return BackupDecisions.decide(pending, ofBackup, context);
         } else if (command instanceof QuorumCommand.OrderMirror mirror) {
             return MirrorDecisions.decide(pending, mirror, context);
+        } else if (command instanceof QuorumCommand.OfTier ofTier) {
+            return TierCommits.decide(pending, ofTier);
+        } else if (command instanceof QuorumCommand.AdoptPointers adopt) {
+            return TierCommits.decide(pending, adopt);
         } else if (command instanceof QuorumCommand.MoveReplicas moves) {
             return BalancerMoves.decide(pending, moves, context);
         } else if (command instanceof QuorumCommand.RetireBroker retire) {

@@ -5,6 +5,7 @@ import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.Deletion;
 import io.tidemark.model.metadata.Protection;
 import io.tidemark.model.metadata.ThrottledReplicas;
+import io.tidemark.model.metadata.Tiering;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -28,8 +29,6 @@ final class TopicConfigRules {
             value -> oneOf(List.of("true", "false")).apply(value.toLowerCase(Locale.ROOT));
 
     private static final UnaryOperator<String> ANY_LONG = atLeast(Long.MIN_VALUE);
-    private static final UnaryOperator<String> UNLIMITED_OR_MORE = atLeast(-1);
-    private static final UnaryOperator<String> AS_WITHOUT_TIERS_OR_MORE = atLeast(-2);
 
     private static final Map<String, UnaryOperator<String>> RULES = Map.ofEntries(
             Map.entry("cleanup.policy", TopicConfigRules::cleanupPolicy),
@@ -50,8 +49,8 @@ final class TopicConfigRules {
             asForBrokers("index.interval.bytes"),
             // Kafka's key for tests: it allows smaller segments than segment.bytes does.
             Map.entry("internal.segment.bytes", between(Integer.MIN_VALUE, Integer.MAX_VALUE)),
-            Map.entry("local.retention.bytes", AS_WITHOUT_TIERS_OR_MORE),
-            Map.entry("local.retention.ms", AS_WITHOUT_TIERS_OR_MORE),
+            asForBrokers("local.retention.bytes"),
+            asForBrokers("local.retention.ms"),
             asForBrokers(MAX_COMPACTION_LAG),
             asForBrokers("max.decompressed.message.bytes"),
             asForBrokers("max.message.bytes"),
@@ -62,12 +61,11 @@ final class TopicConfigRules {
             asForBrokers(MIN_COMPACTION_LAG),
             Map.entry(ClusterImage.MIN_ISR_KEY, between(1, Integer.MAX_VALUE)),
             Map.entry("preallocate", BOOLEAN),
-            Map.entry("remote.copy.lag.bytes", UNLIMITED_OR_MORE),
-            Map.entry("remote.copy.lag.ms", UNLIMITED_OR_MORE),
-            Map.entry("remote.log.copy.disable", BOOLEAN),
-            Map.entry("remote.log.delete.on.disable", BOOLEAN),
-            // There is no tiered storage.
-            Map.entry("remote.storage.enable", value -> "false".equals(BOOLEAN.apply(value)) ? "false" : null),
+            asForBrokers("remote.copy.lag.bytes"),
+            asForBrokers("remote.copy.lag.ms"),
+            Map.entry(Tiering.COPY_DISABLE, BOOLEAN),
+            Map.entry(Tiering.DELETE_ON_DISABLE, BOOLEAN),
+            Map.entry(Tiering.ENABLE, BOOLEAN),
             Map.entry("retention.bytes", ANY_LONG),
             asForBrokers("retention.ms"),
             asForBrokers("segment.bytes"),

@@ -130,6 +130,10 @@ public final class CommandCodec {
             BackupCodec.set(builder, ofBackup);
         } else if (command instanceof QuorumCommand.OrderMirror mirror) {
             builder.setOrderMirror(MirrorOrderCodec.of(mirror));
+        } else if (command instanceof QuorumCommand.OfTier ofTier) {
+            builder.setTier(TierCodec.of(ofTier));
+        } else if (command instanceof QuorumCommand.AdoptPointers adopt) {
+            builder.setAdoptPointers(TierCodec.of(adopt));
         } else if (command instanceof QuorumCommand.MoveReplicas moves) {
             builder.setMoveReplicas(BalanceCodec.of(moves));
         } else if (command instanceof QuorumCommand.RetireBroker retire) {
@@ -206,6 +210,8 @@ public final class CommandCodec {
             case FINISH_RESTORE -> BackupCodec.command(command.getFinishRestore());
             case RESTORE_USER -> BackupCodec.command(command.getRestoreUser());
             case ORDER_MIRROR -> MirrorOrderCodec.command(command.getOrderMirror());
+            case TIER -> TierCodec.command(command.getTier());
+            case ADOPT_POINTERS -> TierCodec.command(command.getAdoptPointers());
             case MOVE_REPLICAS -> BalanceCodec.moves(command.getMoveReplicas());
             case RETIRE_BROKER ->
                 new QuorumCommand.RetireBroker(

@@ -134,6 +134,8 @@ public final class RecordCodec {
             builder.setRestore(BackupCodec.of(ofRestore));
         } else if (record instanceof MetadataRecord.OfMirror ofMirror) {
             builder.setMirror(MirrorCodec.of(ofMirror));
+        } else if (record instanceof MetadataRecord.OfTier ofTier) {
+            builder.setTier(TierCodec.of(ofTier));
         } else if (record instanceof MetadataRecord.BackupNoted noted) {
             builder.setBackupNoted(BackupCodec.of(noted.note()));
         } else if (record instanceof MetadataRecord.OfDisks ofDisks) {
@@ -190,6 +192,7 @@ public final class RecordCodec {
             case UNDO -> UndoCodec.record(record.getUndo());
             case RESTORE -> BackupCodec.record(record.getRestore());
             case MIRROR -> MirrorCodec.record(record.getMirror());
+            case TIER -> TierCodec.record(record.getTier());
             case BACKUP_NOTED -> new MetadataRecord.BackupNoted(BackupCodec.last(record.getBackupNoted()));
             case BROKER_RETIRING ->
                 new MetadataRecord.BrokerRetiring(

@@ -1,5 +1,6 @@
 package io.tidemark.model.codec;
 
+import io.tidemark.model.codec.proto.ErasedTopicP;
 import io.tidemark.model.codec.proto.SnapshotP;
 import io.tidemark.model.codec.proto.TopicP;
 import io.tidemark.model.codec.proto.UnfinishedRestoreP;
@@ -71,6 +72,11 @@ public final class SnapshotCodec {
                         .setTopic(Protos.of(topic))
                         .setKey(key)));
         image.mirrors().asRecords(record -> builder.addMirrors(MirrorCodec.of(record)));
+        image.tier().asRecords(record -> builder.addTier(TierCodec.of(record)));
+        image.tier()
+                .erased()
+                .forEach((topic, timeMs) -> builder.addErasedTopics(
+                        ErasedTopicP.newBuilder().setTopic(Protos.of(topic)).setTimeMs(timeMs)));
         image.retiring().forEach(builder::addRetiring);
         image.disks().asRecords(record -> builder.addDisks(DiskCodec.of(record)));
         image.access().asRecords(record -> builder.addAccess(AccessCodec.of(record)));
@@ -113,6 +119,9 @@ public final class SnapshotCodec {
         snapshot.getRestoresList()
                 .forEach(one -> builder.restoreUnfinished(Protos.topicId(one.getTopic()), one.getKey()));
         snapshot.getMirrorsList().forEach(record -> builder.restoreMirrors(MirrorCodec.record(record)));
+        snapshot.getTierList().forEach(record -> builder.restoreTier(TierCodec.record(record)));
+        snapshot.getErasedTopicsList()
+                .forEach(one -> builder.restoreErased(Protos.topicId(one.getTopic()), one.getTimeMs()));
         builder.restoreCountedIds(snapshot.getCountedIds());
         snapshot.getRetiringList().forEach(builder::restoreRetiring);
         snapshot.getDisksList().forEach(record -> builder.restore(DiskCodec.record(record)));

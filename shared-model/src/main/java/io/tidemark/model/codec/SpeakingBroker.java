@@ -13,6 +13,7 @@ import io.tidemark.model.codec.proto.RegisterBrokerP;
 import io.tidemark.model.codec.proto.RenewReplicaP;
 import io.tidemark.model.codec.proto.ReportDisksP;
 import io.tidemark.model.codec.proto.ReportOutOfServiceP;
+import io.tidemark.model.codec.proto.TierCommandP;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -36,6 +37,8 @@ public final class SpeakingBroker {
             List.of(ReportDisksP.BROKER_FIELD_NUMBER, BrokerRefP.BROKER_FIELD_NUMBER),
             QuorumCommandP.RENEW_REPLICA_FIELD_NUMBER,
             List.of(RenewReplicaP.BROKER_FIELD_NUMBER, BrokerRefP.BROKER_FIELD_NUMBER),
+            QuorumCommandP.TIER_FIELD_NUMBER,
+            List.of(TierCommandP.BROKER_FIELD_NUMBER, BrokerRefP.BROKER_FIELD_NUMBER),
             QuorumCommandP.ALLOCATE_PRODUCER_IDS_FIELD_NUMBER,
             List.of(BrokerRefP.BROKER_FIELD_NUMBER));
 

@@ -44,6 +44,7 @@ public final class ClusterImage {
             ClusterDisks.EMPTY,
             BackupState.EMPTY,
             Mirrors.EMPTY,
+            TierState.EMPTY,
             0);
 
     private final long index;
@@ -71,6 +72,7 @@ public final class ClusterImage {
     private final ClusterDisks disks;
     private final BackupState backups;
     private final Mirrors mirrors;
+    private final TierState tier;
     /** Sum of the digests of all brokers, topics, partitions, configuration values and levels of other features. */
     private final long valueDigest;
 
@@ -95,6 +97,7 @@ public final class ClusterImage {
             ClusterDisks disks,
             BackupState backups,
             Mirrors mirrors,
+            TierState tier,
             long valueDigest) {
         this.index = index;
         this.tip = tip;
@@ -116,6 +119,7 @@ public final class ClusterImage {
         this.disks = disks;
         this.backups = backups;
         this.mirrors = mirrors;
+        this.tier = tier;
         this.valueDigest = valueDigest;
     }
 
@@ -127,8 +131,8 @@ public final class ClusterImage {
         Check.that(entryIndex > index, "entries are applied in order", entryIndex, index);
         ImageBuilder builder = new ImageBuilder(this, entryIndex);
         if (chains(entry)) {
-            entry.records().forEach(builder::apply);
             builder.effective(Math.max(timestampMs, entry.timestampMs()));
+            entry.records().forEach(builder::apply);
         }
         return builder.build();
     }
@@ -156,6 +160,7 @@ public final class ClusterImage {
                 EMPTY.disks,
                 EMPTY.backups,
                 EMPTY.mirrors,
+                EMPTY.tier,
                 0);
     }
 
@@ -171,6 +176,7 @@ public final class ClusterImage {
                 && disks == earlier.disks
                 && backups == earlier.backups
                 && mirrors == earlier.mirrors
+                && tier == earlier.tier
                 && level == earlier.level
                 && featureLevels == earlier.featureLevels;
     }
@@ -227,6 +233,7 @@ public final class ClusterImage {
                 + disks.digest()
                 + backups.digest()
                 + mirrors.digest()
+                + tier.digest()
                 + StateDigest.of("tip", tip)
                 + StateDigest.of("level", level)
                 + (historyId == 0 ? 0 : StateDigest.of("history", historyId))
@@ -289,6 +296,10 @@ public final class ClusterImage {
 
     public Mirrors mirrors() {
         return mirrors;
+    }
+
+    public TierState tier() {
+        return tier;
     }
 
     public ClusterDisks disks() {

@@ -32,6 +32,7 @@ public final class ImageBuilder {
     private ClusterDisks disks;
     private BackupState backups;
     private Mirrors mirrors;
+    private TierState tier;
     private long valueDigest;
 
     public ImageBuilder(ClusterImage image, long index) {
@@ -55,6 +56,7 @@ public final class ImageBuilder {
         this.disks = image.disks();
         this.backups = image.backups();
         this.mirrors = image.mirrors();
+        this.tier = image.tier();
         this.valueDigest = image.valueDigest();
     }
 
@@ -86,6 +88,7 @@ public final class ImageBuilder {
                 disks,
                 backups,
                 mirrors,
+                tier,
                 valueDigest);
     }
 
@@ -152,6 +155,15 @@ public final class ImageBuilder {
         mirrors = mirrors.with(record);
     }
 
+    /** Restores one of {@link TierState#asRecords}, after the partitions. */
+    public void restoreTier(MetadataRecord.OfTier record) {
+        applyTier(record);
+    }
+
+    public void restoreErased(TopicId topic, long timeMs) {
+        tier = tier.withNote(topic, timeMs);
+    }
+
     public void restoreCountedIds(long count) {
         backups = backups.withCountedIds(count);
     }
@@ -202,6 +214,8 @@ public final class ImageBuilder {
             applyRestore(ofRestore);
         } else if (record instanceof MetadataRecord.OfMirror ofMirror) {
             applyMirror(ofMirror);
+        } else if (record instanceof MetadataRecord.OfTier ofTier) {
+            applyTier(ofTier);
         } else if (record instanceof MetadataRecord.BackupNoted noted) {
             backups = backups.with(noted.note());
         } else if (record instanceof MetadataRecord.OfDisks ofDisks) {
@@ -264,6 +278,29 @@ public final class ImageBuilder {
             put(state.withCopy(state.copy().rewound(state.leaderEpoch(), rewound.offset()), state.leaderEpoch()));
         } else {
             mirrors = mirrors.with(record);
+        }
+    }
+
+    private void applyTier(MetadataRecord.OfTier record) {
+        if (record instanceof MetadataRecord.PointerCommitted commit) {
+            tier = tier.with(require(commit.id()).id(), commit.pointer());
+        } else if (record instanceof MetadataRecord.StoreIdSet set) {
+            tier = tier.withStoreId(set.storeId());
+        } else if (record instanceof MetadataRecord.TierAdopted adopted) {
+            PartitionState state = require(adopted.id());
+            PartitionState next = changed(state, sameLeader(state));
+            // Restored controllers may not have reached the epochs of the adopted records.
+            put(next.withCopy(
+                    next.copy(),
+                    Math.max(next.leaderEpoch(), tier.pointer(state.id()).lastEpoch() + 1)));
+        } else if (record instanceof MetadataRecord.TierEmptied emptied) {
+            TopicState topic = topic(emptied.topicId());
+            Check.that(topic != null, "unknown topic %s", emptied.topicId());
+            for (PartitionState state : topic.partitions()) {
+                tier = tier.with(state.id(), tier.pointer(state.id()).emptied());
+            }
+        } else {
+            tier = tier.withNote(((MetadataRecord.ErasureForgotten) record).topicId(), null);
         }
     }
 
@@ -388,7 +425,11 @@ public final class ImageBuilder {
             partitionIndex = partitionIndex.withoutStatus(partition.id());
             partition.replicas().forEach(broker -> unindex(broker, partition.id()));
         }
-        leave(topic);
+        Map<String, String> settings = leave(topic);
+        if (Tiering.isIn(settings) || !tier.pointersOf(id).isEmpty()) {
+            // A round that never committed may have left files too, but none runs before the store has an id.
+            tier = tier.withoutPointers(id).withNote(id, tier.storeId().isEmpty() ? null : timestampMs);
+        }
         undo = undo.without(id);
         backups = backups.without(id);
         mirrors = mirrors.without(id);

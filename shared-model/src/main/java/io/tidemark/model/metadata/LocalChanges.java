@@ -18,12 +18,14 @@ import java.util.Set;
  *     registered, fenced, unfenced or began to shut down (B14), or went offline with its disk (D5)
  * @param reconfigured partitions with a replica on this broker whose own state is unchanged, but not the configuration
  *     of their topic, of this broker or of the cluster
+ * @param repointed partitions with a replica on this broker whose pointer into the cold tier is new or different
  */
 public record LocalChanges(
         List<PartitionState> changed,
         List<PartitionId> removed,
         List<PartitionState> eligibility,
-        List<PartitionState> reconfigured) {
+        List<PartitionState> reconfigured,
+        List<PartitionId> repointed) {
 
     /** Takes time in proportion to the number of topics, and to the partitions of the topics that differ. */
     public static LocalChanges between(ClusterImage before, ClusterImage after, int brokerId) {
@@ -59,7 +61,11 @@ public record LocalChanges(
             }
         }
         List<PartitionState> reconfigured = configChanges(before, after, brokerId, touched);
-        return new LocalChanges(changed, removed, eligibilityChanges(before, after, brokerId, touched), reconfigured);
+        List<PartitionId> repointed = after.tier().changedSince(before.tier()).stream()
+                .filter(after.partitionsOf(brokerId)::contains)
+                .toList();
+        return new LocalChanges(
+                changed, removed, eligibilityChanges(before, after, brokerId, touched), reconfigured, repointed);
     }
 
     private static List<PartitionState> configChanges(

@@ -21,7 +21,7 @@ import java.util.TreeMap;
  * 4       the comparison of logs after the loss of a whole ISR; settled offsets, and compacted logs without
  *         tombstones, markers and transactional flags; the health ports of brokers; streams groups;
  *         share groups; subscriptions to clients' metrics; protected topics; undo; the balancer; several disks
- * 5       backups and their restores; copied topics; producer ids that differ between clusters
+ * 5       backups and their restores; copied topics; producer ids that differ between clusters; the cold tier
  * </pre>
  *
  * Below the level of a newer field, the sender leaves it at its default value, since defaults are not encoded. Each
@@ -103,6 +103,9 @@ public final class MetadataLevel {
     /** Adds mirrors of other clusters, and sealed topics. */
     public static final int MIRRORS = BACKUPS;
 
+    /** The cold tier: its pointers, and logs whose oldest records are only in the store. */
+    public static final int TIER = BACKUPS;
+
     private MetadataLevel() {}
 
     /** Explains why a cluster of that level can be neither backed up nor restored into; null if it can. */
@@ -113,6 +116,11 @@ public final class MetadataLevel {
     /** Explains why a cluster of that level can neither have a mirror nor be sealed; null if it can. */
     public static String mirrorProblem(int level) {
         return lacks("mirrors", MIRRORS, level);
+    }
+
+    /** Explains why a cluster of that level has no cold tier; null if it can have one. */
+    public static String tierProblem(int level) {
+        return lacks("tiered topics", TIER, level);
     }
 
     /** Explains why a cluster of that level knows only one directory of each broker; null if it knows all. */

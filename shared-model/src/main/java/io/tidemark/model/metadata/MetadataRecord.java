@@ -64,7 +64,7 @@ public sealed interface MetadataRecord {
 
     record TopicCreated(String name, TopicId topicId) implements MetadataRecord {}
 
-    /** Removes the topic with its partitions and its configuration. */
+    /** Removes the topic with its partitions and its configuration. A tiered topic leaves a note (H13). */
     record TopicDeleted(TopicId topicId) implements MetadataRecord {}
 
     /** The complete initial state of a partition. Its min ISR is ignored, because the fold derives it. */
@@ -244,4 +244,22 @@ public sealed interface MetadataRecord {
 
     /** Notes the name and the version of a {@link MirrorOrder.Seal}, so that an earlier one is refused if it comes late. */
     record SealOrdered(TopicId topicId, String by, long version) implements OfMirrorTopic {}
+
+    /** The records of the cold tier. They need {@link MetadataLevel#TIER}. */
+    sealed interface OfTier extends MetadataRecord {}
+
+    /** Sets the id of the store, once (H5). */
+    record StoreIdSet(String storeId) implements OfTier {}
+
+    /** Replaces the pointer of a partition, and changes none of its epochs (H4). */
+    record PointerCommitted(PartitionId id, TierPointer pointer) implements OfTier {}
+
+    /** Follows the commit of an adopted pointer, and begins a leader epoch above those of its records (H15). */
+    record TierAdopted(PartitionId id) implements OfTier {}
+
+    /** Replaces each pointer of a topic by its {@link TierPointer#emptied} one, because the tier is turned off (H14). */
+    record TierEmptied(TopicId topicId) implements OfTier {}
+
+    /** Removes the note of an erased topic, whose files have left the store (H13). */
+    record ErasureForgotten(TopicId topicId) implements OfTier {}
 }

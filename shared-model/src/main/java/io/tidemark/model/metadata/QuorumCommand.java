@@ -305,6 +305,38 @@ public sealed interface QuorumCommand {
     /** Carries an order of the mirror tool or of the driver. Needs {@link MetadataLevel#MIRRORS}. */
     record OrderMirror(MirrorOrder order, String client) implements QuorumCommand {}
 
+    /** The commands of brokers about the cold tier. They need {@link MetadataLevel#TIER}. */
+    sealed interface OfTier extends QuorumCommand {
+        int brokerId();
+
+        long brokerEpoch();
+    }
+
+    /** Gives the cluster the id of its store. The first id stays, and another one is refused (H5). */
+    record SetStoreId(int brokerId, long brokerEpoch, String storeId) implements OfTier {}
+
+    /** Commits the next pointers of partitions that the broker leads, each by itself (H7). The reply has a row for each. */
+    record CommitPointers(int brokerId, long brokerEpoch, List<PointerCommit> partitions) implements OfTier {
+        /** Most partitions in one command, also in an {@link AdoptPointers}. */
+        public static final int MAX_ROWS = 2_000;
+    }
+
+    record PointerCommit(PartitionId id, int leaderEpoch, TierPointer pointer) {}
+
+    /** Removes the notes of erased topics, after the broker has emptied their prefixes for the last time (H13). */
+    record ForgetErased(int brokerId, long brokerEpoch, List<TopicId> topics) implements OfTier {}
+
+    /**
+     * Commits pointers to manifests that are newer than the metadata, on an operator's order (H15). The reply has a row
+     * for each.
+     *
+     * @param storeId the id of the store in which the manifests were found; the cluster takes it if it has none
+     */
+    record AdoptPointers(String storeId, List<Adoption> partitions, String client) implements QuorumCommand {}
+
+    /** @param expectedNumber the number of the pointer that is replaced */
+    record Adoption(PartitionId id, long expectedNumber, TierPointer pointer) {}
+
     /** The moves of the balancer that have the same cause (R7.111). */
     record MoveReplicas(List<ReplicaMove> moves, String why) implements QuorumCommand, Duty {}
 

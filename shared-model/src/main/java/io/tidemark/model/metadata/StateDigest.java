@@ -156,6 +156,35 @@ final class StateDigest {
         return seal == null ? 0 : ofTexts('s', seal.topicId(), seal.by(), seal.version());
     }
 
+    /** 0 without a pointer. */
+    static long of(PartitionId id, TierPointer pointer) {
+        if (pointer == null) {
+            return 0;
+        }
+        Hasher hasher = start('H')
+                .putLong(id.topicId().high())
+                .putLong(id.topicId().low())
+                .putInt(id.partition())
+                .putLong(pointer.number())
+                .putLong(pointer.remoteStart())
+                .putLong(pointer.remoteEnd())
+                .putLong(pointer.localStart())
+                .putInt(pointer.lastEpoch())
+                .putLong(pointer.sizeBytes())
+                .putLong(pointer.oldestMs())
+                .putLong(pointer.newestMs())
+                .putLong(pointer.settlement().settledTo())
+                .putLong(pointer.settlement().purgedTo())
+                .putLong(pointer.compactedTo());
+        put(hasher, pointer.manifest());
+        return hasher.hash().asLong();
+    }
+
+    /** 0 without a time. */
+    static long ofErased(TopicId topic, Long timeMs) {
+        return timeMs == null ? 0 : ofTexts('e', topic, timeMs);
+    }
+
     private static long ofTexts(char kind, Object... values) {
         Hasher hasher = start(kind);
         for (Object value : values) {

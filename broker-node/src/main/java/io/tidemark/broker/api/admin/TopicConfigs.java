@@ -17,7 +17,6 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
-import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
 import org.apache.kafka.server.config.ConfigSynonym;
@@ -71,11 +70,6 @@ public final class TopicConfigs {
             if (config.getValue() == null) {
                 return "no value for " + config.getKey();
             }
-        }
-        if (configs.getOrDefault(TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG, "")
-                .trim()
-                .equalsIgnoreCase("true")) {
-            return TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG + ": tiered storage is not supported";
         }
         try {
             Map<String, String> kafkas = new HashMap<>(configs);

@@ -6,6 +6,7 @@ import io.tidemark.model.metadata.BrokerDefaults;
 import io.tidemark.model.metadata.BrokerKeys;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ThrottledReplicas;
+import io.tidemark.model.metadata.Tiering;
 import java.util.function.BiConsumer;
 import org.apache.kafka.common.internals.Topic;
 
@@ -34,7 +35,8 @@ public record TopicSettings(
         int maxUnpackedBytes,
         String cleanupPolicy,
         ThrottledReplicas leaderThrottled,
-        ThrottledReplicas followerThrottled) {
+        ThrottledReplicas followerThrottled,
+        TierSettings tier) {
 
     /** The first release accepted a {@code segment.bytes} this small, and such a topic keeps its value. */
     private static final long LEAST_STORED_SEGMENT_BYTES = 14;
@@ -62,7 +64,23 @@ public record TopicSettings(
                 maxUnpackedBytes,
                 cleanupPolicy,
                 ThrottledReplicas.NONE,
-                ThrottledReplicas.NONE);
+                ThrottledReplicas.NONE,
+                TierSettings.OFF);
+    }
+
+    public TopicSettings withTier(TierSettings other) {
+        return new TopicSettings(
+                log,
+                compression,
+                levels,
+                logAppendTime,
+                timestampBeforeMaxMs,
+                timestampAfterMaxMs,
+                maxUnpackedBytes,
+                cleanupPolicy,
+                leaderThrottled,
+                followerThrottled,
+                other);
     }
 
     /** Kafka's defaults, with the log settings of the broker. */
@@ -164,6 +182,11 @@ public record TopicSettings(
         if (expiration != null) {
             log = log.withProducerIdExpiration(Long.parseLong(expiration));
         }
+        TierSettings tier = defaults.tier();
+        if (Tiering.covers(image, topic)) {
+            tier = reader.tier(tier).resolved(log, cleanup.contains("compact"));
+            log = log.withSegments(tier.limit(log.segments()));
+        }
         return new TopicSettings(
                 log,
                 reader.text("compression.type", defaults.compression()),
@@ -181,13 +204,24 @@ public record TopicSettings(
                 (int) reader.number("max.decompressed.message.bytes", defaults.maxUnpackedBytes()),
                 cleanup,
                 ThrottledReplicas.of(image.topicConfig(topic, ThrottledReplicas.LEADER_KEY), brokerId),
-                ThrottledReplicas.of(image.topicConfig(topic, ThrottledReplicas.FOLLOWER_KEY), brokerId));
+                ThrottledReplicas.of(image.topicConfig(topic, ThrottledReplicas.FOLLOWER_KEY), brokerId),
+                tier);
     }
 
     private record Reader(ClusterImage image, String topic, int brokerId, BiConsumer<String, String> unreadable) {
         String text(String key, String otherwise) {
             String value = image.topicConfig(topic, key, brokerId);
             return value == null ? otherwise : value;
+        }
+
+        TierSettings tier(TierSettings defaults) {
+            return new TierSettings(
+                    true,
+                    Boolean.parseBoolean(text(Tiering.COPY_DISABLE, "")),
+                    number("local.retention.ms", defaults.localRetentionMs()),
+                    number("local.retention.bytes", defaults.localRetentionBytes()),
+                    number("remote.copy.lag.ms", defaults.copyLagMs()),
+                    number("remote.copy.lag.bytes", defaults.copyLagBytes()));
         }
 
         double ratio(String key, double otherwise) {

@@ -1,0 +1,21 @@
+package io.tidemark.model.metadata;
+
+import java.util.Map;
+
+/** The topic settings that turn the cold tier on and off (KIP-405, KIP-950). They have no default on brokers. */
+public final class Tiering {
+    public static final String ENABLE = "remote.storage.enable";
+    public static final String COPY_DISABLE = "remote.log.copy.disable";
+    public static final String DELETE_ON_DISABLE = "remote.log.delete.on.disable";
+
+    private Tiering() {}
+
+    public static boolean isIn(Map<String, String> settings) {
+        return Boolean.parseBoolean(settings.getOrDefault(ENABLE, "").trim());
+    }
+
+    /** True if the topic, which may be hidden, has the tier turned on. */
+    public static boolean covers(ClusterImage image, String topic) {
+        return isIn(image.configs(ConfigResource.topic(topic)));
+    }
+}
