@@ -100,6 +100,7 @@ case $command in
     for file in "$DRILLS"/*.yaml; do
       # A drill with a source starts both clusters as its file says.
       [[ $target == tidemark && -z $cluster_id$secure ]] || ! grep -q '^source:' "$file" || continue
+      [[ $target == tidemark && -z $cluster_id ]] || ! grep -q '^tier:' "$file" || continue
       # The drills of certificates and ACLs need a cluster of Tidemark that they have secured themselves.
       [[ $file == "$DRILLS"/secure-* && ($target != tidemark || -n $cluster_id) ]] || files+=("$file")
     done

@@ -56,6 +56,8 @@ external:
 config: {}
 # More variables of the nodes, such as KAFKA_OPTS, in the form of a container's "env".
 env: []
+# An existing service account for the brokers' pods, such as one with a role for the bucket of the cold tier.
+serviceAccount: ""
 
 # Closes the ports of replication, controllers and health to other pods.
 networkPolicy: true

@@ -38,16 +38,16 @@ values at an uninstall, and at an upgrade that sets one without --reuse-values.
 {{- end }}
 {{- end }}
 
-{{- /* This map outlives the release, like the volumes. It names the keys whose default would delete or expose records. */}}
+{{- /* This map outlives the release, like the volumes. It names the keys whose default would delete, hide or expose records. */}}
 {{- $kept := print .Release.Name "-guarded" }}{{ $guarded := list }}
 {{- range concat (include "tidemark.variables" (list . (values $sets | first)) | fromYamlArray) .Values.env }}
-{{- if regexMatch "^KAFKA_(LOG_RETENTION_(HOURS|MINUTES|MS)|LOG_CLEANUP_POLICY|AUTHORIZER_CLASS_NAME)$" .name }}
+{{- if regexMatch "^KAFKA_(LOG_RETENTION_(HOURS|MINUTES|MS)|LOG_CLEANUP_POLICY|REMOTE_LOG_STORAGE_URL|AUTHORIZER_CLASS_NAME)$" .name }}
 {{- $guarded = append $guarded (trimPrefix "KAFKA_" .name | lower | replace "_" ".") }}
 {{- end }}
 {{- end }}
 {{- range lookup "v1" "ConfigMap" .Release.Namespace $kept | dig "data" "keys" "" | splitList "," | compact }}
 {{- if and $hasVolumes (not (has . $guarded)) }}
-{{- fail (printf "%s would return to its default, which can delete or expose records. Repeat your earlier values, also those of a failed upgrade; if you want the default, delete the ConfigMap %s first" (replace "authorizer.class.name" "adminPassword.secret" .) $kept) }}
+{{- fail (printf "%s would return to its default, which can delete, hide or expose records. Repeat your earlier values, also those of a failed upgrade; if you want the default, delete the ConfigMap %s first" (replace "authorizer.class.name" "adminPassword.secret" .) $kept) }}
 {{- end }}
 {{- end }}
 apiVersion: v1

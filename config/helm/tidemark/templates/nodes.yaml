@@ -22,6 +22,9 @@ spec:
     metadata: {labels: { {{- $labels }}, tidemark/set: {{ .name }}}}
     spec:
       terminationGracePeriodSeconds: 120
+      {{- with and (eq .component "broker") $.Values.serviceAccount }}
+      serviceAccountName: {{ quote . }}
+      {{- end }}
       nodeSelector: {{ merge (dig "pool" "nodeSelector" dict $set) $role.nodeSelector | toJson }}
       tolerations: {{ toJson $role.tolerations }}
       {{- if $.Values.spread }}

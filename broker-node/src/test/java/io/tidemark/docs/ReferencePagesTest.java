@@ -42,7 +42,8 @@ class ReferencePagesTest {
             Map.entry("topic-keys", KeyTables::ofTopics),
             Map.entry("idle-topic-keys", KeyTables::ofTopicsWithoutEffect),
             Map.entry("idle-keys", KeyTables::ofNodesWithoutEffect),
-            Map.entry("drills", ReferencePagesTest::drills));
+            Map.entry("drills", () -> drills(false)),
+            Map.entry("tier-drills", () -> drills(true)));
 
     static Stream<String> pages() {
         return REFERENCE.filesEndingIn(".md").stream()
@@ -86,11 +87,13 @@ class ReferencePagesTest {
                 .isEmpty();
     }
 
-    private static String drills() {
+    private static String drills(boolean withTier) {
         Table table = new Table("drill", "promise");
         for (Path file : new Tree(Tree.SOURCES.root().resolve("config/drills")).filesEndingIn(".yaml")) {
             Drill drill = DrillReader.read(file.toString(), Tree.read(file));
-            table.row(Table.code(drill.name()), drill.promise().strip());
+            if (drill.tier().isPresent() == withTier) {
+                table.row(Table.code(drill.name()), drill.promise().strip());
+            }
         }
         return table.toString();
     }

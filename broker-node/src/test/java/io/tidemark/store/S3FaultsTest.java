@@ -11,6 +11,7 @@ import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
+import io.tidemark.drill.run.SeaweedFs;
 import io.tidemark.quorum.FreePorts;
 import io.tidemark.store.Store.Entry;
 import io.tidemark.store.StoreException.Kind;
@@ -70,7 +71,7 @@ class S3FaultsTest {
             Objects.requireNonNullElse(answers.poll(), usual).handle(exchange);
         });
         server.start();
-        environment = S3Server.environment(
+        environment = SeaweedFs.environment(
                 folder, scheme + "://127.0.0.1:" + server.getAddress().getPort());
     }
 

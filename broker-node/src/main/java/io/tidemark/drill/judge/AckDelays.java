@@ -28,6 +28,23 @@ public final class AckDelays {
         return found;
     }
 
+    /** Compares an outage of the tier's store with the time before it. The time from the next fault of a node on is left out. */
+    public static Map<Measure, Long> inOutage(
+            List<AckLedger.Delay> delays, long fromMs, long toMs, List<Fault> faults) {
+        long endMs = faults.stream()
+                .mapToLong(Fault::startMs)
+                .filter(ms -> ms >= fromMs)
+                .reduce(toMs, Math::min);
+        OptionalLong usual = percentile(delays, fromMs - BEFORE_MS, fromMs, 99);
+        OptionalLong during = percentile(delays, fromMs, endMs, 99);
+        if (usual.isEmpty() || during.isEmpty()) {
+            return Map.of();
+        }
+        return Map.of(
+                Measure.USUAL_P99_US, usual.getAsLong(),
+                Measure.OUTAGE_P99_PERCENT, Math.round(100.0 * during.getAsLong() / usual.getAsLong()));
+    }
+
     private static OptionalLong percentile(List<AckLedger.Delay> delays, long fromMs, long toMs, int percent) {
         long[] sorted = delays.stream()
                 .filter(delay -> delay.sentMs() >= fromMs && delay.sentMs() < toMs)

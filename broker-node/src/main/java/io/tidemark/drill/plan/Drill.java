@@ -20,6 +20,7 @@ public record Drill(
         String promise,
         ClusterPlan cluster,
         Optional<SourcePlan> source,
+        Optional<TierPlan> tier,
         WorkloadPlan workload,
         Keeps keeps,
         List<Step> steps,
@@ -35,8 +36,7 @@ public record Drill(
         Map<Measure, Bound> expected = new EnumMap<>(Measure.class);
         for (Measure measure : Measure.values()) {
             if (workload.lacksFor(measure) != null
-                    || (measure.isOfDisks() || measure.isOfBackups() || measure.isOfMirrors())
-                            && !bounds.ofAll().containsKey(measure)) {
+                    || measure.isOnRequest() && !bounds.ofAll().containsKey(measure)) {
                 continue;
             }
             Bound own = bounds.ofAll().getOrDefault(measure, measure.usual());

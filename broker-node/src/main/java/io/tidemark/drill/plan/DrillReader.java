@@ -41,6 +41,7 @@ public final class DrillReader {
                 "promise",
                 "cluster",
                 "source",
+                "tier",
                 "workload",
                 "keeps",
                 "steps",
@@ -54,6 +55,7 @@ public final class DrillReader {
                 required(root, fields, "promise").text(),
                 cluster,
                 Optional.ofNullable(fields.get("source")).map(SourcePlan::read),
+                Optional.ofNullable(fields.get("tier")).map(TierPlan::read),
                 workload,
                 fields.containsKey("keeps") ? keeps(fields.get("keeps")) : Keeps.EVERYTHING,
                 new StepReader(cluster, workload).read(required(root, fields, "steps")),
@@ -66,7 +68,7 @@ public final class DrillReader {
         if (drill.slowDisks().stream().anyMatch(cluster.directories()::containsKey)) {
             throw required(root, fields, "cluster").wrong("slow-disk is for brokers with one directory");
         }
-        SourcePlan.problem(drill).ifPresent(problem -> {
+        SourcePlan.problem(drill).or(() -> TierPlan.problem(drill)).ifPresent(problem -> {
             throw fields.get("steps").wrong(problem);
         });
         return drill;

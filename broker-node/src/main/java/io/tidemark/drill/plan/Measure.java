@@ -47,7 +47,16 @@ public enum Measure {
     COPY_PAUSE_MS("copy-pause-ms", Bound.ANY, "longest time for which a copy stood still while its link was whole"),
     RESETS("resets", Bound.ANY, "times that a consumer or group began a partition anew"),
     SET_ASIDE("set-aside", Bound.ANY, "records that the source has set aside when it rejoined"),
-    UNSAVED("unsaved", Bound.ANY, "lost records that were not set aside, and records set aside that were not lost");
+    UNSAVED("unsaved", Bound.ANY, "lost records that were not set aside, and records set aside that were not lost"),
+    USUAL_P99_US("usual-p99-us", Bound.ANY, "p99 of the wait for an ack in the ten seconds before the store's outage"),
+    OUTAGE_P99_PERCENT("outage-p99-percent", Bound.ANY, "p99 during that outage, in percent of the usual one"),
+    RESUME_MS("resume-ms", Bound.ANY, "time from the store's return until it had all records that were waiting"),
+    GARBAGE("garbage", Bound.ANY, "files in the store that no partition needs, after the sweeps"),
+    FIRST_RECORD_MS("first-record-ms", Bound.ANY, "wait of a consumer for its first cold record"),
+    COLD_MB_PER_S("cold-mb-per-s", Bound.ANY, "speed at which it has read one partition from the store"),
+    GETS_PER_GIB("gets-per-gib", Bound.ANY, "GET requests for that read"),
+    PUTS_PER_GIB("puts-per-gib", Bound.ANY, "PUT requests for the upload of that partition"),
+    CPU_MS_PER_GB("cpu-ms-per-gb", Bound.ANY, "CPU time of all brokers during that upload");
 
     private final String key;
     private final Bound usual;
@@ -85,7 +94,7 @@ public enum Measure {
                     P99_BEFORE_US,
                     P99_US,
                     P99_LATE_US -> false;
-            default -> !isOfFurtherClients() && !isOfDisks() && !isOfBackups() && !isOfMirrors();
+            default -> !isOfFurtherClients() && !isOnRequest();
         };
     }
 
@@ -99,14 +108,15 @@ public enum Measure {
         return this == LEADER_MOVE_MS || this == MOVE_PAUSE_MS || this == DISK_GAP;
     }
 
-    /** True if the measure needs the step back-up, and is reported only if the file expects it. */
-    boolean isOfBackups() {
-        return this == CUT_HOLD_MS || this == RESTORED;
-    }
-
-    /** True if the measure needs a source, and is reported only if the file expects it. */
-    boolean isOfMirrors() {
-        return this == SWITCH_MS || this == COPY_PAUSE_MS || this == RESETS || this == SET_ASIDE || this == UNSAVED;
+    /** True if the measure needs disks, backups, a source or a tier, and is reported only if the file expects it. */
+    boolean isOnRequest() {
+        return switch (this) {
+            case CUT_HOLD_MS, RESTORED -> true;
+            case SWITCH_MS, COPY_PAUSE_MS, RESETS, SET_ASIDE, UNSAVED -> true;
+            case USUAL_P99_US, OUTAGE_P99_PERCENT, RESUME_MS, GARBAGE -> true;
+            case FIRST_RECORD_MS, COLD_MB_PER_S, GETS_PER_GIB, PUTS_PER_GIB, CPU_MS_PER_GB -> true;
+            default -> isOfDisks();
+        };
     }
 
     /** True if only drills with tables take this measure. */

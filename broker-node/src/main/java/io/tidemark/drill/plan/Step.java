@@ -75,6 +75,15 @@ public record Step(long atMs, Action action, String node, String as, Map<String,
         };
     }
 
+    /** True if the step needs a tier. It explains no change of an ISR. */
+    public boolean isForTier() {
+        return switch (action) {
+            case FAIL_STORE, HANG_STORE, HOLD_UPLOAD, RETURN_STORE, READ_COLD -> true;
+            case AWAIT -> List.of("uploaded", "ballast-in-sync").contains(argument("until"));
+            default -> false;
+        };
+    }
+
     /** Returns a numeric argument; 0 if it is missing. */
     public long number(String name) {
         return Long.parseLong(arguments.getOrDefault(name, "0"));

@@ -103,7 +103,7 @@ final class StepReader {
             throw item.wrong("await " + until + " needs cluster.directories");
         }
         boolean ofOne = !ofDisks
-                && !Set.of("full-isr", "acks", "commits", "repaired", "explained")
+                && !Set.of("full-isr", "acks", "commits", "repaired", "explained", "uploaded", "ballast-in-sync")
                         .contains(until);
         if (ofOne && !arguments.containsKey("partition")) {
             throw item.wrong("await " + until + " needs partition");
@@ -339,7 +339,9 @@ final class StepReader {
                         "log-copying",
                         "logs-moved",
                         "disks-even",
-                        "explained");
+                        "explained",
+                        "uploaded",
+                        "ballast-in-sync");
             }
             default -> throw value.wrong("unknown argument " + name);
         }

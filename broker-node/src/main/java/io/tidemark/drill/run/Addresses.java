@@ -2,6 +2,7 @@ package io.tidemark.drill.run;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -18,13 +19,28 @@ import org.apache.kafka.common.utils.Utils;
  * listener, so the runner can give these addresses to another cluster under running clients, or let them fall silent.
  */
 final class Addresses {
+    /** Sees each piece that a client sends, and may block. */
+    interface Filter {
+        Filter NONE = (bytes, count) -> true;
+
+        /** Returns false to drop this piece and all later ones of the connection. Throws to close the connection. */
+        boolean admits(byte[] bytes, int count) throws IOException;
+    }
+
+    private final Filter requests;
     private final List<Integer> ports;
     private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
+    private final Set<Socket> swallowing = ConcurrentHashMap.newKeySet();
     private List<Integer> targets = List.of();
     private volatile boolean silent;
 
-    /** The ports stay open until the runner ends. */
     Addresses(int brokers) throws IOException {
+        this(brokers, Filter.NONE);
+    }
+
+    /** The ports stay open until the runner ends. */
+    Addresses(int brokers, Filter requests) throws IOException {
+        this.requests = requests;
         int first = FreePorts.block();
         ports = IntStream.range(first, first + brokers).boxed().toList();
         for (int port : ports) {
@@ -77,25 +93,31 @@ final class Addresses {
         try {
             Socket broker = new Socket(InetAddress.getLoopbackAddress(), targets.get(index % targets.size()));
             sockets.add(broker);
-            inBackground(() -> forward(client, broker));
-            inBackground(() -> forward(broker, client));
+            inBackground(() -> forward(client, broker, requests));
+            inBackground(() -> forward(broker, client, Filter.NONE));
         } catch (IOException e) {
             close(client);
         }
     }
 
-    private void forward(Socket from, Socket to) {
+    private void forward(Socket from, Socket to, Filter filter) {
         byte[] bytes = new byte[64 * 1024];
         try {
             to.setTcpNoDelay(true);
             InputStream in = from.getInputStream();
             for (int count = in.read(bytes); count >= 0 && !silent; count = in.read(bytes)) {
+                if (!filter.admits(bytes, count)) {
+                    // The server must not end the client's wait by closing its idle side.
+                    swallowing.add(from);
+                    in.transferTo(OutputStream.nullOutputStream());
+                    break;
+                }
                 to.getOutputStream().write(bytes, 0, count);
             }
         } catch (IOException e) {
             // One side has gone, and the other is told below.
         }
-        if (!silent) {
+        if (!silent && !swallowing.contains(to)) {
             close(from);
             close(to);
         }
@@ -103,6 +125,7 @@ final class Addresses {
 
     private void close(Socket socket) {
         sockets.remove(socket);
+        swallowing.remove(socket);
         Utils.closeQuietly(socket, "a forwarded connection");
     }
 

@@ -26,6 +26,9 @@ final class ClusterMaker {
     private final Path scripts;
     private final List<String> kafkaOptions;
 
+    /** The words before the cluster's script, which can give the nodes variables. */
+    private final List<String> launcher;
+
     /** Gives the end of a broker's line in the inventory, from its id and its port. */
     private final BiFunction<Integer, Integer, String> brokerSettings;
 
@@ -34,18 +37,23 @@ final class ClusterMaker {
      * @param kafkaOptions additional options of the script that runs a real Kafka
      */
     ClusterMaker(Path scripts, List<String> kafkaOptions) {
-        this(scripts, kafkaOptions, (broker, port) -> "");
+        this(scripts, kafkaOptions, List.of(), (broker, port) -> "");
     }
 
-    private ClusterMaker(Path scripts, List<String> kafkaOptions, BiFunction<Integer, Integer, String> brokerSettings) {
+    private ClusterMaker(
+            Path scripts,
+            List<String> kafkaOptions,
+            List<String> launcher,
+            BiFunction<Integer, Integer, String> brokerSettings) {
+        this.launcher = launcher;
         this.brokerSettings = brokerSettings;
         this.scripts = scripts;
         this.kafkaOptions = List.copyOf(kafkaOptions);
     }
 
     /** Returns a maker whose brokers have further settings, each with a blank before it. */
-    ClusterMaker with(BiFunction<Integer, Integer, String> settings) {
-        return new ClusterMaker(scripts, kafkaOptions, settings);
+    ClusterMaker with(List<String> launcher, BiFunction<Integer, Integer, String> settings) {
+        return new ClusterMaker(scripts, kafkaOptions, launcher, settings);
     }
 
     /**
@@ -116,7 +124,7 @@ final class ClusterMaker {
         ClusterPlan plan = drill.cluster();
         Path data = work.resolve("cluster");
         Path inventory = work.resolve("cluster.conf");
-        List<String> script = new ArrayList<>();
+        List<String> script = new ArrayList<>(launcher);
         if (surroundings.launches()) {
             script.addAll(List.of("env", "TIDEMARK_LAUNCHER=" + surroundings.launcher(work)));
         }

@@ -81,8 +81,11 @@ final class Conditions {
     }
 
     void await(Step step, BooleanSupplier condition) {
-        double limitS = Long.parseLong(step.arguments().getOrDefault("within", "" + USUAL_LIMIT_MS)) / 1000.0;
-        Waiting.until(step.words(), limitS, condition);
+        Waiting.until(step.words(), limitS(step), condition);
+    }
+
+    static double limitS(Step step) {
+        return Long.parseLong(step.arguments().getOrDefault("within", "" + USUAL_LIMIT_MS)) / 1000.0;
     }
 
     /** Waits until the first line of {@code tidemark latency} has the step's cause, and returns that line. */

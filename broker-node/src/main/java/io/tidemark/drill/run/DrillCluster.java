@@ -148,6 +148,11 @@ final class DrillCluster {
         return processes.running();
     }
 
+    /** Returns the CPU time of the running brokers of the drill's own cluster. */
+    double brokerCpuSeconds() {
+        return new Servers(data, script).brokerCpuSeconds();
+    }
+
     /** Returns the answer of safe-to-stop if the nodes must not be down together; empty if they may. */
     Optional<String> objection(Set<Integer> nodes) {
         Tool.Ended ended = Tool.run(with(

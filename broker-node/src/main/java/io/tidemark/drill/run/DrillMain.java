@@ -145,6 +145,16 @@ public final class DrillMain implements Callable<Integer> {
             Files.deleteIfExists(report.resolve(name + kind));
         }
         Breakdowns breakdowns = Breakdowns.watch();
+        DrillStore store = null;
+        if (drill.tier().isPresent()) {
+            if (cluster != null || kafka) {
+                throw new DrillException(
+                        "a drill with a tier starts its own Tidemark and its own store: leave out --cluster-id and --target");
+            }
+            journal.tell("starting SeaweedFS");
+            store = DrillStore.start(work);
+            maker = store.serve(maker);
+        }
         Sites sites = null;
         if (drill.source().isPresent()) {
             if (cluster != null || kafka || secure) {
@@ -162,7 +172,7 @@ public final class DrillMain implements Callable<Integer> {
         }
         DrillRun.checkFits(drill, cluster);
         StopGuard guard = cluster.isOwn() || force ? StopGuard.NONE : new StopGuard(cluster::objection);
-        DrillOutcome outcome = new DrillRun(drill, cluster, sites, guard, journal, maker, work).run();
+        DrillOutcome outcome = new DrillRun(drill, cluster, sites, store, guard, journal, maker, work).run();
         breakdowns.check();
 
         Files.writeString(report.resolve(name + ".txt"), TextReport.of(outcome));

@@ -51,6 +51,10 @@ final class DrillRun {
     private final Sites sites;
 
     private final MirrorSteps mirror;
+
+    /** Null unless the drill has a tier. */
+    private final TierSteps tier;
+
     private final List<TopicPartition> partitions = new ArrayList<>();
     private final List<String> problems = new ArrayList<>();
     private final List<String> notes = new ArrayList<>();
@@ -70,6 +74,7 @@ final class DrillRun {
             Drill drill,
             DrillCluster cluster,
             Sites sites,
+            DrillStore store,
             StopGuard guard,
             Journal journal,
             ClusterMaker maker,
@@ -78,6 +83,7 @@ final class DrillRun {
         this.cluster = cluster;
         this.sites = sites;
         this.mirror = sites == null ? null : new MirrorSteps(sites, journal::tell);
+        this.tier = store == null ? null : new TierSteps(drill, cluster, store, journal::tell);
         this.guard = guard;
         this.journal = journal;
         this.backups = new RepeatedBackups(cluster, work);
@@ -116,6 +122,9 @@ final class DrillRun {
             if (cluster.isOwn() && drill.workload().consumers().stream().anyMatch(plan -> plan.members() > 0)) {
                 // Cold brokers need seconds for these 50 partitions, which would look like a fault under the load.
                 admins.awaitGroupCoordinators();
+            }
+            if (tier != null) {
+                tier.prepare();
             }
             if (sites == null) {
                 for (TopicPlan topic : topicPlans()) {
@@ -211,6 +220,9 @@ final class DrillRun {
                 return backups.run(step, admins, journal::tell);
             } else if (step.action().isForMirror()) {
                 return mirror.run(step, load);
+            } else if (step.isForTier()) {
+                tier.run(step, admins, load);
+                return () -> {};
             }
             return step.action().isForProcessor() ? processors.run(step, journal::tell) : injector.run(step);
         };
@@ -221,6 +233,9 @@ final class DrillRun {
             journal.tell("all steps are done; the load runs for " + drill.lengthMs() / 1000.0 + " s at least");
             // Faults that no step has undone last until the planned end of the load.
             Schedule.waitUntil(startMs + drill.lengthMs());
+        }
+        if (tier != null) {
+            tier.heal();
         }
         boolean healed = attempt("healing", injector::heal);
         journal.tell("waiting until all replicas are in sync and every partition acknowledges");
@@ -273,6 +288,10 @@ final class DrillRun {
                 add(mirror.judge(original, sampler::marks));
                 findBallast(admins);
             });
+        }
+        if (tier != null) {
+            attempt("verifying the store", tier::finish);
+            found.putAll(tier.measures(load, faults));
         }
         stopAndCompare(shown, records);
         backups.longestHoldMs().ifPresent(ms -> found.put(Measure.CUT_HOLD_MS, ms));

@@ -69,26 +69,32 @@ final class ReplicaFiles {
         Map<Integer, List<Stored>> replicas = new TreeMap<>();
         directories.forEach(
                 (broker, directory) -> replicas.put(broker, read(directory.resolve(partition.toString()), mark)));
-        // Retention may have deleted more from one replica than from another.
-        long start = replicas.values().stream()
-                .mapToLong(batches -> batches.isEmpty() ? 0 : batches.get(0).base())
+        Map<Integer, Long> starts = new TreeMap<>();
+        directories.forEach(
+                (broker, directory) -> starts.put(broker, firstSegment(directory.resolve(partition.toString()))));
+        // Retention may have deleted more from one replica than from another, and everything from a tiered one.
+        long start = replicas.entrySet().stream()
+                .mapToLong(one -> one.getValue().isEmpty()
+                        ? starts.get(one.getKey())
+                        : one.getValue().get(0).base())
                 .max()
                 .orElse(0);
         Integer first = null;
         List<Stored> model = List.of();
         for (Map.Entry<Integer, List<Stored>> replica : replicas.entrySet()) {
-            List<Stored> batches = replica.getValue().stream()
-                    .filter(batch -> batch.base() >= start)
-                    .toList();
+            List<Stored> all = replica.getValue();
+            List<Stored> batches =
+                    all.stream().filter(batch -> batch.base() >= start).toList();
+            long end = all.isEmpty()
+                    ? starts.get(replica.getKey())
+                    : all.get(all.size() - 1).next();
+            if (model.isEmpty() && end < mark) {
+                differences.add(partition + ": the log of broker " + replica.getKey() + " ends at " + end
+                        + ", below the high watermark " + mark);
+            }
             if (first == null) {
                 first = replica.getKey();
                 model = batches;
-                long end =
-                        batches.isEmpty() ? 0 : batches.get(batches.size() - 1).next();
-                if (end < mark) {
-                    differences.add(partition + ": the log of broker " + first + " ends at " + end
-                            + ", below the high watermark " + mark);
-                }
                 continue;
             }
             int other = first;
@@ -97,6 +103,14 @@ final class ReplicaFiles {
                             partition + ": broker " + replica.getKey() + " differs from broker " + other + " " + what));
         }
         return differences;
+    }
+
+    /** Returns the base offset in the name of the first segment; 0 if there is none. */
+    private static long firstSegment(Path folder) {
+        return Stream.of(folder.toFile().list((parent, name) -> name.matches("\\d{20}\\.log")))
+                .mapToLong(name -> Long.parseLong(name.replace(".log", "")))
+                .min()
+                .orElse(0);
     }
 
     private static Optional<String> difference(List<Stored> left, List<Stored> right) {

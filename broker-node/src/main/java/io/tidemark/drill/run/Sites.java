@@ -43,7 +43,8 @@ record Sites(Site source, Site copy, Addresses clients, Addresses link) {
         int brokers = drill.cluster().layout().brokers().size();
         Addresses clients = new Addresses(brokers);
         Addresses link = new Addresses(brokers);
-        ClusterMaker listening = maker.with((broker, port) -> listeners(port, clients.of(broker), link.of(broker)));
+        ClusterMaker listening =
+                maker.with(List.of(), (broker, port) -> listeners(port, clients.of(broker), link.of(broker)));
         Site source;
         if (plan.kafka().isPresent()) {
             source = kafka(plan, clients, work.resolve("source"));

@@ -57,6 +57,20 @@ class HelmChartTest {
     }
 
     @Test
+    void brokersGetTheirBucketAndNoUpgradeDropsIt() throws Exception {
+        String values = "config.remote\\.log\\.storage\\.url=s3://cold/prod,serviceAccount=tier";
+        assertThat(settings(values)).allSatisfy(settings -> {
+            assertThat(settings.warnings()).isEmpty();
+            assertThat(settings.values()).containsEntry("remote.log.storage.url", "s3://cold/prod");
+        });
+        assertThat(objects("StatefulSet", values))
+                .map(set -> set.at("/spec/template/spec/serviceAccountName").asText())
+                .containsExactly("", "tier");
+        pretendInstalled(values);
+        assertRefused(helm("template", "brokers=3"), "remote.log.storage.url");
+    }
+
+    @Test
     void configReachesTheNodesAsItIsWritten() throws Exception {
         Path file = Files.writeString(
                 folder.resolve("values.yaml"),

@@ -52,7 +52,13 @@ public final class TieredCluster implements AutoCloseable {
 
     /** Returns the brokers' settings, for a test that builds its own cluster. */
     public static Map<String, String> settings(Path store) {
-        return Map.of("remote.log.storage.url", store.toUri().toString(), "log.retention.check.interval.ms", "100");
+        return Map.of(
+                "remote.log.storage.url",
+                store.toUri().toString(),
+                "log.retention.check.interval.ms",
+                "100",
+                "remote.log.manager.task.interval.ms",
+                "100");
     }
 
     public BrokerCluster brokers() {

@@ -36,4 +36,17 @@ class AckDelaysTest {
                         1_000L));
         assertThat(AckDelays.of(delays, List.of())).isEmpty();
     }
+
+    @Test
+    void outageOfTheStoreCountsUntilTheNextFaultOfANode() {
+        List<AckLedger.Delay> delays = LongStream.range(0, 30_000)
+                .mapToObj(ms -> new AckLedger.Delay(ms, ms < 10_000 ? 200 : ms < 20_000 ? 300 : 900))
+                .toList();
+        List<Fault> kill = List.of(new Fault(Action.KILL, 20_000, 25_000, Set.of(3), "", ""));
+        assertThat(AckDelays.inOutage(delays, 10_000, 30_000, kill))
+                .isEqualTo(Map.of(Measure.USUAL_P99_US, 200L, Measure.OUTAGE_P99_PERCENT, 150L));
+        assertThat(AckDelays.inOutage(delays, 10_000, 30_000, List.of()))
+                .containsEntry(Measure.OUTAGE_P99_PERCENT, 450L);
+        assertThat(AckDelays.inOutage(delays, 0, 0, kill)).isEmpty();
+    }
 }

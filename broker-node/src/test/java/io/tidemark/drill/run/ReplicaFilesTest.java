@@ -122,6 +122,17 @@ class ReplicaFilesTest {
                 .containsExactly("t-0: the log of broker 2 ends at 1, below the high watermark 2");
     }
 
+    @Test
+    void replicaWithoutLocalRecordsEndsAtItsEmptySegment() throws IOException {
+        write(1, 2);
+        write(2, 0, batch(0, "a"));
+        assertThat(ReplicaFiles.differences(replicas, PARTITION, 2))
+                .containsExactly("t-0: the log of broker 2 ends at 1, below the high watermark 2");
+        write(2, 1, batch(1, "b"));
+        assertThat(ReplicaFiles.differences(replicas, PARTITION, 2)).isEmpty();
+        assertThat(ReplicaFiles.differences(replicas, PARTITION, 3)).hasSize(2);
+    }
+
     private void write(int broker, long base, ByteBuffer... batches) throws IOException {
         int size = 0;
         for (ByteBuffer batch : batches) {

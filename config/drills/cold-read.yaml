@@ -1,0 +1,28 @@
+# The store is a SeaweedFS. The drill needs 3 GB of free disk.
+name: cold-read
+promise: >
+  With 30 ms for each GET, the first cold record arrives within 200 ms, and one partition gives 150 MB/s.
+tier: {ballast-partitions: 1000}
+cluster:
+  controllers: 1
+  settings:
+    broker:
+      remote.log.manager.task.interval.ms: 1000
+      log.retention.check.interval.ms: 1000
+  topics:
+    - {name: orders, partitions: 3, configs: {remote.storage.enable: true, local.retention.ms: 3000}}
+workload:
+  producers:
+    - {name: steady, acks: all, rate: 100}
+  consumers:
+    - {name: reader}
+steps:
+  - {at: 1s, do: read-cold, mb: 1070, delay: 30ms}
+length: 5s
+expect:
+  changes: 0
+  first-record-ms: {most: 200}
+  cold-mb-per-s: {least: 150}
+  puts-per-gib: {least: 16, most: 35}
+  gets-per-gib: {least: 16, most: 160}
+  cpu-ms-per-gb: {most: 4000}
