@@ -12,6 +12,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
@@ -31,6 +32,10 @@ public record DirectoryIdentity(String clusterId, int nodeId, String directoryId
     private static final int FORMAT_VERSION = 1;
     /** The format of one of several directories, whose logs may be halfway to another. */
     static final int ONE_OF_SEVERAL = 2;
+    /** The format of a directory in which a log may start below its first segment, in the cold tier. */
+    private static final int TIERED = 3;
+
+    private static final Pattern FORMAT = Pattern.compile("(tidemark\\.format\\.version[\\s=:]+)\\d+");
 
     /**
      * Reads the identity; empty if the directory has none. Throws DirectoryException if the file is damaged or not one
@@ -62,6 +67,13 @@ public record DirectoryIdentity(String clusterId, int nodeId, String directoryId
         }
     }
 
+    /** Returns the content of a {@value #FILE} with the format that versions without the cold tier refuse. */
+    public static byte[] asTiered(byte[] content) {
+        return FORMAT.matcher(new String(content, StandardCharsets.UTF_8))
+                .replaceAll(line -> line.group(1) + TIERED)
+                .getBytes(StandardCharsets.UTF_8);
+    }
+
     /** Writes and syncs the file. After a crash it is either complete or missing (R9.22). */
     void write(Path directory) throws IOException {
         write(directory, FORMAT_VERSION);
@@ -90,7 +102,7 @@ public record DirectoryIdentity(String clusterId, int nodeId, String directoryId
 
     private static DirectoryIdentity parse(Path file, Properties properties) {
         requireVersion(file, properties, "version", META_VERSION);
-        requireVersion(file, properties, "tidemark.format.version", ONE_OF_SEVERAL);
+        requireVersion(file, properties, "tidemark.format.version", TIERED);
         try {
             return new DirectoryIdentity(
                     Uuids.requireOfCluster(required(file, properties, "cluster.id")),

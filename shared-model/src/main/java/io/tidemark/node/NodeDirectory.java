@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -133,9 +134,12 @@ public final class NodeDirectory implements AutoCloseable {
                 .orElseThrow();
     }
 
-    /** Makes versions that know only one directory refuse this one. */
+    /** Makes versions that know only one directory refuse this one. A later format stays. */
     public void markAsOneOfSeveral() throws IOException {
-        identity.write(path, DirectoryIdentity.ONE_OF_SEVERAL);
+        byte[] content = Files.readAllBytes(path.resolve(DirectoryIdentity.FILE));
+        if (!Arrays.equals(content, DirectoryIdentity.asTiered(content))) {
+            identity.write(path, DirectoryIdentity.ONE_OF_SEVERAL);
+        }
     }
 
     /** Like {@link #open(Path, int)}, but also refuses the directory of another cluster. */

@@ -153,8 +153,8 @@ class NodeDirectoryTest {
         String known = "version=1\ncluster.id=" + CLUSTER + "\nnode.id=1\ndirectory.id=" + OTHER_CLUSTER + "\n";
         Files.writeString(meta, known);
         assertRefused(parent, "is not a data directory of Tidemark");
-        Files.writeString(meta, known + "tidemark.format.version=3\n");
-        assertRefused(parent, "tidemark.format.version=3, but this version knows only 1 to 2");
+        Files.writeString(meta, known + "tidemark.format.version=4\n");
+        assertRefused(parent, "tidemark.format.version=4, but this version knows only 1 to 3");
         Files.writeString(meta, known.replace(CLUSTER, "two words") + "tidemark.format.version=1\n");
         assertRefused(parent, "is damaged");
     }

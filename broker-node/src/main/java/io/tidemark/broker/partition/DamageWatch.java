@@ -5,6 +5,7 @@ import io.tidemark.broker.partition.work.WorkOrder;
 import io.tidemark.broker.storage.directory.LogDirectory;
 import io.tidemark.broker.storage.log.BatchCheck;
 import io.tidemark.broker.storage.log.Gap;
+import io.tidemark.broker.storage.log.LogBase;
 import io.tidemark.broker.storage.log.SegmentLog;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -69,7 +70,7 @@ public final class DamageWatch {
 
     private void look(long offset) {
         SegmentLog log = partition.log();
-        if (looking || offset >= log.logEndOffset() || offset < 0) {
+        if (looking || offset >= log.logEndOffset() || offset < log.base().map(LogBase::offset).orElse(0L)) {
             return;
         }
         if (looked.size() == MOST_OFFSETS) {

@@ -6,6 +6,7 @@ import io.tidemark.broker.partition.work.WorkOrder;
 import io.tidemark.broker.storage.log.DeletedSegments;
 import io.tidemark.broker.storage.log.SegmentLog;
 import io.tidemark.broker.storage.log.TimestampLookup;
+import io.tidemark.model.metadata.TierPointer;
 import java.time.Instant;
 
 /**
@@ -61,6 +62,17 @@ public final class LogUpkeep {
         applyRetention(wallClockMs);
     }
 
+    /** Passes a new pointer to the replica, and deletes the segments that it has left to the cold tier (H9). */
+    void pointerMoved(TierPointer pointer) {
+        WorkOrder work = partition.work();
+        work.tell(new ReplicaEvent.PointerMoved(pointer));
+        work.run(() -> {
+            if (partition.replica().releasedTo() > partition.log().localStartOffset()) {
+                applyRetention(SegmentLog.NO_CLOCK);
+            }
+        });
+    }
+
     private long limit(long wallClockMs) {
         return Math.max(
                 mirror.retentionLimit(), partition.replica().retentionLimit(Math.max(wallClockMs, controllerMs)));
@@ -92,6 +104,7 @@ public final class LogUpkeep {
             SegmentLog log = partition.log();
             WorkOrder work = partition.work();
             long limit = limit(wallClockMs);
+            log.release(partition.replica().releasedTo());
             if (!log.needsRetention(wallClockMs, limit)) {
                 checked(before);
             } else if (work.swapping()) {
@@ -110,7 +123,7 @@ public final class LogUpkeep {
         private ReplicaEvent done() {
             SegmentLog log = partition.log();
             if (deleted.segments() > 0) {
-                deleteFiles(log, deleted.to());
+                deleteFiles(log, Math.min(deleted.to(), log.logStartOffset()));
             }
             DeletedSegments all = before == null ? deleted : before.and(deleted);
             if (deleted.segments() > 0 && log.needsRetention(wallClockMs, limit(wallClockMs))) {
@@ -119,7 +132,7 @@ public final class LogUpkeep {
                 checked(all);
             }
             damage.tell();
-            return new ReplicaEvent.LogStartMoved(log.logStartOffset());
+            return new ReplicaEvent.LogStartMoved(log.logStartOffset(), log.localStartOffset());
         }
     }
 

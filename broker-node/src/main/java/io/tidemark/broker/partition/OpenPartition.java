@@ -94,6 +94,7 @@ final class OpenPartition {
         replica = new Replica(
                 id, replicaSettings, log.logStartOffset(), log.logEndOffset(), opened.highWatermark(), log.epochs());
         replica.completeFrom(log.cleaned().completeFrom());
+        replica.localStart(log.localStartOffset());
         replica.settlement(log.cleaned()::settlement);
         recent = directory.logs().recentHighWatermark(id);
         replica.committedBefore(recent.offset());

@@ -38,7 +38,7 @@ final class TransactionRebuild extends Work {
             OpenPartition.LOG.warn(
                     "[{}] the index has lost aborted transactions: the partition pauses to read its segments again",
                     partition.name());
-        } else if (!repaired || !log.transactions().hasDoubts(log.logStartOffset())) {
+        } else if (!repaired || !log.transactions().hasDoubts(log.localStartOffset())) {
             return null;
         }
         partition.work().pause(log::rebuildTransactions, () -> {

@@ -10,6 +10,7 @@ import io.tidemark.broker.storage.compaction.BatchBuilder;
 import io.tidemark.broker.storage.directory.LogDirectory;
 import io.tidemark.broker.storage.directory.LogStartStore;
 import io.tidemark.broker.storage.log.BatchHeader;
+import io.tidemark.broker.storage.log.LogBase;
 import io.tidemark.broker.storage.log.SegmentLog;
 import io.tidemark.model.EpochHistory;
 import io.tidemark.model.metadata.ErrorCode;
@@ -389,9 +390,11 @@ public final class Turn implements WorkOrder.Owner {
                     () -> partition.directory().logs().setAside(partition.claim(), log, aside.offset(), aside.reason()),
                     () -> null);
         } else if (effect instanceof Effect.Truncate cut) {
-            truncate(log.cleaned().completeEnd(cut.offset()), () -> log.truncateTo(cut.offset()));
+            truncate(log.endAfterCut(log.cleaned().completeEnd(cut.offset())), () -> log.truncateTo(cut.offset()));
         } else if (effect instanceof Effect.TruncateFully cut) {
             truncate(cut.offset(), () -> log.truncateFullyAndStartAt(cut.offset()));
+        } else if (effect instanceof Effect.StartOver over) {
+            truncate(log.logStartOffset(), () -> log.startOver(LogBase.fromBytes(over.base()).orElseThrow(), over.logStart()));
         } else if (stages(effect)) {
             // The active segment is full.
             partition.wantAgain(effect);
@@ -412,7 +415,7 @@ public final class Turn implements WorkOrder.Owner {
         SegmentLog log = partition.log();
         work.pause(cut, () -> {
             damage.tell();
-            return new ReplicaEvent.LogTruncated(log.logStartOffset(), log.logEndOffset(), log.epochs());
+            return new ReplicaEvent.LogTruncated(log.logStartOffset(), log.localStartOffset(), log.logEndOffset(), log.epochs());
         });
     }
 }

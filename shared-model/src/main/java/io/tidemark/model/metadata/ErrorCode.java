@@ -64,6 +64,8 @@ public enum ErrorCode {
     INCONSISTENT_CLUSTER_ID(104),
     INELIGIBLE_REPLICA(107),
     NEW_LEADER_ELECTED(108),
+    /** A follower has asked for records that the leader has only in the cold tier. */
+    OFFSET_MOVED_TO_TIERED_STORAGE(109),
     INVALID_REGISTRATION(119),
     TRANSACTION_ABORTABLE(120),
     INVALID_RECORD_STATE(121);

@@ -3,7 +3,9 @@ package io.tidemark.broker.api.records;
 import io.tidemark.broker.api.SegmentRegion;
 import io.tidemark.broker.core.replica.FetchSession;
 import io.tidemark.broker.net.RegionRecords;
+import io.tidemark.broker.partition.traffic.BaseField;
 import io.tidemark.broker.storage.log.FileSlice;
+import io.tidemark.broker.storage.log.LogBase;
 import io.tidemark.node.KafkaIds;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -24,6 +26,9 @@ import org.apache.kafka.common.requests.FetchResponse;
  * it is sent or discarded. Used on the connection's loop only.
  */
 final class FetchAnswer {
+    /** A response takes no further base once it has so many bytes of them. The follower asks again for the others. */
+    private static final int MOST_BASE_BYTES = 1 << 20;
+
     /**
      * True if the request names all its partitions. Its response then has a row for each of them; R4.31 concerns
      * incremental requests.
@@ -32,6 +37,7 @@ final class FetchAnswer {
 
     private final Map<FetchSession.Partition, FetchResponseData.PartitionData> rows = new LinkedHashMap<>();
     private int bytes;
+    private int baseBytes;
     /** Null until there are records. */
     private FetchSession.Partition firstWithRecords;
     /** Rows for a replica that a reassignment adds. Empty unless there is such a replica. */
@@ -104,6 +110,12 @@ final class FetchAnswer {
         if (added) {
             forAdded = forAdded.isEmpty() ? new HashSet<>() : forAdded;
             forAdded.add(partition);
+        }
+    }
+
+    void addBase(FetchResponseData.PartitionData row, LogBase base) {
+        if (baseBytes < MOST_BASE_BYTES) {
+            baseBytes += BaseField.add(row, base);
         }
     }
 

@@ -11,9 +11,11 @@ import io.tidemark.broker.net.Call;
 import io.tidemark.broker.partition.loop.PartitionLoop;
 import io.tidemark.broker.partition.loop.Partitions;
 import io.tidemark.broker.partition.loop.Slices;
+import io.tidemark.broker.partition.traffic.CompactionFields;
 import io.tidemark.broker.partition.traffic.Counted;
 import io.tidemark.broker.storage.log.BatchHeader;
 import io.tidemark.broker.storage.log.FileSlice;
+import io.tidemark.broker.storage.log.LogBase;
 import java.util.List;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.Errors;
@@ -327,6 +329,15 @@ final class FetchCall {
         home.tally().add(Counted.FAILED_FETCHES, 1);
         partition.notWatched();
         misdirected |= LeaderHints.isDue(row);
+        answerNow(partition, row);
+    }
+
+    /** Receives the refusal of a follower that ends below the leader's segments, with the base at which they begin (H10). */
+    void startsOver(FetchSession.Partition partition, FetchResponseData.PartitionData row, LogBase base) {
+        if (request.version() >= CompactionFields.FIRST_VERSION) {
+            answer.addBase(row, base);
+        }
+        partition.notWatched();
         answerNow(partition, row);
     }
 

@@ -11,6 +11,7 @@ import io.tidemark.broker.partition.traffic.BacklogField;
 import io.tidemark.broker.partition.traffic.CompactionFields;
 import io.tidemark.broker.storage.io.AbortedTransaction;
 import io.tidemark.broker.storage.log.FileSlice;
+import io.tidemark.broker.storage.log.LogBase;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.PartitionState;
 import java.nio.file.Path;
@@ -216,7 +217,12 @@ final class PartitionLook extends PartitionRows.Visit implements ReadSink {
         boolean known = code != Errors.KAFKA_STORAGE_ERROR || fetch.request().version() >= STORAGE_ERROR_VERSION;
         FetchResponseData.PartitionData row =
                 row(known ? code : Errors.NOT_LEADER_OR_FOLLOWER, highWatermark, logStart);
-        fetch.home().execute(() -> fetch.refused(partition, row));
+        if (code == Errors.OFFSET_MOVED_TO_TIERED_STORAGE) {
+            LogBase base = host.log().base().orElseThrow();
+            fetch.home().execute(() -> fetch.startsOver(partition, row, base));
+        } else {
+            fetch.home().execute(() -> fetch.refused(partition, row));
+        }
     }
 
     /** Creates the row of an outcome without records. Called on the partition loop. */

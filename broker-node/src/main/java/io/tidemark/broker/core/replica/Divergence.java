@@ -92,7 +92,7 @@ record Divergence(int self, LogView log, PartitionState state) {
     }
 
     private boolean hasRecordsFrom(long offset) {
-        return Math.max(offset, log.logStart()) < log.end();
+        return Math.max(offset, log.localStart()) < log.end();
     }
 
     /** The epoch of the last record. The history may have a later one, in which this replica led and wrote nothing. */

@@ -91,6 +91,17 @@ public sealed interface Effect {
         }
     }
 
+    /**
+     * Delete all segments, continue at the base of a {@link ReplicaEvent.BaseOffered}, sync, and report
+     * {@link ReplicaEvent.LogTruncated}.
+     */
+    record StartOver(byte[] base, long logStart) implements Effect {
+        @Override
+        public boolean waits() {
+            return true;
+        }
+    }
+
     /** The high watermark moved (R3.11). */
     record HighWatermarkMoved(long highWatermark) implements Effect {}
 

@@ -19,6 +19,7 @@ import java.util.List;
  *   Fetching    --answer diverges--------------------&gt; Truncating (R6.30, B27)
  *   Fetching    --the same, this log should lead-----&gt; Fetching with a claim, once (B26)
  *   Fetching    --OFFSET_OUT_OF_RANGE----------------&gt; Asking (R6.35)
+ *   Fetching    --the leader sends its base----------&gt; Truncating fully, to that base (H10)
  *   Fetching    --any other error--------------------&gt; Delayed for a pause (R6.12)
  *   Truncating  --truncated and synced---------------&gt; Fetching at the new end, next round (R6.32)
  *   Asking      --leader's log ends below our end----&gt; Truncating to it
@@ -177,6 +178,9 @@ final class Following {
             case UNKNOWN_LEADER_EPOCH, NOT_LEADER_OR_FOLLOWER, UNKNOWN_TOPIC_ID, UNKNOWN_TOPIC_OR_PARTITION ->
                 // The leader's metadata does not have this epoch or topic yet; it will within moments (O6).
                 delayedUntilMs = nowMs + settings.fetchRetryMs();
+            case OFFSET_MOVED_TO_TIERED_STORAGE ->
+                // The leader's base follows, unless the response had no room for it.
+                delayedUntilMs = nowMs + settings.fetchRetryMs();
             case FENCED_LEADER_EPOCH ->
                 // Newer metadata is about to arrive and will replace this state (R6.12).
                 delayedUntilMs = nowMs + settings.fetchBackoffMs();
@@ -278,7 +282,7 @@ final class Following {
         Settlement leader = answer.compacted().settlement();
         // A swap may change it at any time, and must not be undone.
         Settlement own = log.settlement();
-        Settlement settlement = own.copying(leader, log.logStart(), log.end());
+        Settlement settlement = own.copying(leader, log.localStart(), log.end());
         if (settlement == null) {
             String reason = String.format(
                     "broker %d has removed tombstones or markers up to offset %d, and this log ends at %d",
@@ -403,6 +407,18 @@ final class Following {
                     String.format(
                             "the log of broker %d starts at offset %d, this log ends at %d",
                             state.leader(), offsets.earliest(), log.end())));
+        }
+    }
+
+    /** Starts over at the leader's first segment, because the records before it are only in the cold tier (H10). */
+    void baseOffered(ReplicaEvent.BaseOffered base, Effects effects) {
+        if (phase == Phase.FETCHING && log.stagedEnd() == log.end() && log.end() < base.offset()) {
+            phase = Phase.TRUNCATING;
+            askFrom = -1;
+            effects.say(
+                    "starts over at offset %d, where the segments of broker %d begin; this log ends at offset %d",
+                    base.offset(), state.leader(), log.end());
+            effects.add(new Effect.StartOver(base.stored(), Math.max(base.logStart(), log.logStart())));
         }
     }
 

@@ -28,7 +28,15 @@ final class LeaderReads {
                 && fetch.lastFetchedEpoch() > log.epochs().latestEpoch()) {
             return newerThanCopy(fetch);
         }
-        return ReadRules.refusal(error, fetch, log);
+        return localRefusal(error, fetch);
+    }
+
+    /** Followers copy only segments. One that ends below them gets the base, once its log is known not to diverge (H10). */
+    private ReadVerdict localRefusal(ErrorCode error, Fetch.OfFollower fetch) {
+        ReadVerdict refusal = ReadRules.refusal(error, fetch, log);
+        return refusal == null && fetch.offset() < log.localStart()
+                ? new ReadVerdict.Refused(ErrorCode.OFFSET_MOVED_TO_TIERED_STORAGE, log.highWatermark(), log.logStart())
+                : refusal;
     }
 
     /**
@@ -37,7 +45,7 @@ final class LeaderReads {
      */
     private ReadVerdict newerThanCopy(Fetch.OfFollower fetch) {
         return fetch.offset() <= log.logStart()
-                ? ReadRules.refusal(ErrorCode.NONE, fetch.at(fetch.offset()), log)
+                ? localRefusal(ErrorCode.NONE, fetch.at(fetch.offset()))
                 : new ReadVerdict.Diverges(
                         Math.max(0, log.epochs().latestEpoch()), log.writtenEnd(), log.highWatermark(), log.logStart());
     }

@@ -233,7 +233,8 @@ final class Leading {
         deletions.giveUp(request, nowMs, effects);
     }
 
-    void sourceDeleted(long logStart, Effects effects) {
+    /** Raises the log start offset, up to the high watermark. */
+    void deleteBelow(long logStart, Effects effects) {
         deletions.raiseStart(Math.min(logStart, log.highWatermark()), effects);
     }
 

@@ -14,6 +14,8 @@ import java.util.function.Supplier;
 final class LogView {
     /** First readable offset. */
     private long logStart;
+    /** The records below this offset are deleted, or only in the cold tier. May be below the log start. */
+    private long localFrom;
     /**
      * Durable log start: after any crash the log starts there or above. It is what a follower reports to its leader,
      * and what a leader counts for itself (R3.27).
@@ -57,6 +59,18 @@ final class LogView {
 
     long logStart() {
         return logStart;
+    }
+
+    /** The first offset that the segments serve. */
+    long localStart() {
+        return Math.max(logStart, localFrom);
+    }
+
+    /** Only committed records leave the segments, so the high watermark is never lower. */
+    void localStart(long offset) {
+        Check.that(offset <= end, "local start lies within the log", offset, end);
+        localFrom = offset;
+        highWatermark = Math.max(highWatermark, offset);
     }
 
     long storedStart() {
@@ -144,9 +158,9 @@ final class LogView {
         return end < completeFrom;
     }
 
-    /** R3.10: brings an offset into the range logStart .. end. */
+    /** R3.10: brings an offset into the range localStart .. end. */
     long clamp(long offset) {
-        return Math.max(logStart, Math.min(offset, end));
+        return Math.max(localStart(), Math.min(offset, end));
     }
 
     void stage(long newStagedEnd) {

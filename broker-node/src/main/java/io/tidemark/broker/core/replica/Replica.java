@@ -7,6 +7,7 @@ import io.tidemark.model.PartitionId;
 import io.tidemark.model.Settlement;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.PartitionState;
+import io.tidemark.model.metadata.TierPointer;
 import java.util.List;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
@@ -21,6 +22,7 @@ import java.util.function.Supplier;
  *   Leading    --newer LE, leader is self-------&gt; Leading of that epoch; produce waiters get NOT_LEADER (O15)
  *   Leading    --newer LE, leader is another----&gt; Following
  *   Following  --newer LE, leader is self-------&gt; Leading
+ *   any        --elected, lacks the remote end--&gt; Idle until it has the base of the manifest, then Leading (H8)
  *   any        --newer LE, no leader------------&gt; Idle
  *   any        --PE lower than known------------&gt; unchanged  (R2.40)
  * </pre>
@@ -38,8 +40,10 @@ public final class Replica {
     private Leading leading;
 
     private Following following;
-    /** The metadata with which this replica leads once a rewind has cut its log; else null (M18). */
+    /** The metadata with which this replica leads once its log was cut or replaced; else null (M18, H8). */
     private ReplicaEvent.MetadataChanged leadsAfterCut;
+
+    private TierPointer pointer = TierPointer.NONE;
 
     private final DamagedRecords damage;
 
@@ -60,6 +64,11 @@ public final class Replica {
     /** Sets, before the first event, the offset from which on a compacted log is complete (G1.37). */
     public void completeFrom(long offset) {
         log.completeFrom(offset);
+    }
+
+    /** Sets, before the first event, the offset below which records are only in the cold tier. */
+    public void localStart(long offset) {
+        log.localStart(offset);
     }
 
     /** Sets, before the first event, a high watermark of the last run that may be above the checkpointed one (B27). */
@@ -130,6 +139,8 @@ public final class Replica {
             appliedIndex = Math.max(appliedIndex, changed.index());
             if (leading != null) {
                 leading.eligibility(changed.brokers(), changed.index(), now, effects);
+            } else if (leadsAfterCut != null) {
+                leadsAfterCut = new ReplicaEvent.MetadataChanged(state, changed.brokers(), changed.index());
             }
         } else if (event instanceof ReplicaEvent.FeedReached reached) {
             appliedIndex = Math.max(appliedIndex, reached.index());
@@ -147,6 +158,7 @@ public final class Replica {
             }
         } else if (event instanceof ReplicaEvent.LogTruncated truncated) {
             log.truncated(truncated.logStart(), truncated.end(), truncated.epochs());
+            log.localStart(truncated.localStart());
             if (following != null) {
                 following.truncated();
             }
@@ -155,15 +167,23 @@ public final class Replica {
                 effects.add(new Effect.StoreLogStart(log.logStart()));
             }
             if (leadsAfterCut != null) {
-                lead(leadsAfterCut, null, now, effects);
-                leadsAfterCut = null;
+                leadIfReady(null, now, effects);
+            }
+        } else if (event instanceof ReplicaEvent.PointerMoved moved) {
+            pointerMoved(moved.pointer(), now, effects);
+        } else if (event instanceof ReplicaEvent.BaseOffered base) {
+            baseOffered(base, effects);
+        } else if (event instanceof ReplicaEvent.RecordsExpired expired) {
+            if (leading != null) {
+                leading.deleteBelow(expired.offset(), effects);
             }
         } else if (event instanceof ReplicaEvent.SourceDeleted deleted) {
             if (leadsMirror()) {
-                leading.sourceDeleted(deleted.logStart(), effects);
+                leading.deleteBelow(deleted.logStart(), effects);
             }
         } else if (event instanceof ReplicaEvent.LogStartMoved moved) {
             logStartMoved(moved.logStart(), effects);
+            log.localStart(moved.localStart());
         } else if (event instanceof ReplicaEvent.LogStartStored stored) {
             log.startStored(stored.logStart());
             if (leading != null) {
@@ -244,6 +264,8 @@ public final class Replica {
             leading.metadata(newer, changed.brokers(), changed.index(), now, effects);
         } else if (following != null) {
             following.metadata(newer);
+        } else if (leadsAfterCut != null) {
+            leadsAfterCut = changed;
         }
         if (leading != null && before != null) {
             tellIsrChange(before.isr(), newer.isr(), effects);
@@ -265,6 +287,7 @@ public final class Replica {
 
     private void newLeaderEpoch(ReplicaEvent.MetadataChanged changed, long now, Effects effects) {
         log.bound(SettledBound.UNKNOWN);
+        leadsAfterCut = null;
         Leading before = leading;
         if (leading != null) {
             leading.resign(effects);
@@ -278,10 +301,9 @@ public final class Replica {
             MirroredLog.dropEmptyEpoch(log, effects);
         }
         if (state.leader() == settings.self()) {
-            if (MirroredLog.rewind(log, state, effects)) {
-                leadsAfterCut = changed;
-            } else {
-                lead(changed, before, now, effects);
+            leadsAfterCut = changed;
+            if (!MirroredLog.rewind(log, state, effects)) {
+                leadIfReady(before, now, effects);
             }
         } else if (state.hasLeader()) {
             following = Following.start(settings, log, watchers, state, effects);
@@ -291,6 +313,43 @@ public final class Replica {
                     state.leaderEpoch(), state.partitionEpoch(), state.isr(), state.elr());
         }
         watchers.allChanged(effects);
+    }
+
+    /** Begins to lead, unless the log must first be replaced because the cold tier has gone further (H8). */
+    private void leadIfReady(Leading before, long now, Effects effects) {
+        if (awaitsBase()) {
+            effects.say(
+                    "is elected, but lacks the last record of the cold tier, at offset %d; it leads once it has read the manifest",
+                    pointer.remoteEnd() - 1);
+        } else if (log.end() < pointer.remoteStart()) {
+            effects.add(new Effect.TruncateFully(pointer.remoteStart(), "the cold tier has deleted all records below"));
+        } else {
+            TieredLog.commitRemote(log, pointer, effects);
+            lead(leadsAfterCut, before, now, effects);
+            leadsAfterCut = null;
+            leading.deleteBelow(TieredLog.lowestStart(log, pointer), effects);
+        }
+    }
+
+    private void pointerMoved(TierPointer newer, long now, Effects effects) {
+        boolean waited = awaitsBase();
+        pointer = newer;
+        if (leading != null) {
+            leading.deleteBelow(TieredLog.lowestStart(log, pointer), effects);
+        } else if (waited) {
+            leadIfReady(null, now, effects);
+        }
+    }
+
+    private void baseOffered(ReplicaEvent.BaseOffered base, Effects effects) {
+        if (state == null || base.leaderEpoch() != state.leaderEpoch()) {
+            return;
+        }
+        if (following != null) {
+            following.baseOffered(base, effects);
+        } else if (awaitsBase() && base.offset() == pointer.remoteEnd()) {
+            TieredLog.continueAt(base, pointer, new Divergence(settings.self(), log, state), effects);
+        }
     }
 
     private void lead(ReplicaEvent.MetadataChanged changed, Leading before, long now, Effects effects) {
@@ -306,6 +365,7 @@ public final class Replica {
     }
 
     private void removed(Effects effects) {
+        leadsAfterCut = null;
         if (leading != null) {
             leading.resign(effects);
             leading = null;
@@ -504,6 +564,17 @@ public final class Replica {
     /** R3.17: retention may delete below this offset; 0 unless this replica leads, and during and after a copy (M22). */
     public long retentionLimit(long wallClockMs) {
         return leading == null || state.copy().retentionRests(wallClockMs) ? 0 : log.highWatermark();
+    }
+
+    /** True if this replica was elected, and serves nothing until it is offered the base of the pointer's manifest (H8). */
+    public boolean awaitsBase() {
+        return leadsAfterCut != null && TieredLog.lacksRemoteEnd(log, pointer);
+    }
+
+    /** The segments below this offset may go, since the cold tier has their records; 0 while the log may diverge (H9). */
+    public long releasedTo() {
+        boolean agrees = leading != null ? !TieredLog.lacksRemoteEnd(log, pointer) : following != null && following.confirmed();
+        return agrees ? TieredLog.releasedTo(log, pointer) : 0;
     }
 
     /** G1.31: how far all replicas are settled, as the leader has last found or told. */

@@ -6,6 +6,7 @@ import io.tidemark.model.OffsetRange;
 import io.tidemark.model.ProducerVerdict;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.PartitionState;
+import io.tidemark.model.metadata.TierPointer;
 import java.util.List;
 import java.util.Map;
 
@@ -141,10 +142,33 @@ public sealed interface ReplicaEvent {
     record FetchFailed(int leaderEpoch) implements ReplicaEvent {}
 
     /** The log was truncated and synced, at the batch boundary at or below the requested offset. */
-    record LogTruncated(long logStart, long end, EpochHistory epochs) implements ReplicaEvent {}
+    record LogTruncated(long logStart, long localStart, long end, EpochHistory epochs) implements ReplicaEvent {
+        public LogTruncated(long logStart, long end, EpochHistory epochs) {
+            this(logStart, logStart, end, epochs);
+        }
+    }
+
+    /** The metadata has a new pointer into the cold tier. It comes before the {@link MetadataChanged} of its image. */
+    record PointerMoved(TierPointer pointer) implements ReplicaEvent {}
+
+    /** Retention of the cold tier no longer keeps the records below this offset (H11). */
+    record RecordsExpired(long offset) implements ReplicaEvent {}
+
+    /**
+     * The producers and epochs at {@code offset}, where a log can continue without the earlier batches. A follower gets
+     * them from its leader (H10), and a replica that {@link Replica#awaitsBase} from the manifest (H8).
+     *
+     * @param stored the serialized form, which only the log reads
+     */
+    record BaseOffered(int leaderEpoch, long offset, long logStart, EpochHistory epochs, byte[] stored)
+            implements ReplicaEvent {}
 
     /** Retention has raised the log start. {@link LogStartStored} follows when the segments are deleted durably. */
-    record LogStartMoved(long logStart) implements ReplicaEvent {}
+    record LogStartMoved(long logStart, long localStart) implements ReplicaEvent {
+        public LogStartMoved(long logStart) {
+            this(logStart, logStart);
+        }
+    }
 
     /** The log start is durable: after any crash the log starts at {@code logStart} or above it. */
     record LogStartStored(long logStart) implements ReplicaEvent {}

@@ -7,6 +7,7 @@ import io.tidemark.broker.partition.LoopServices;
 import io.tidemark.broker.partition.loop.PartitionLoop;
 import io.tidemark.broker.partition.loop.Slices;
 import io.tidemark.broker.partition.traffic.BacklogField;
+import io.tidemark.broker.partition.traffic.BaseField;
 import io.tidemark.broker.partition.traffic.CompactionFields;
 import io.tidemark.broker.partition.traffic.FetchedFrom;
 import io.tidemark.broker.partition.traffic.ReplicationQuota;
@@ -423,6 +424,9 @@ final class LeaderFetch {
                 records,
                 BacklogField.bytes(row),
                 response::releaseFrame);
+        if (error == ErrorCode.OFFSET_MOVED_TO_TIERED_STORAGE) {
+            BaseField.base(row).ifPresent(base -> partition.heard(base.offer(asked.leaderEpoch(), row.logStartOffset())));
+        }
     }
 
     /** Asks the leader for the start and end of its log (R6.35); the partition receives the outcome. */

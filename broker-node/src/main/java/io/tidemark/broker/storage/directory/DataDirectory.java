@@ -13,6 +13,7 @@ import io.tidemark.broker.storage.log.SetAsideRecords;
 import io.tidemark.model.Check;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.QuorumCommand.DirectoryState;
+import io.tidemark.node.DirectoryIdentity;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -58,6 +59,9 @@ public final class DataDirectory implements AutoCloseable {
     private final Map<LogName, LogMount> movable = new ConcurrentHashMap<>();
     /** True from {@link #startLoading} on. */
     private boolean loading;
+
+    /** True from {@link #markAsTiered} on. */
+    private boolean tiered;
 
     private volatile boolean closed;
 
@@ -287,7 +291,21 @@ public final class DataDirectory implements AutoCloseable {
                     losses.doubt(folder.name());
                 }
             }
+
+            @Override
+            public void beforeBase() throws IOException {
+                markAsTiered();
+            }
         };
+    }
+
+    /** Makes earlier versions refuse this directory: they would take the first segment of a log for its start (H9). */
+    synchronized void markAsTiered() throws IOException {
+        Path file = root.resolve(DirectoryIdentity.FILE);
+        if (!tiered && disk.exists(file)) {
+            disk.replace(file, DirectoryIdentity.asTiered(disk.read(file)));
+        }
+        tiered = true;
     }
 
     LogMount mount(LogName name) {

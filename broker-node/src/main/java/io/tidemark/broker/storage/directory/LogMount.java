@@ -37,4 +37,9 @@ final class LogMount implements SegmentLog.CheckpointGuard {
     public void beforeLoss() throws IOException {
         checkpoints.beforeLoss();
     }
+
+    @Override
+    public void beforeBase() throws IOException {
+        checkpoints.beforeBase();
+    }
 }

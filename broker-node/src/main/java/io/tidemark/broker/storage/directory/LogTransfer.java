@@ -91,6 +91,9 @@ public final class LogTransfer {
                 : expected;
         committed = SpareFolder.Committed.of(log, highWatermark);
         return () -> {
+            if (log.base().isPresent()) {
+                target.files().markAsTiered();
+            }
             rest.run();
             if (first) {
                 target.files().index.flush();

@@ -17,7 +17,9 @@ public record DeletedSegments(long from, long to, int segments, long bytes, Set<
         /** The other segments have {@code retention.bytes} without it. */
         SIZE,
         /** It is below the log start offset. */
-        LOG_START
+        LOG_START,
+        /** It is below the local start: the cold tier has its records, and the log start offset stays. */
+        LOCAL_START
     }
 
     /** The result of this round and of a later one together. */
@@ -45,6 +47,7 @@ public record DeletedSegments(long from, long to, int segments, long bytes, Set<
                                             + settings.retention().bytes();
                                 case LOG_START ->
                                     "below the log start offset, which the leader or DeleteRecords has raised";
+case LOCAL_START -> "the cold tier has them, and they stay readable";
                             });
             separator = ", and ";
         }

@@ -227,7 +227,7 @@ public final class LogCopy {
 
     private Map<String, byte[]> readSmallFiles() throws IOException {
         Map<String, byte[]> files = new TreeMap<>();
-        for (String name : List.of(EpochCheckpoint.NAME, Completeness.FILE, SettlementFile.FILE)) {
+        for (String name : List.of(EpochCheckpoint.NAME, Completeness.FILE, SettlementFile.FILE, RemoteBase.FILE)) {
             try {
                 files.put(name, segments.disk().read(segments.directory().resolve(name)));
             } catch (NoSuchFileException e) {

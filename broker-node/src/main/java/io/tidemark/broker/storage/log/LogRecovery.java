@@ -113,6 +113,8 @@ public final class LogRecovery {
     }
 
     private OpenedLog run() throws IOException {
+        RemoteBase remote = new RemoteBase(id, segments, index, guard);
+        boolean tiered = remote.recover();
         if (segments.isEmpty()) {
             // The first flush makes its name durable, and no record is durable before that.
             segments.create(known.logStart());
@@ -125,6 +127,9 @@ public final class LogRecovery {
             LOG.warn("{} is damaged: rebuilding it from the batches of the log", epochCheckpoint.path());
         }
         history = checkpointed.orElse(EpochHistory.EMPTY);
+        if (tiered && segments.base == null) {
+            remote.rebuild(history, known.logStart());
+        }
         if (!(known.clean() && adoptActive())) {
             scan();
             repairSealed();
@@ -135,10 +140,14 @@ public final class LogRecovery {
 
         long logStart = Math.max(
                 known.own() ? known.logStart() : Math.min(known.logStart(), end),
-                segments.first().base());
-        history = history.truncateFromEnd(end).truncateFromStart(Math.min(logStart, end));
-        if (end > segments.first().base() && !explains(logStart)) {
-            history = rebuiltHistory().truncateFromStart(Math.min(logStart, end));
+                tiered ? segments.base.logStart() : segments.first().base());
+        long localStart = Math.max(logStart, segments.first().base());
+        history = history.truncateFromEnd(end).truncateFromStart(Math.min(localStart, end));
+        if (end > segments.first().base() && !explains(localStart)) {
+            history = rebuiltHistory().truncateFromStart(Math.min(localStart, end));
+        }
+        if (logStart < localStart) {
+            history = remote.epochsWith(history.truncateFromEnd(end)).truncateFromStart(logStart);
         }
         if (!history.equals(checkpointed.orElse(EpochHistory.EMPTY))) {
             epochCheckpoint.write(history);
@@ -178,7 +187,7 @@ public final class LogRecovery {
         } else {
             log.replayTransactions(exposed());
         }
-        long highWatermark = Math.max(log.logStartOffset(), Math.min(exposed(), log.logEndOffset()));
+        long highWatermark = Math.max(log.localStartOffset(), Math.min(exposed(), log.logEndOffset()));
         if (log.cleaned().completeFrom() <= log.logEndOffset()) {
             // Consumers need the records for which others were removed, and all of those were committed.
             highWatermark = Math.max(highWatermark, log.cleaned().completeFrom());

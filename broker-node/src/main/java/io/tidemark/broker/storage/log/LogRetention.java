@@ -32,6 +32,12 @@ final class LogRetention {
 
     private TimestampLookup.Found heldBy;
 
+    /** See {@link SegmentLog#release}. */
+    long releasedTo;
+
+    /** True from a round that has changed the base until that is in its file. */
+    private boolean baseChanged;
+
     LogRetention(SegmentLog log, OffsetIndex index, FlushProgress flushes) {
         this.log = log;
         this.segments = log.segments();
@@ -71,7 +77,7 @@ final class LogRetention {
             if (oldest == segments.active()) {
                 log.roll();
             }
-            log.raiseLogStart(segments.endOf(oldest, log.logEndOffset()));
+            moveStart(segments.endOf(oldest, log.logEndOffset()), reason);
             segments.expireFirst();
             deleted++;
             reasons.add(reason);
@@ -81,8 +87,24 @@ final class LogRetention {
         return new DeletedSegments(from, segments.first().base(), deleted, before - segments.sizeInBytes(), reasons);
     }
 
+    /** Prepares the log for a first segment that begins at this offset. */
+    private void moveStart(long offset, Reason reason) throws IOException {
+        if (reason != Reason.LOCAL_START) {
+            log.raiseLogStart(offset);
+        }
+        if (reason == Reason.LOCAL_START || segments.base != null) {
+            segments.base = new LogBase(
+                    offset, log.epochs().truncateFromStart(log.logStartOffset()), log.remoteBase().producersAt(offset));
+            baseChanged = true;
+        }
+    }
+
     /** See {@link SegmentLog#deleteExpired}. */
     void deleteExpired(Executor beside) throws IOException {
+        if (baseChanged) {
+            log.remoteBase().store(segments.base);
+            baseChanged = false;
+        }
         List<Long> bases = segments.deleteExpired(beside);
         for (long base : bases) {
             index.deleteSegment(log.id(), base);
@@ -102,14 +124,19 @@ final class LogRetention {
         long end = segments.endOf(oldest, log.logEndOffset());
         if (end <= limit) {
             LogSettings.Retention keep = log.settings().retention();
-            if (byAge(nowMs) && agesFromMs(oldest) >= 0 && agesFromMs(oldest) < nowMs - keep.ms()) {
+            // Remote records would go with this segment, and they may have later timestamps.
+            boolean first = log.logStartOffset() >= oldest.base();
+            if (first && byAge(nowMs) && agesFromMs(oldest) >= 0 && agesFromMs(oldest) < nowMs - keep.ms()) {
                 return Reason.AGE;
             }
             if (keep.bytes() >= 0 && segments.bytesBehind(oldest, oldest.size) >= keep.bytes()) {
                 return Reason.SIZE;
             }
         }
-        return end <= log.logStartOffset() ? Reason.LOG_START : null;
+        if (end <= log.logStartOffset()) {
+            return Reason.LOG_START;
+        }
+        return end <= releasedTo ? Reason.LOCAL_START : null;
     }
 
     private boolean byAge(long nowMs) {

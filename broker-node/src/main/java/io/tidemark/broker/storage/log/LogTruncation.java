@@ -79,11 +79,14 @@ final class LogTruncation {
         LogScan.tail(segment, settings, Long.MAX_VALUE, header -> true);
     }
 
-    /** Deletes all segments and creates an empty one that starts at {@code offset}. */
-    void fully(long offset) throws IOException {
+    /** Deletes all segments and creates an empty one that starts at the base. */
+    void fully(LogBase base, RemoteBase file) throws IOException {
         index.deleteLog(id);
         segments.deleteFrom(0);
-        segments.create(offset);
+        if (segments.base != null || !base.equals(LogBase.empty(base.offset()))) {
+            file.store(base);
+        }
+        segments.create(base.offset());
         segments.syncDirectory();
     }
 }

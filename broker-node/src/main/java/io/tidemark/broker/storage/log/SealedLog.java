@@ -2,6 +2,7 @@ package io.tidemark.broker.storage.log;
 
 import io.tidemark.broker.storage.io.AbortedTransaction;
 import io.tidemark.broker.storage.io.OffsetIndex;
+import io.tidemark.model.Check;
 import io.tidemark.model.EpochHistory;
 import io.tidemark.model.PartitionId;
 import java.io.IOException;
@@ -46,6 +47,9 @@ public final class SealedLog {
     private final long logStart;
 
     private final long logBytes;
+    /** Null unless the log has left records to the cold tier. */
+    private final LogBase base;
+
     private Limit limit = Limit.ACTIVE_SEGMENT;
     private long limitOffset;
     private long firstDirty;
@@ -67,6 +71,7 @@ public final class SealedLog {
         this.logBytes = log.sizeInBytes();
         this.logEnd = log.logEndOffset();
         this.logStart = log.logStartOffset();
+        this.base = files.base;
         this.forgottenBelow = log.cleaned().forgottenBelow();
         limitOffset = files.active().base();
         lower(highWatermark, Limit.HIGH_WATERMARK);
@@ -159,9 +164,41 @@ public final class SealedLog {
     public Optional<ProducerStates> producersBefore(SealedSegment segment) throws IOException {
         Optional<ProducerStates> producers = index.newestSnapshot(id, segment.base())
                 .filter(snapshot -> snapshot.offset() == segment.base())
-                .flatMap(snapshot -> ProducerStates.fromBytes(snapshot.states()));
+                .flatMap(snapshot -> ProducerStates.fromBytes(snapshot.states()))
+                .or(() -> Optional.ofNullable(base).filter(first -> first.offset() == segment.base()).map(LogBase::producers));
         producers.ifPresent(states -> states.closeDeletedTransactions(forgottenBelow, segment.base()));
         return producers;
+    }
+
+    /**
+     * Blocking: returns the producers and epochs at the end of a batch of these segments. Reads the batches behind the last
+     * snapshot, and so none at the end of a segment unless the index has lost its snapshot.
+     */
+    public LogBase baseAt(long offset) throws IOException {
+        long first = segments.get(0).base();
+        Check.that(offset >= first && offset <= limitOffset, "a base lies in the sealed segments", offset, limitOffset);
+        Optional<OffsetIndex.Snapshot> snapshot = index.newestSnapshot(id, offset).filter(at -> at.offset() >= first);
+        Optional<ProducerStates> kept = snapshot.flatMap(found -> ProducerStates.fromBytes(found.states()));
+        ProducerStates states = kept.orElseGet(() -> base == null ? new ProducerStates() : base.producers());
+        long from = kept.isPresent() ? snapshot.get().offset() : first;
+        states.closeDeletedTransactions(forgottenBelow, from);
+        for (SealedSegment segment : segments) {
+            if (Math.max(from, segment.base()) < Math.min(offset, segment.end())) {
+                replay(segment, from, offset, states);
+            }
+        }
+        return new LogBase(offset, epochs.truncateFromStart(logStart), states);
+    }
+
+    private void replay(SealedSegment segment, long from, long to, ProducerStates states) throws IOException {
+        try (BatchReader reader = read(segment)) {
+            while (reader.nextOffset() < Math.min(to, segment.end())) {
+                BatchHeader header = reader.next();
+                if (header.nextOffset() > from) {
+                    states.append(header, EndMarker.of(header, reader.bytes(), reader.at()));
+                }
+            }
+        }
     }
 
     /** Throws LogChangedException if the segment was deleted meanwhile. The caller closes the reader. */

@@ -49,6 +49,9 @@ final class SegmentList {
     /** How often sealed segments were replaced. */
     int replacements;
 
+    /** The state at the first segment; null unless the log has a {@link RemoteBase}. */
+    volatile LogBase base;
+
     SegmentList(Disk disk, Path directory) {
         this(disk, directory, new ConcurrentSkipListMap<>());
     }
@@ -123,6 +126,11 @@ final class SegmentList {
 
     Segment first() {
         return byBase.firstEntry().getValue();
+    }
+
+    /** Returns a copy of the producers at the first segment, as far as they are known without the index. */
+    ProducerStates firstProducers() {
+        return base == null ? new ProducerStates() : base.producers();
     }
 
     Segment active() {

@@ -24,7 +24,7 @@ import java.util.concurrent.Executor;
  * <p>Called on the partition loop only, except for methods marked "Blocking" (see the package) and those that may be
  * called on any thread. There are no locks.
  *
- * <p>Offsets: {@code logStart <= logEnd <= stagedEnd}. Bytes below logEnd have been written, bytes below
+ * <p>Offsets: {@code logStart <= localStart <= logEnd <= stagedEnd}. Bytes below logEnd have been written, bytes below
  * {@code recoveryPoint <= logEnd} have been synced. After an IOException the log must not be used any more.
  */
 public final class SegmentLog {
@@ -66,6 +66,9 @@ public final class SegmentLog {
 
         /** Called when recovery is about to cut off bytes that were written, or finds that such bytes are missing. */
         default void beforeLoss() throws IOException {}
+
+        /** Called before the log gets a {@link LogBase}, which earlier versions would ignore. Durable on return. */
+        default void beforeBase() throws IOException {}
     }
 
     /** The log start offset, log end offset and recovery point that recovery found. */
@@ -95,7 +98,7 @@ public final class SegmentLog {
         this.rolls = new RollRule(id, segments.active());
         this.retention = new LogRetention(this, index, flushes);
         this.cleaned = new CleanedLog(id, segments, index, reader, flushes, completeness, settled);
-        this.transactions = noTransactions();
+        this.transactions = transactionsOf(new ProducerStates());
     }
 
     public PartitionId id() {
@@ -113,6 +116,17 @@ public final class SegmentLog {
     /** The first readable offset. May be called on any thread. */
     public long logStartOffset() {
         return logStart;
+    }
+
+    /** The first offset that the segments serve. Earlier ones are only in the cold tier. May be called on any thread. */
+    public long localStartOffset() {
+        LogBase base = segments.base;
+        return base == null ? logStart : Math.max(logStart, base.offset());
+    }
+
+    /** The state at the first segment; empty unless the log has left records to the cold tier. Any thread may call this. */
+    public Optional<LogBase> base() {
+        return Optional.ofNullable(segments.base);
     }
 
     /** The end of all batches that {@link #write} has written (R1.1). */
@@ -192,7 +206,7 @@ public final class SegmentLog {
 
     /** Returns the segments that compaction may read and replace now (G1.2). */
     public SealedLog sealed(long highWatermark) {
-        long undecided = Math.min(transactions.firstUnstable(highWatermark), transactions.firstInDoubt(logStart));
+        long undecided = Math.min(transactions.firstUnstable(highWatermark), transactions.firstInDoubt(localStartOffset()));
         return new SealedLog(this, index, reader.generation(), highWatermark, undecided);
     }
 
@@ -274,7 +288,7 @@ public final class SegmentLog {
             return;
         }
         storeIndexOf(old);
-        if (transactions.store(tail.end(), logStart)) {
+        if (transactions.store(tail.end(), localStartOffset())) {
             index.deleteSnapshots(id, old.base() + 1, tail.end());
         }
         old.agesFromMs = old.maxTimestamp;
@@ -304,7 +318,7 @@ public final class SegmentLog {
         if (segments.isEmpty()) {
             throw new IOException("the log is closed");
         }
-        if (offset < logStart || offset > tail.end()) {
+        if (offset < localStartOffset() || offset > tail.end()) {
             return new ReadResult.OutOfRange(logStart, tail.end());
         }
         long bound = Math.min(maxOffset, tail.end());
@@ -400,7 +414,7 @@ public final class SegmentLog {
     /** Returns a task that syncs everything written so far. One at a time; no batch may be staged. */
     public FlushTask flushTask() {
         checkNothingStaged();
-        return flushes.take(tail.end(), logStart, transactions, settings);
+        return flushes.take(tail.end(), localStartOffset(), transactions, settings);
     }
 
     /** Blocking: takes a {@link #flushTask}, runs it and completes it. */
@@ -459,7 +473,7 @@ public final class SegmentLog {
             segments.syncDirectory();
         }
         storeIndexOf(segments.active());
-        transactions.store(tail.end(), logStart);
+        transactions.store(tail.end(), localStartOffset());
         flushes.synced(tail.end());
         broken = true;
         segments.close();
@@ -518,11 +532,19 @@ public final class SegmentLog {
         return end;
     }
 
+    /**
+     * Returns the highest offset at which the log can end after a cut at {@code target}. Its producers are unknown below the
+     * first segment, so it starts over then. It does so at its log start offset, which must not pass remote records (H10).
+     */
+    public long endAfterCut(long target) {
+        return target < segments.first().base() ? Math.min(target, logStart) : target;
+    }
+
     private void cutAtBatch(long target) throws IOException {
         if (target >= tail.end()) {
             epochs.cut(epochs.history().truncateFromEnd(target));
         } else if (target < segments.first().base()) {
-            truncateFullyAndStartAt(target);
+            truncateFullyAndStartAt(endAfterCut(target));
         } else {
             cut(truncation.at(target, tail.end()));
         }
@@ -548,18 +570,29 @@ public final class SegmentLog {
 
     /** Blocking: deletes all records and starts an empty log at {@code offset} (R6.24, R6.35); durable on return. */
     public void truncateFullyAndStartAt(long offset) throws IOException {
+        startOver(LogBase.empty(offset), offset);
+    }
+
+    /**
+     * Blocking: deletes all segments and continues at the base, whose records are in the cold tier (H8, H10); durable on return.
+     *
+     * @param start the log start offset, unless that of the base is higher
+     */
+    public void startOver(LogBase given, long start) throws IOException {
+        long offset = given.offset();
+        LogBase base = new LogBase(offset, given.epochs().truncateFromStart(start), given.producers());
         checkNothingStaged();
         Check.that(!flushes.underWay(), "a log is not truncated during a flush");
         reader.truncated();
         // Below the first segment: a power loss can bring any deleted segment back, and recovery must then scan it.
         lowerCheckpoints(Math.min(offset, segments.first().base()));
-        truncation.fully(offset);
+        truncation.fully(base, remoteBase());
         tail.moveTo(offset);
-        logStart = offset;
+        logStart = base.logStart();
         flushes.restartAt(offset);
-        transactions = noTransactions();
-        deletedCopiesEnd = 0;
-        epochs.cut(EpochHistory.EMPTY);
+        transactions = transactionsOf(base.producers());
+        deletedCopiesEnd = firstOwnEpoch > 0 && producers().size() > 0 ? logStart : 0;
+        epochs.cut(base.epochs());
         cleaned.cutAt(0);
         cleaned.completeness.reset(0);
     }
@@ -567,6 +600,7 @@ public final class SegmentLog {
     private void lowerCheckpoints(long newEnd) throws IOException {
         // This log first: a checkpoint written in the meantime must not restore the old values.
         flushes.lower(newEnd);
+        release(0);
         cleaned.firstDirty(Math.min(cleaned.firstDirty(), newEnd));
         logStart = Math.min(logStart, newEnd);
         guard.beforeCut(flushes.recoveryPoint(), newEnd);
@@ -585,6 +619,11 @@ public final class SegmentLog {
             logStart = offset;
             epochs.dropBelow(offset);
         }
+    }
+
+    /** Lets {@link #expireSegments} take the segments below this offset, whose records are in the cold tier (H9). */
+    public void release(long offset) {
+        retention.releasedTo = offset;
     }
 
     /** R5.35: forgets producers that have not written for too long. */
@@ -670,8 +709,12 @@ public final class SegmentLog {
         transactions = LogTransactions.replay(id, segments, index, cleaned::forgottenBelow, tail.end(), highWatermark);
     }
 
-    private LogTransactions noTransactions() {
-        return new LogTransactions(id, index, cleaned::forgottenBelow, new ProducerStates());
+    private LogTransactions transactionsOf(ProducerStates producers) {
+        return new LogTransactions(id, index, cleaned::forgottenBelow, producers);
+    }
+
+    RemoteBase remoteBase() {
+        return new RemoteBase(id, segments, index, guard);
     }
 
     /** Begins a copy in an empty folder of another data directory. */

@@ -35,7 +35,7 @@ public record SetAsideRecords(Disk disk, Path root) {
         long end = log.logEndOffset();
         SegmentList segments = log.segments();
         LogTruncation.Cut cut =
-                new LogTruncation(log.id(), segments, index).at(Math.max(offset, log.logStartOffset()), end);
+                new LogTruncation(log.id(), segments, index).at(Math.max(offset, log.localStartOffset()), end);
         Path topic = root.resolve(DIRECTORY).resolve(name.topic());
         String range = name.partition() + "." + log.id().topicId() + "." + cut.end() + "-" + end + "."
                 + log.epochs().epochAt(end - 1);
