@@ -260,7 +260,7 @@ class ArchitectureTest {
         uses("security.login").check(MAIN);
         uses("controllers", "core.replica").check(MAIN);
         uses("controllers.link", "controllers").check(MAIN);
-        uses("partition.traffic", "core.replica").check(MAIN);
+        uses("partition.traffic", "core.replica", "storage.log").check(MAIN);
         uses("partition.work", "core.replica").check(MAIN);
         uses("partition", with(PARTITIONS, "partition.work", "storage.scrub", "storage.compaction"))
                 .check(MAIN);

@@ -70,7 +70,9 @@ public final class DamageWatch {
 
     private void look(long offset) {
         SegmentLog log = partition.log();
-        if (looking || offset >= log.logEndOffset() || offset < log.base().map(LogBase::offset).orElse(0L)) {
+        if (looking
+                || offset >= log.logEndOffset()
+                || offset < log.base().map(LogBase::offset).orElse(0L)) {
             return;
         }
         if (looked.size() == MOST_OFFSETS) {

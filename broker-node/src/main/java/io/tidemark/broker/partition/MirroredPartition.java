@@ -291,7 +291,14 @@ public final class MirroredPartition {
                 replica.fork(),
                 openTransactions,
                 copy == null ? null : copy.source(lacksRoom(), sources().contactMs(this), nowMs()),
-                copy == null ? null : copy.obstacle(partition.log().cleaned().completeFrom()));
+                copy == null ? null : copy.obstacle(lowestCut()));
+    }
+
+    /** A rewind cuts neither compacted records nor those of the cold tier (M18). */
+    private long lowestCut() {
+        return Math.max(
+                partition.log().cleaned().completeFrom(),
+                sources().image().tier().pointer(id()).remoteEnd());
     }
 
     private boolean lacksRoom() {

@@ -394,7 +394,9 @@ public final class Turn implements WorkOrder.Owner {
         } else if (effect instanceof Effect.TruncateFully cut) {
             truncate(cut.offset(), () -> log.truncateFullyAndStartAt(cut.offset()));
         } else if (effect instanceof Effect.StartOver over) {
-            truncate(log.logStartOffset(), () -> log.startOver(LogBase.fromBytes(over.base()).orElseThrow(), over.logStart()));
+            truncate(
+                    log.logStartOffset(),
+                    () -> log.startOver(LogBase.fromBytes(over.base()).orElseThrow(), over.logStart()));
         } else if (stages(effect)) {
             // The active segment is full.
             partition.wantAgain(effect);
@@ -415,7 +417,8 @@ public final class Turn implements WorkOrder.Owner {
         SegmentLog log = partition.log();
         work.pause(cut, () -> {
             damage.tell();
-            return new ReplicaEvent.LogTruncated(log.logStartOffset(), log.localStartOffset(), log.logEndOffset(), log.epochs());
+            return new ReplicaEvent.LogTruncated(
+                    log.logStartOffset(), log.localStartOffset(), log.logEndOffset(), log.epochs());
         });
     }
 }

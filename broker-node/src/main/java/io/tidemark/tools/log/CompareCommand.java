@@ -3,6 +3,7 @@ package io.tidemark.tools.log;
 import io.tidemark.broker.storage.log.BatchCursor;
 import io.tidemark.broker.storage.log.BatchCursor.Batch;
 import io.tidemark.broker.storage.log.BatchHeader;
+import io.tidemark.broker.storage.log.LogBase;
 import io.tidemark.broker.storage.log.LogDigest;
 import io.tidemark.broker.storage.log.PartitionFiles;
 import java.io.IOException;
@@ -140,10 +141,12 @@ final class CompareCommand implements Callable<Integer> {
         return new Comparison(from, difference, digests);
     }
 
-    /** The base offset of the first batch; 0 if there is none. */
+    /** The base offset of the first batch; without one, the offset up to which the log is tiered, or 0. */
     private static long first(PartitionFiles files) throws IOException {
         Batch first = files.batches(0).next();
-        return first == null ? 0 : first.header().baseOffset();
+        return first == null
+                ? files.base().map(LogBase::offset).orElse(0L)
+                : first.header().baseOffset();
     }
 
     /** Reads all replicas to their end. Returns the first difference in words, or null if there is none. */

@@ -112,13 +112,18 @@ final class InspectCommand implements Callable<Integer> {
 
     private static String headline(ReplicaFiles replica, PartitionFiles files) throws IOException {
         OptionalLong mark = replica.storedHighWatermark();
+        long logStart = replica.storedLogStart();
         return String.format(
-                "%s: %d segments, %d bytes, high watermark %s, leader epochs %s",
+                "%s: %d segments, %d bytes, high watermark %s, leader epochs %s%s",
                 replica,
                 files.segmentCount(),
                 files.sizeInBytes(),
                 mark.isPresent() ? mark.getAsLong() + " when it was last stored" : "unknown",
-                files.epochs().map(InspectCommand::words).orElse("unknown"));
+                files.epochs().map(InspectCommand::words).orElse("unknown"),
+                files.base()
+                        .filter(base -> Math.max(logStart, base.logStart()) < base.offset())
+                        .map(base -> "; the records below offset " + base.offset() + " are in the cold tier")
+                        .orElse(""));
     }
 
     private static String words(EpochHistory epochs) {

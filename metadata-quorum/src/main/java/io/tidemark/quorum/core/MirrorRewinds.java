@@ -74,6 +74,11 @@ final class MirrorRewinds {
         change.requireUnprotected(topic, "be rewound");
         require(state != null && cut.offset() >= 0, "there is no offset %s in %s", cut.offset(), partition);
         require(state.hasLeader(), "%s has no leader; bring its brokers back, and repeat the command", partition);
+        require(
+                cut.offset() >= change.image.tier().pointer(state.id()).remoteEnd(),
+                "the cold tier has the records of %s from offset %s on; repeat the command, which then copies the topic anew",
+                partition,
+                cut.offset());
         change.records.add(new PartitionChange(state, broker -> broker == state.leader())
                 .rewinding()
                 .build()

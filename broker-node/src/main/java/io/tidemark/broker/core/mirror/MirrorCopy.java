@@ -406,13 +406,13 @@ public final class MirrorCopy {
     /**
      * Returns the reason why the partition is not copied, or null.
      *
-     * @param completeFrom the log cannot be cut below this offset, up to which it is compacted (G1.37)
+     * @param lowestCut the log cannot be cut below this offset, up to which it is compacted (G1.37) or tiered (H8)
      */
-    public Stop obstacle(long completeFrom) {
+    public Stop obstacle(long lowestCut) {
         if (stop == null || (trouble != null && trouble.anew())) {
             return trouble;
         }
-        return hasDiverged() && stop.cutAt() < completeFrom
+        return hasDiverged() && stop.cutAt() < lowestCut
                 ? new Stop(stop.cause(), stop.reason(), stop.cutAt(), true)
                 : stop;
     }

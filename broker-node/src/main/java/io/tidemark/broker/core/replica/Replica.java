@@ -573,7 +573,8 @@ public final class Replica {
 
     /** The segments below this offset may go, since the cold tier has their records; 0 while the log may diverge (H9). */
     public long releasedTo() {
-        boolean agrees = leading != null ? !TieredLog.lacksRemoteEnd(log, pointer) : following != null && following.confirmed();
+        boolean agrees =
+                leading != null ? !TieredLog.lacksRemoteEnd(log, pointer) : following != null && following.confirmed();
         return agrees ? TieredLog.releasedTo(log, pointer) : 0;
     }
 

@@ -35,7 +35,9 @@ final class TieredLog {
         for (EpochHistory history : new EpochHistory[] {log.epochs(), remote}) {
             for (EpochAndOffset entry : history.entries()) {
                 long at = Math.max(entry.offset(), log.logStart());
-                if (at < remoteEnd && remote.epochAt(at) >= 0 && remote.epochAt(at) != log.epochs().epochAt(at)) {
+                if (at < remoteEnd
+                        && remote.epochAt(at) >= 0
+                        && remote.epochAt(at) != log.epochs().epochAt(at)) {
                     common = Math.min(common, at);
                 }
             }

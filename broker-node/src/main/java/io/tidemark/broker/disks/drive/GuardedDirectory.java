@@ -65,7 +65,10 @@ final class GuardedDirectory extends OpenDirectory {
 
     @Override
     void judged(long brokerEpoch) throws IOException {
-        gate.run(node::markAsOneOfSeveral);
+        // The directory writes the same file under this lock when its first log is tiered.
+        synchronized (directory().files()) {
+            gate.run(node::markAsOneOfSeveral);
+        }
         super.judged(brokerEpoch);
     }
 

@@ -47,7 +47,7 @@ public record DeletedSegments(long from, long to, int segments, long bytes, Set<
                                             + settings.retention().bytes();
                                 case LOG_START ->
                                     "below the log start offset, which the leader or DeleteRecords has raised";
-case LOCAL_START -> "the cold tier has them, and they stay readable";
+                                case LOCAL_START -> "the cold tier has them, and they stay readable";
                             });
             separator = ", and ";
         }

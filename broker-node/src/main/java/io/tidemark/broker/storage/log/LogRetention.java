@@ -94,7 +94,9 @@ final class LogRetention {
         }
         if (reason == Reason.LOCAL_START || segments.base != null) {
             segments.base = new LogBase(
-                    offset, log.epochs().truncateFromStart(log.logStartOffset()), log.remoteBase().producersAt(offset));
+                    offset,
+                    log.epochs().truncateFromStart(log.logStartOffset()),
+                    log.remoteBase().producersAt(offset));
             baseChanged = true;
         }
     }

@@ -60,7 +60,8 @@ public final class LogTransactions {
         long first = segments.first().base();
         Optional<OffsetIndex.Snapshot> snapshot = startOfReplay(id, segments, index, end);
         Optional<ProducerStates> kept = snapshot.flatMap(found -> ProducerStates.fromBytes(found.states()));
-        LogTransactions state = new LogTransactions(id, index, forgottenBelow, kept.orElseGet(segments::firstProducers));
+        LogTransactions state =
+                new LogTransactions(id, index, forgottenBelow, kept.orElseGet(segments::firstProducers));
         state.replayedTo = kept.isPresent() ? snapshot.get().offset() : first;
         // G1.13: the markers of these transactions may be gone.
         state.producers.closeDeletedTransactions(forgottenBelow.getAsLong(), state.replayedTo);

@@ -82,8 +82,13 @@ final class LogTruncation {
     /** Deletes all segments and creates an empty one that starts at the base. */
     void fully(LogBase base, RemoteBase file) throws IOException {
         index.deleteLog(id);
+        boolean tiered = segments.base != null || !base.equals(LogBase.empty(base.offset()));
+        if (tiered) {
+            // A power loss must not keep a later segment without the first, as if the log began there.
+            segments.deleteFrom(segments.first().base() + 1);
+        }
         segments.deleteFrom(0);
-        if (segments.base != null || !base.equals(LogBase.empty(base.offset()))) {
+        if (tiered) {
             file.store(base);
         }
         segments.create(base.offset());

@@ -66,6 +66,11 @@ public final class PartitionFiles implements AutoCloseable {
         return new EpochCheckpoint(disk, directory).read();
     }
 
+    /** The content of {@code remote-base}; empty if the file is missing or damaged. */
+    public Optional<LogBase> base() throws IOException {
+        return RemoteBase.storedIn(disk, directory);
+    }
+
     /** The offset below which compaction may have removed records; 0 if the log was never compacted. */
     public long compactedTo() throws IOException {
         return Completeness.storedIn(disk, directory);

@@ -43,7 +43,8 @@ record RemoteBase(PartitionId id, SegmentList segments, OffsetIndex index, Segme
     /** Returns the producers at the base of a segment. Skips damage, which must not keep a segment from its deletion. */
     ProducerStates producersAt(long offset) throws IOException {
         long first = segments.first().base();
-        Optional<OffsetIndex.Snapshot> snapshot = index.newestSnapshot(id, offset).filter(at -> at.offset() >= first);
+        Optional<OffsetIndex.Snapshot> snapshot =
+                index.newestSnapshot(id, offset).filter(at -> at.offset() >= first);
         Optional<ProducerStates> kept = snapshot.flatMap(found -> ProducerStates.fromBytes(found.states()));
         ProducerStates producers = kept.orElseGet(segments::firstProducers);
         long from = kept.isPresent() ? snapshot.get().offset() : first;

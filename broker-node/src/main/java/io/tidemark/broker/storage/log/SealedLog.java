@@ -165,7 +165,9 @@ public final class SealedLog {
         Optional<ProducerStates> producers = index.newestSnapshot(id, segment.base())
                 .filter(snapshot -> snapshot.offset() == segment.base())
                 .flatMap(snapshot -> ProducerStates.fromBytes(snapshot.states()))
-                .or(() -> Optional.ofNullable(base).filter(first -> first.offset() == segment.base()).map(LogBase::producers));
+                .or(() -> Optional.ofNullable(base)
+                        .filter(first -> first.offset() == segment.base())
+                        .map(LogBase::producers));
         producers.ifPresent(states -> states.closeDeletedTransactions(forgottenBelow, segment.base()));
         return producers;
     }
@@ -177,7 +179,8 @@ public final class SealedLog {
     public LogBase baseAt(long offset) throws IOException {
         long first = segments.get(0).base();
         Check.that(offset >= first && offset <= limitOffset, "a base lies in the sealed segments", offset, limitOffset);
-        Optional<OffsetIndex.Snapshot> snapshot = index.newestSnapshot(id, offset).filter(at -> at.offset() >= first);
+        Optional<OffsetIndex.Snapshot> snapshot =
+                index.newestSnapshot(id, offset).filter(at -> at.offset() >= first);
         Optional<ProducerStates> kept = snapshot.flatMap(found -> ProducerStates.fromBytes(found.states()));
         ProducerStates states = kept.orElseGet(() -> base == null ? new ProducerStates() : base.producers());
         long from = kept.isPresent() ? snapshot.get().offset() : first;

@@ -206,7 +206,8 @@ public final class SegmentLog {
 
     /** Returns the segments that compaction may read and replace now (G1.2). */
     public SealedLog sealed(long highWatermark) {
-        long undecided = Math.min(transactions.firstUnstable(highWatermark), transactions.firstInDoubt(localStartOffset()));
+        long undecided =
+                Math.min(transactions.firstUnstable(highWatermark), transactions.firstInDoubt(localStartOffset()));
         return new SealedLog(this, index, reader.generation(), highWatermark, undecided);
     }
 

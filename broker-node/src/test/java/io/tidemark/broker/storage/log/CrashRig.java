@@ -28,7 +28,7 @@ final class CrashRig {
     static final LogSettings SETTINGS =
             LogSettings.DEFAULTS.withIndexSpacing(150, 300).withHotBytes(500).withFlushBytes(1);
 
-    private static final Path ROOT = Path.of("/sim");
+    static final Path ROOT = Path.of("/sim");
     /** The methods of the index that reach the disk at once. */
     private static final Set<String> INDEX_FLUSHES = Set.of("flush", "deleteLog", "deleteLogs", "keepOnly");
 
