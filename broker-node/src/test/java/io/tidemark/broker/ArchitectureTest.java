@@ -223,6 +223,11 @@ class ArchitectureTest {
     }
 
     @Test
+    void rulesOfTheTierArePure() {
+        isPure("core.tier");
+    }
+
+    @Test
     void rulesOfCutsArePure() {
         isPure("core.cut");
     }

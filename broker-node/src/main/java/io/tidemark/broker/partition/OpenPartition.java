@@ -21,6 +21,7 @@ import io.tidemark.broker.storage.log.TopicSettings;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.HiddenName;
 import io.tidemark.model.metadata.QuorumQuery;
+import io.tidemark.model.metadata.TierPointer;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
@@ -58,6 +59,7 @@ final class OpenPartition {
     private long bytesOut;
     private final ArrayDeque<Effect> wanted = new ArrayDeque<>(4);
     private TopicSettings settings;
+    private TierPointer pointer = TierPointer.NONE;
     /** Null until the log is open, like the log. */
     private Replica replica;
 
@@ -183,6 +185,15 @@ final class OpenPartition {
     void settings(TopicSettings newer) {
         settings = newer;
         log.settings(newer.log());
+    }
+
+    /** The last pointer of the tier that was applied; {@link TierPointer#NONE} if there was none. */
+    TierPointer pointer() {
+        return pointer;
+    }
+
+    void pointer(TierPointer newer) {
+        pointer = newer;
     }
 
     Replica replica() {

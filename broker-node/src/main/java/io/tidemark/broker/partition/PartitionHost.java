@@ -20,6 +20,7 @@ import io.tidemark.model.metadata.MirrorProgress;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.QuorumQuery;
 import io.tidemark.model.metadata.Site;
+import io.tidemark.model.metadata.TierPointer;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 
@@ -74,6 +75,8 @@ public final class PartitionHost {
     private final Turn turn;
     /** The last metadata received; null before the first. */
     private ReplicaEvent.MetadataChanged metadata;
+
+    private TierPointer pointer = TierPointer.NONE;
 
     private CompletableFuture<Boolean> whenGone;
     private LogMove move;
@@ -150,6 +153,7 @@ public final class PartitionHost {
                 directory(),
                 partition.settings(),
                 partition.replicaSettings());
+        successor.pointer(pointer);
         successor.metadata(metadata, partition.settings());
         return successor;
     }
@@ -330,6 +334,19 @@ public final class PartitionHost {
         if (first) {
             // Recovery may have found damaged records.
             work.run(damage::tell);
+        }
+    }
+
+    /** The last pointer of the tier that was received; {@link TierPointer#NONE} if there was none. */
+    public TierPointer pointer() {
+        return pointer;
+    }
+
+    /** Applies a pointer of the tier. It comes before the metadata of the same image, so a new leader knows it (H8). */
+    public void pointer(TierPointer newer) {
+        if (!newer.equals(pointer)) {
+            pointer = newer;
+            work.run(() -> partition.pointer(newer));
         }
     }
 

@@ -18,6 +18,7 @@ import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.LocalChanges;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.Site;
+import io.tidemark.model.metadata.TierPointer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -94,6 +95,16 @@ public final class MetadataPublisher implements MetadataWaiter {
             });
         }
         publishChanged(changes, after);
+        for (PartitionId id : changes.repointed()) {
+            PartitionLoop loop = partitions.loopOf(id);
+            TierPointer pointer = after.tier().pointer(id);
+            loop.post(() -> {
+                PartitionHost host = loop.host(id);
+                if (host != null) {
+                    host.pointer(pointer);
+                }
+            });
+        }
         for (PartitionState state : changes.eligibility()) {
             PartitionLoop loop = partitions.loopOf(state.id());
             ReplicaEvent.EligibilityChanged event =
@@ -136,8 +147,9 @@ public final class MetadataPublisher implements MetadataWaiter {
                     ? viewOf(state, after)
                     : views.computeIfAbsent(state.replicas(), ids -> viewOf(state, after));
             ReplicaEvent.MetadataChanged event = new ReplicaEvent.MetadataChanged(state, brokers, after.index());
+            TierPointer pointer = after.tier().pointer(state.id());
             tasks.computeIfAbsent(loop, first -> new ArrayList<>())
-                    .add(() -> apply(loop, name, settings, event, disks));
+                    .add(() -> apply(loop, name, settings, pointer, event, disks));
         }
         // Together, because the work that they begin would slow this thread down.
         tasks.forEach(PartitionLoop::postAll);
@@ -147,6 +159,7 @@ public final class MetadataPublisher implements MetadataWaiter {
             PartitionLoop loop,
             LogName name,
             TopicSettings settings,
+            TierPointer pointer,
             ReplicaEvent.MetadataChanged event,
             BrokerDisks disks) {
         PartitionId id = event.state().id();
@@ -158,6 +171,7 @@ public final class MetadataPublisher implements MetadataWaiter {
         PartitionHost host = loop.host(id);
         if (host != null) {
             host.name(name);
+            host.pointer(pointer);
             host.metadata(event, settings);
         }
     }

@@ -14,9 +14,9 @@ public record RemoteFolder(String clusterId, PartitionId partition) {
         return ILLEGAL.matcher(clusterId).replaceAll("_") + "/";
     }
 
-    /** Returns the path of the file with the id by which a cluster recognizes its store (H5). */
-    public static String storeIdPath(String clusterId) {
-        return clusterPath(clusterId) + "store-id";
+    /** Returns the file by which a cluster recognizes its store (H5). The id is its name, so no broker overwrites it. */
+    public static String storeIdPath(String clusterId, String storeId) {
+        return clusterPath(clusterId) + "store-id/" + storeId;
     }
 
     /** Returns the folder with all partitions of a topic. */
