@@ -81,6 +81,7 @@ final class CompactionText {
             case OPEN_TRANSACTION -> "wait for an open transaction";
             case NOT_SYNCED -> "wait for a sync";
             case INCOMPLETE_COPY -> "wait until this replica has caught up";
+            case LOCAL_START -> "wait until local.retention.ms has passed";
         };
     }
 

@@ -3,11 +3,12 @@ package io.tidemark.broker.storage.compaction;
 import com.google.common.math.LongMath;
 import io.tidemark.broker.storage.log.LogSettings;
 import io.tidemark.broker.storage.log.RoundResult;
+import io.tidemark.broker.storage.log.SealedFile;
 import io.tidemark.broker.storage.log.SealedLog;
-import io.tidemark.broker.storage.log.SealedSegment;
 import io.tidemark.broker.storage.log.Settling;
 import java.io.IOException;
 import java.util.Comparator;
+import java.util.List;
 
 /**
  * Says how much of a log waits for compaction, and whether a round is due (G1.3).
@@ -41,14 +42,17 @@ public record Backlog(
      * @param nowMs wall clock; with {@code SegmentLog.NO_CLOCK} no record counts as old
      */
     public static Backlog of(SealedLog log, long nowMs) throws IOException {
-        LogSettings.Compaction wanted = log.settings().compaction();
+        return of(log.segments(), log.firstDirty(), log.settings().compaction(), log.settling(), log.logBytes(), log.limit(), nowMs);
+    }
+
+    static Backlog of(List<? extends SealedFile> files, long firstDirty, LogSettings.Compaction wanted, Settling settling, long logBytes, SealedLog.Limit limit, long nowMs) throws IOException {
         int count = 0;
         long clean = 0;
         long dirty = 0;
         long youngUntilMs = -1;
         long overdueMs = 0;
-        for (SealedSegment segment : log.segments()) {
-            if (segment.end() <= log.firstDirty()) {
+        for (SealedFile segment : files) {
+            if (segment.end() <= firstDirty) {
                 clean += segment.size();
             } else if (wanted.minLagMs() > 0 && nowMs - segment.agesFromMs() < wanted.minLagMs()) {
                 youngUntilMs = LongMath.saturatedAdd(segment.agesFromMs(), wanted.minLagMs());
@@ -62,18 +66,17 @@ public record Backlog(
             }
             count++;
         }
-        Settling settling = log.settling();
         // The last deletions in a topic without new records would never reach the dirty ratio.
         boolean removal = settling != null
                 && count > 0
-                && (settling.removalDue(log.segments().get(count - 1).end())
+                && (settling.removalDue(files.get(count - 1).end())
                         || dirty > 0 && settling.quietMs() > wanted.deleteRetentionMs());
         return new Backlog(
                 count,
                 clean,
                 dirty,
-                log.logBytes() - clean - dirty,
-                log.limit(),
+                logBytes - clean - dirty,
+                limit,
                 youngUntilMs,
                 overdueMs,
                 wanted.dirtyRatio(),

@@ -1,7 +1,6 @@
 package io.tidemark.broker.storage.compaction;
 
 import io.tidemark.broker.storage.log.BatchHeader;
-import io.tidemark.broker.storage.log.NewSegment;
 import io.tidemark.broker.storage.log.RecordCursor;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -14,7 +13,12 @@ import java.nio.ByteBuffer;
 final class Gatherer {
     private static final int MOST_BYTES = 64 << 10;
 
-    private final NewSegment out;
+    /** Takes the batch that {@code bytes} has at the index {@code at}. */
+    interface Target {
+        void append(ByteBuffer bytes, int at) throws IOException;
+    }
+
+    private final Target out;
     private final int maxMessageBytes;
     private final BatchBuilder builder = new BatchBuilder();
     private int epoch;
@@ -23,7 +27,7 @@ final class Gatherer {
     /** The offset behind the last gathered record. */
     private long gatheredEnd;
 
-    Gatherer(NewSegment out, long base, int maxMessageBytes) {
+    Gatherer(Target out, long base, int maxMessageBytes) {
         this.out = out;
         this.maxMessageBytes = maxMessageBytes;
         builder.begin(base);
@@ -69,9 +73,9 @@ final class Gatherer {
         }
     }
 
-    /** The bytes of the new segment, with the records that are not written yet. */
-    long size() {
-        return (long) out.size() + builder.size();
+    /** The size of the records that are not written yet. */
+    long waitingBytes() {
+        return builder.size();
     }
 
     private void endGathered() throws IOException {

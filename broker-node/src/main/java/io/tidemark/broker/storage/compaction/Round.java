@@ -4,9 +4,11 @@ import io.tidemark.broker.storage.directory.DiskRoom;
 import io.tidemark.broker.storage.log.BatchHeader;
 import io.tidemark.broker.storage.log.BatchReader;
 import io.tidemark.broker.storage.log.Gap;
+import io.tidemark.broker.storage.log.LogSettings;
 import io.tidemark.broker.storage.log.NewSegment;
 import io.tidemark.broker.storage.log.ProducerStates;
 import io.tidemark.broker.storage.log.RoundResult;
+import io.tidemark.broker.storage.log.SealedFile;
 import io.tidemark.broker.storage.log.SealedLog;
 import io.tidemark.broker.storage.log.SealedSegment;
 import io.tidemark.model.Settlement;
@@ -29,7 +31,7 @@ import java.util.random.RandomGenerator;
  * Small neighbours are written without a probe, to put them together. A segment with known damage is left alone.
  */
 public final class Round implements AutoCloseable {
-    private static final int SMALL_BYTES = 4 << 20;
+    static final int SMALL_BYTES = 4 << 20;
 
     private enum Phase {
         MARKING,
@@ -90,7 +92,7 @@ public final class Round implements AutoCloseable {
         }
         this.purge = log.settling() == null ? null : new Purge(log.settling(), log.settings());
         this.sieve = new Sieve(
-                log,
+                log.firstDirty(),
                 keys,
                 purge,
                 producers.orElseGet(ProducerStates::new),
@@ -126,7 +128,7 @@ public final class Round implements AutoCloseable {
             moveTo(current + 1, Phase.MARKING);
         }
         if (batch == null ? current == segments.size() : !sieve.mark(batch, reader)) {
-            sieve.marked();
+            sieve.marked(log::knowsProducer);
             moveTo(0, Phase.PROBING);
         }
     }
@@ -138,7 +140,7 @@ public final class Round implements AutoCloseable {
         }
         if (reader == null
                 && isSmall(current)
-                && (out != null && fits() || isSmall(current + 1) && expireTogether(current + 1))) {
+                && (out != null && fits() || isSmall(current + 1) && expireTogether(segments, current + 1, log.settings()))) {
             phase = Phase.WRITING;
             return null;
         }
@@ -168,7 +170,7 @@ public final class Round implements AutoCloseable {
             int before = out.size();
             sieve.sweep(batch, reader, gatherer);
             ioBytes += out.size() - before;
-            if (gatherer.size() > spareBytes) {
+            if (out.size() + gatherer.waitingBytes() > spareBytes) {
                 throw new IOException(
                         "the disk has no room for a new segment besides half of its reserve (log.dir.reserve.bytes); free some space");
             }
@@ -180,7 +182,7 @@ public final class Round implements AutoCloseable {
         if (out == null) {
             spareBytes = room.spareBytes();
             out = log.rewrite(original);
-            gatherer = new Gatherer(out, original.base(), log.settings().maxMessageBytes());
+            gatherer = new Gatherer(out::append, original.base(), log.settings().maxMessageBytes());
         }
         out.replaces(original);
         freedBytes += original.size();
@@ -218,19 +220,19 @@ public final class Round implements AutoCloseable {
     private boolean fits() throws IOException {
         return merges
                 && !out.isFull()
-                && gatherer.size() + segment().size()
+                && out.size() + gatherer.waitingBytes() + segment().size()
                         <= Math.min(log.settings().segments().bytes(), spareBytes)
-                && expireTogether(current);
+                && expireTogether(segments, current, log.settings());
     }
 
-    /** Retention deletes whole segments: old records that joined newer ones in every round would never expire. */
-    private boolean expireTogether(int later) throws IOException {
-        long retentionMs = log.settings().retention().ms();
+    /** Retention deletes whole files: old records that joined newer ones in every round would never expire. */
+    static boolean expireTogether(List<? extends SealedFile> files, int later, LogSettings settings) throws IOException {
+        long retentionMs = settings.retention().ms();
         long spanMs =
-                Math.max(1, Math.min(retentionMs, log.settings().segments().ms()));
+                Math.max(1, Math.min(retentionMs, settings.segments().ms()));
         return retentionMs < 0
-                || segments.get(later - 1).agesFromMs() / spanMs
-                        == segments.get(later).agesFromMs() / spanMs;
+                || files.get(later - 1).agesFromMs() / spanMs
+                        == files.get(later).agesFromMs() / spanMs;
     }
 
     private SealedSegment segment() {
@@ -245,7 +247,7 @@ public final class Round implements AutoCloseable {
 
     private BatchHeader nextBatch() throws IOException {
         if (reader == null) {
-            sieve.enter(segment());
+            sieve.enter(segment().base(), log.aborted(segment().base(), segment().end()));
             reader = log.read(segment());
             deletedDamage = log.deletedDamage(segment());
         }
@@ -281,7 +283,7 @@ public final class Round implements AutoCloseable {
 
     /** The offset at or above which the log must end to be complete with the segments of this round (G1.37). */
     public long completeFrom() {
-        return sieve.completeFrom();
+        return sieve.completeFrom(log.decidedTo());
     }
 
     /** The bytes read and written so far. */

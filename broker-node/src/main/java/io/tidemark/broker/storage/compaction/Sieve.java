@@ -1,22 +1,23 @@
 package io.tidemark.broker.storage.compaction;
 
+import io.tidemark.broker.storage.io.AbortedTransaction;
 import io.tidemark.broker.storage.log.BatchHeader;
-import io.tidemark.broker.storage.log.BatchReader;
+import io.tidemark.broker.storage.log.CurrentBatch;
 import io.tidemark.broker.storage.log.EndMarker;
 import io.tidemark.broker.storage.log.ProducerStates;
 import io.tidemark.broker.storage.log.RecordCursor;
-import io.tidemark.broker.storage.log.SealedLog;
-import io.tidemark.broker.storage.log.SealedSegment;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
+import java.util.List;
+import java.util.function.LongPredicate;
 
 /**
  * Decides which records and batches survive one {@link Round} of compaction. It first collects the keys of the dirty
  * part in {@link #mark}, then filters the batches of the whole log in {@link #sweep} (G1.40). Not thread-safe.
  */
 final class Sieve {
-    private final SealedLog log;
+    private final long firstDirty;
     private final KeyTable keys;
     private final ProducerStates producers;
     private final RecordCursor record = new RecordCursor();
@@ -51,8 +52,8 @@ final class Sieve {
      * @param producers as they were before the first batch that is marked
      * @param end the offset up to which the round compacts if all keys fit
      */
-    Sieve(SealedLog log, KeyTable keys, Purge purge, ProducerStates producers, long end) {
-        this.log = log;
+    Sieve(long firstDirty, KeyTable keys, Purge purge, ProducerStates producers, long end) {
+        this.firstDirty = firstDirty;
         this.keys = keys;
         this.purge = purge;
         this.producers = producers;
@@ -66,17 +67,17 @@ final class Sieve {
 
     /**
      * The compacted log is complete if it ends at or above this offset (G1.37). A record of a transaction replaces
-     * others only together with its marker, which may lie behind the {@link #end}.
+     * others only together with its marker, which may lie behind the {@link #end}, but lies below {@code decidedTo}.
      */
-    long completeFrom() {
-        return producers.oldestOpenTransaction().isPresent() ? Math.max(end, log.decidedTo()) : end;
+    long completeFrom(long decidedTo) {
+        return producers.oldestOpenTransaction().isPresent() ? Math.max(end, decidedTo) : end;
     }
 
-    /** Blocking: called before the batches of a segment are passed to any other method. */
-    void enter(SealedSegment segment) throws IOException {
-        aborted = new AbortedBatches(log.aborted(segment.base(), segment.end()));
+    /** Called before the batches of a segment or an object are passed to any other method. */
+    void enter(long base, List<AbortedTransaction> overlapping) {
+        aborted = new AbortedBatches(overlapping);
         if (purge != null) {
-            purge.enter(segment.base());
+            purge.enter(base);
         }
     }
 
@@ -91,11 +92,11 @@ final class Sieve {
     }
 
     /** Notes the keys of a batch. Returns false if the table is full, so that the round ends in this batch (G1.42). */
-    boolean mark(BatchHeader batch, BatchReader reader) throws IOException {
+    boolean mark(BatchHeader batch, CurrentBatch reader) throws IOException {
         producers.append(batch, EndMarker.of(batch, reader.bytes(), reader.at()));
-        if (batch.nextOffset() > log.firstDirty() && open(batch, reader)) {
+        if (batch.nextOffset() > firstDirty && open(batch, reader)) {
             while (record.next()) {
-                if (record.offset() >= log.firstDirty() && record.keyLength() >= 0 && !keys.put(record)) {
+                if (record.offset() >= firstDirty && record.keyLength() >= 0 && !keys.put(record)) {
                     end = record.offset();
                     return false;
                 }
@@ -105,12 +106,12 @@ final class Sieve {
     }
 
     /** Called after the last {@link #mark}. */
-    void marked() {
-        needed = new NeededBatches(producers, log::knowsProducer);
+    void marked(LongPredicate knownProducers) {
+        needed = new NeededBatches(producers, knownProducers);
     }
 
     /** Markers and aborted records are not read, so they replace no other records (G1.13). */
-    private boolean open(BatchHeader batch, BatchReader reader) throws IOException {
+    private boolean open(BatchHeader batch, CurrentBatch reader) throws IOException {
         if (batch.baseOffset() >= end || batch.isControl() || aborted.contains(batch)) {
             return false;
         }
@@ -120,7 +121,7 @@ final class Sieve {
     }
 
     /** True if the round must write the batch anew. */
-    boolean changes(BatchHeader batch, BatchReader reader) throws IOException {
+    boolean changes(BatchHeader batch, CurrentBatch reader) throws IOException {
         if (isMarker(batch, reader)) {
             return markerGoes(batch) || !batch.hasHorizon();
         }
@@ -137,7 +138,7 @@ final class Sieve {
     }
 
     /** Passes the survivors of a batch to the new segment. */
-    void sweep(BatchHeader batch, BatchReader reader, Gatherer out) throws IOException {
+    void sweep(BatchHeader batch, CurrentBatch reader, Gatherer out) throws IOException {
         if (isMarker(batch, reader)) {
             sweepMarker(batch, reader, out);
         } else if (isAborted(batch)) {
@@ -151,7 +152,7 @@ final class Sieve {
 
     // ---- transactions ----
 
-    private boolean isMarker(BatchHeader batch, BatchReader reader) {
+    private boolean isMarker(BatchHeader batch, CurrentBatch reader) {
         return purge != null && batch.baseOffset() < end && EndMarker.of(batch, reader.bytes(), reader.at()) != null;
     }
 
@@ -168,7 +169,7 @@ final class Sieve {
         return goes;
     }
 
-    private void sweepMarker(BatchHeader marker, BatchReader reader, Gatherer out) throws IOException {
+    private void sweepMarker(BatchHeader marker, CurrentBatch reader, Gatherer out) throws IOException {
         if (markerGoes(marker)) {
             purge.removed(marker.baseOffset());
             out.dissolve(marker);
@@ -271,7 +272,7 @@ final class Sieve {
                 && (!batch.hasHorizon() || purge.horizonMs(batch) != batch.baseTimestamp());
     }
 
-    private void sweepRecords(BatchHeader original, BatchReader reader, Gatherer out) throws IOException {
+    private void sweepRecords(BatchHeader original, CurrentBatch reader, Gatherer out) throws IOException {
         int count = judge(original);
         keyless += keylessInBatch;
         if (lastPurged >= 0) {

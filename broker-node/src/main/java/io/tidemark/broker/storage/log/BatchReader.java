@@ -10,7 +10,7 @@ import java.nio.ByteBuffer;
  * Reads the batches of a sealed segment whole and in order, and verifies offsets, leader epoch and checksum of each. All
  * methods block; one thread at a time.
  */
-public final class BatchReader implements AutoCloseable {
+public final class BatchReader implements CurrentBatch, AutoCloseable {
     private final SealedSegment sealed;
     private final EpochHistory epochs;
     private final Disk.File file;
@@ -68,11 +68,12 @@ public final class BatchReader implements AutoCloseable {
         return header;
     }
 
-    /** Returns a buffer on the heap that has the last batch at {@link #at}, until {@link #next} is called again. */
+    @Override
     public ByteBuffer bytes() {
         return buffer;
     }
 
+    @Override
     public int at() {
         return at;
     }

@@ -24,7 +24,9 @@ public final class SealedLog {
         HIGH_WATERMARK,
         OPEN_TRANSACTION,
         NOT_SYNCED,
-        INCOMPLETE_COPY
+        INCOMPLETE_COPY,
+        /** In a tiered log, only the objects below the local start are compacted (H20). */
+        LOCAL_START
     }
 
     /** The number of truncations and moves that the log had had. */

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** A segment that is no longer written to, as another thread than the partition loop may read it. */
-public final class SealedSegment {
+public final class SealedSegment implements SealedFile {
     final Segment segment;
     private final PartitionId log;
     private final OffsetIndex index;
@@ -31,12 +31,12 @@ public final class SealedSegment {
         return segment.base();
     }
 
-    /** The end offset, exclusive. */
+    @Override
     public long end() {
         return end;
     }
 
-    /** In bytes. */
+    @Override
     public int size() {
         return size;
     }
@@ -82,6 +82,7 @@ public final class SealedSegment {
     }
 
     /** Blocking: the time from which the age of the segment counts (G2.1), ms; -1 if its records have no timestamps. */
+    @Override
     public long agesFromMs() throws IOException {
         if (agesFromMs < 0) {
             Optional<SegmentSummary> summary = LogScan.storedSummary(log, segment, index);
@@ -90,7 +91,7 @@ public final class SealedSegment {
         return agesFromMs;
     }
 
-    /** Blocking: the largest timestamp of the first batch that has one, ms; -1 if none has. */
+    @Override
     public long firstTimestamp() throws IOException {
         return timestamp(true);
     }

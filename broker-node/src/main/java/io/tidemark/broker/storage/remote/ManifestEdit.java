@@ -76,12 +76,13 @@ public final class ManifestEdit {
         drop(spans.subList(0, Span.indexFrom(spans, start)));
     }
 
-    /** Puts an object in the place of those that have exactly its offsets. */
+    /** Puts an object in the place of those that have its offsets. Retention may have dropped the first of them. */
     public void replace(RemoteObject object) throws IOException {
         openPages(object.first(), object.end());
         List<Span> originals =
                 spans.subList(Span.indexFrom(spans, object.first()), Span.indexFrom(spans, object.end()));
-        Check.that(Span.cover(originals, object.first(), object.end()), "an object replaces whole objects");
+        long first = Math.max(object.first(), spans.get(0).first());
+        Check.that(Span.cover(originals, first, object.end()), "an object replaces whole objects");
         drop(originals);
         originals.add(object);
         added.add(object.name());

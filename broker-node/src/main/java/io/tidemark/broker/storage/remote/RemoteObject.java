@@ -1,6 +1,7 @@
 package io.tidemark.broker.storage.remote;
 
 import com.google.common.io.ByteArrayDataOutput;
+import io.tidemark.broker.storage.log.SealedFile;
 import io.tidemark.model.Check;
 import java.nio.ByteBuffer;
 
@@ -19,9 +20,14 @@ public record RemoteObject(
         long agesFromMs,
         int bytes,
         int footerBytes)
-        implements Span {
+        implements Span, SealedFile {
     public RemoteObject {
         Check.that(bytes > 0 && footerBytes > 0, "an object has batches and a footer");
+    }
+
+    @Override
+    public int size() {
+        return bytes;
     }
 
     /** The size that a listing shows. */

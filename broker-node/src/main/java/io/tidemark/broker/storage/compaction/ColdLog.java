@@ -1,0 +1,49 @@
+package io.tidemark.broker.storage.compaction;
+
+import io.tidemark.broker.storage.log.LogSettings;
+import io.tidemark.broker.storage.log.SealedLog;
+import io.tidemark.broker.storage.log.Settling;
+import io.tidemark.broker.storage.remote.Compacted;
+import io.tidemark.broker.storage.remote.Manifest;
+import io.tidemark.broker.storage.remote.RemoteObject;
+import io.tidemark.broker.storage.remote.Span;
+import java.io.IOException;
+import java.util.List;
+
+/**
+ * The objects of a partition that a round may compact, as they were at one commit (H20).
+ *
+ * @param decidedTo every transaction with a batch in the objects has its marker below this offset
+ */
+public record ColdLog(
+        List<RemoteObject> objects, LogSettings settings, Backlog backlog, long firstDirty, long decidedTo) {
+    /**
+     * The state of the leader.
+     *
+     * @param removes false while no tombstone or marker may go
+     */
+    public record Terms(LogSettings settings, long localStart, long logEnd, boolean removes, long wallMs) {}
+
+    /**
+     * Takes the objects below the local start. A record replaces others only once its marker is in the store too, so that
+     * the store alone is always a complete log (G1.37).
+     *
+     * @param all the objects of the manifest
+     */
+    public static ColdLog of(Manifest manifest, List<RemoteObject> all, Terms terms) throws IOException {
+        Compacted state = manifest.compacted();
+        long end = Math.min(terms.localStart, manifest.producers().oldestOpenTransaction().orElse(Long.MAX_VALUE));
+        List<RemoteObject> below = all.subList(0, Span.indexFrom(all, end));
+        long settledTo = state.settlement().settledTo();
+        long obstacle = !all.isEmpty() && state.obstacle() >= all.get(0).first() ? state.obstacle() : -1;
+        long firstDirty = obstacle < 0 ? settledTo : Math.max(state.firstDirty(), settledTo);
+        // The store has the only compacted copy, so its own settled offset is the bound (H21).
+        long removableTo = state.settlement().removableTo(terms.removes ? settledTo : 0);
+        long quietMs = terms.logEnd > terms.localStart ? 0 : terms.wallMs - manifest.newestMs();
+        Settling settling = new Settling(terms.wallMs, settledTo, removableTo, state.left(), quietMs, obstacle);
+        SealedLog.Limit limit = end < terms.localStart ? SealedLog.Limit.OPEN_TRANSACTION : SealedLog.Limit.LOCAL_START;
+        Backlog backlog =
+                Backlog.of(below, firstDirty, terms.settings.compaction(), settling, manifest.bytes(), limit, terms.wallMs);
+        return new ColdLog(below.subList(0, backlog.segments()), terms.settings, backlog, firstDirty, manifest.end());
+    }
+}

@@ -1,0 +1,50 @@
+package io.tidemark.broker.storage.remote;
+
+import io.tidemark.broker.storage.io.AbortedTransaction;
+import io.tidemark.model.Check;
+import io.tidemark.model.Settlement;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+
+/**
+ * An object that is to replace some neighbours. It gets its name last, because other commits go on while it is written
+ * (H6). One thread at a time.
+ */
+public final class Rewrite {
+    private final ObjectWriter writer;
+    private final NavigableMap<Long, AbortedTransaction> abortedByMarker = new TreeMap<>();
+    private long originalsEnd;
+    private long originalsMs = -1;
+
+    public Rewrite(RemoteSizes sizes, RemoteObject first) {
+        this.writer = new ObjectWriter(sizes, first.first(), first.bytes());
+        this.originalsEnd = first.first();
+    }
+
+    /** Adds the next of the objects that this one replaces. */
+    public void replaces(RemoteObject original, List<AbortedTransaction> aborted) {
+        Check.that(original.first() == originalsEnd, "replaced objects are neighbours", original.first(), originalsEnd);
+        originalsEnd = original.end();
+        originalsMs = Math.max(originalsMs, original.agesFromMs());
+        aborted.forEach(one -> abortedByMarker.put(one.markerOffset(), one));
+    }
+
+    public ObjectWriter writer() {
+        return writer;
+    }
+
+    /** The end offset of the originals. */
+    public long end() {
+        return originalsEnd;
+    }
+
+    /**
+     * Ends the object, once. Its footer leaves out the transactions whose markers may be gone: a consumer would drop the
+     * producer's later records (G1.13).
+     */
+    public ObjectWriter.Written finish(RemoteName name, Settlement settlement) {
+        Check.that(writer.end() == originalsEnd, "an object has all offsets of its originals", writer.end(), originalsEnd);
+        return writer.finish(name, List.copyOf(abortedByMarker.tailMap(settlement.forgottenBelow()).values()), originalsMs);
+    }
+}

@@ -1,0 +1,147 @@
+package io.tidemark.broker.storage.compaction;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.broker.storage.log.LogSettings;
+import io.tidemark.broker.storage.remote.Compacted;
+import io.tidemark.broker.storage.remote.RemoteObject;
+import io.tidemark.model.Settlement;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("core")
+class ColdRoundTest {
+    private final ColdPartition cold = new ColdPartition();
+
+    @Test
+    void onlyObjectsBelowTheLocalStartAreCompacted() throws IOException {
+        cold.write("a=1 b=1", "a=2").upload(9);
+        cold.write("b=2", "b=3").upload(9);
+
+        cold.compact(4);
+
+        assertThat(cold.read(true)).containsExactly("1:b=1", "2:a=2", "3:b=2", "4:b=3");
+        assertThat(cold.manifest.compacted().settlement()).isEqualTo(new Settlement(3, 0));
+    }
+
+    @Test
+    void tombstoneStaysUntilItsHorizonAndWhileTheLeaderKeepsIt() throws IOException {
+        cold.write("a=1 b=1", "a").upload(9);
+        cold.compact(3);
+        cold.nowMs += 99;
+        cold.compact(3);
+        cold.nowMs += 1;
+        cold.removes = false;
+        cold.compact(3);
+        assertThat(cold.read(true)).containsExactly("1:b=1", "2:a");
+
+        cold.removes = true;
+        cold.compact(3);
+
+        assertThat(cold.read(true)).containsExactly("1:b=1");
+        assertThat(cold.manifest.compacted().settlement()).isEqualTo(new Settlement(3, 3));
+    }
+
+    @Test
+    void recordReplacesOthersOnlyOnceItsMarkerIsInTheStore() throws IOException {
+        cold.write("a=1", "7:a=2", "7:commit").upload(2);
+        cold.compact(2);
+        assertThat(cold.read(true)).containsExactly("0:a=1", "1:a=2");
+
+        cold.upload(1);
+        cold.compact(2);
+
+        assertThat(cold.read(true)).containsExactly("1:a=2", "2:marker");
+        assertThat(cold.manifest.compacted().completeFrom()).isEqualTo(3);
+    }
+
+    @Test
+    void objectThatLosesNothingStaysAndSmallOnesAreMerged() throws IOException {
+        cold.write("a=" + "x".repeat(500)).upload(1);
+        RemoteObject large = cold.objects().get(0);
+        IntStream.range(0, 9).forEach(i -> cold.write("k" + i + "=1").upload(1));
+
+        cold.compact(10);
+
+        assertThat(cold.objects()).hasSize(2).startsWith(large);
+        assertThat(cold.read(true)).hasSize(10);
+    }
+
+    @Test
+    void youngObjectsWaitForTheMinimumLag() throws IOException {
+        cold.settings = cold.settings.withCompaction(new LogSettings.Compaction(0, 50, Long.MAX_VALUE, 100, true));
+        cold.write("a=1", "a=2").upload(9);
+        assertThat(cold.begin(2)).isNull();
+
+        cold.nowMs += 50;
+
+        assertThat(cold.begin(2)).isNotNull();
+    }
+
+    @Test
+    void storeTakesNoBatchesThatArePurgedFurtherThanItIsSettled() {
+        Compacted first = Compacted.NEVER.taking(new Settlement(50, 20), 60, 0, 0);
+
+        assertThat(first.settlement()).isEqualTo(new Settlement(50, 20));
+        assertThat(first.completeFrom()).isEqualTo(60);
+        assertThat(first.taking(new Settlement(80, 50), 80, 0, 30).settlement()).isEqualTo(new Settlement(50, 50));
+        assertThat(first.taking(new Settlement(80, 51), 80, 0, 30)).isNull();
+        assertThat(first.taking(Settlement.NONE, 0, 0, 30).settlement()).isEqualTo(new Settlement(30, 20));
+    }
+
+    /** Uploads and retention go on during the rounds, some rounds are abandoned, and half of the tables overflow. */
+    @Test
+    void everyCommitLeavesEachKeyItsLastValue() throws IOException {
+        for (int seed = 0; seed < 30; seed++) {
+            Random random = new Random(seed);
+            String[] history = history(random);
+            ColdPartition compacted = new ColdPartition().write(history);
+            ColdPartition plain = new ColdPartition().write(history);
+            compacted.tableBytes = seed % 2 == 0 ? 1 : 1 << 20;
+            ColdRound round = null;
+            for (int size = 1; compacted.upload(size) && plain.upload(size); size = 1 + random.nextInt(14)) {
+                compacted.nowMs += random.nextInt(150);
+                if (round == null || round.done() || random.nextInt(5) == 0) {
+                    round = compacted.begin(compacted.manifest.end());
+                }
+                if (seed % 3 == 0 && random.nextInt(4) == 0) {
+                    plain.dropBelow(random.nextLong(plain.manifest.end()));
+                    compacted.dropBelow(plain.manifest.start());
+                }
+                if (round != null) {
+                    compacted.advance(round);
+                }
+                assertThat(live(compacted)).as("seed %d", seed).isEqualTo(live(plain));
+            }
+            compacted.compact(compacted.manifest.end());
+            compacted.nowMs += 200;
+            compacted.compact(compacted.manifest.end());
+            assertThat(compacted.read(true)).as("seed %d", seed).containsExactlyInAnyOrderElementsOf(live(plain));
+        }
+    }
+
+    private static String[] history(Random random) {
+        List<String> batches = new ArrayList<>();
+        for (int i = 0; i < 150; i++) {
+            int producer = random.nextInt(3);
+            String records = "k" + random.nextInt(25) + "=" + i + " k" + random.nextInt(25) + (random.nextBoolean() ? "" : "=x");
+            List<String> choices = List.of(records, records, records, "commit", "abort");
+            batches.add(producer == 0 ? records : producer + ":" + choices.get(random.nextInt(choices.size())));
+        }
+        batches.addAll(List.of("1:commit", "2:abort"));
+        return batches.toArray(String[]::new);
+    }
+
+    private static List<String> live(ColdPartition partition) throws IOException {
+        Map<String, String> last = new TreeMap<>();
+        partition.read(false).forEach(record -> last.put(record.split("[:=]")[1], record));
+        return last.values().stream().filter(record -> record.contains("=")).toList();
+    }
+}
