@@ -42,10 +42,25 @@ public record Backlog(
      * @param nowMs wall clock; with {@code SegmentLog.NO_CLOCK} no record counts as old
      */
     public static Backlog of(SealedLog log, long nowMs) throws IOException {
-        return of(log.segments(), log.firstDirty(), log.settings().compaction(), log.settling(), log.logBytes(), log.limit(), nowMs);
+        return of(
+                log.segments(),
+                log.firstDirty(),
+                log.settings().compaction(),
+                log.settling(),
+                log.logBytes(),
+                log.limit(),
+                nowMs);
     }
 
-    static Backlog of(List<? extends SealedFile> files, long firstDirty, LogSettings.Compaction wanted, Settling settling, long logBytes, SealedLog.Limit limit, long nowMs) throws IOException {
+    static Backlog of(
+            List<? extends SealedFile> files,
+            long firstDirty,
+            LogSettings.Compaction wanted,
+            Settling settling,
+            long logBytes,
+            SealedLog.Limit limit,
+            long nowMs)
+            throws IOException {
         int count = 0;
         long clean = 0;
         long dirty = 0;

@@ -32,7 +32,8 @@ public record ColdLog(
      */
     public static ColdLog of(Manifest manifest, List<RemoteObject> all, Terms terms) throws IOException {
         Compacted state = manifest.compacted();
-        long end = Math.min(terms.localStart, manifest.producers().oldestOpenTransaction().orElse(Long.MAX_VALUE));
+        long end = Math.min(
+                terms.localStart, manifest.producers().oldestOpenTransaction().orElse(Long.MAX_VALUE));
         List<RemoteObject> below = all.subList(0, Span.indexFrom(all, end));
         long settledTo = state.settlement().settledTo();
         long obstacle = !all.isEmpty() && state.obstacle() >= all.get(0).first() ? state.obstacle() : -1;
@@ -42,8 +43,8 @@ public record ColdLog(
         long quietMs = terms.logEnd > terms.localStart ? 0 : terms.wallMs - manifest.newestMs();
         Settling settling = new Settling(terms.wallMs, settledTo, removableTo, state.left(), quietMs, obstacle);
         SealedLog.Limit limit = end < terms.localStart ? SealedLog.Limit.OPEN_TRANSACTION : SealedLog.Limit.LOCAL_START;
-        Backlog backlog =
-                Backlog.of(below, firstDirty, terms.settings.compaction(), settling, manifest.bytes(), limit, terms.wallMs);
+        Backlog backlog = Backlog.of(
+                below, firstDirty, terms.settings.compaction(), settling, manifest.bytes(), limit, terms.wallMs);
         return new ColdLog(below.subList(0, backlog.segments()), terms.settings, backlog, firstDirty, manifest.end());
     }
 }

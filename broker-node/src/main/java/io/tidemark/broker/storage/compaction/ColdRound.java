@@ -60,7 +60,12 @@ public final class ColdRound {
         this.cursor = new ObjectCursor(object());
         this.keys = new KeyTable(tableBytes, Math.max(log.firstDirty(), object().first()), secrets);
         this.purge = new Purge(log.backlog().settling(), log.settings());
-        this.sieve = new Sieve(log.firstDirty(), keys, purge, new ProducerStates(), objects.get(objects.size() - 1).end());
+        this.sieve = new Sieve(
+                log.firstDirty(),
+                keys,
+                purge,
+                new ProducerStates(),
+                objects.get(objects.size() - 1).end());
     }
 
     /** See {@link ObjectCursor#needs}. */
@@ -124,7 +129,8 @@ public final class ColdRound {
         if (phase == Phase.WRITING) {
             if (out == null) {
                 out = new Rewrite(sizes, object());
-                gatherer = new Gatherer(out.writer()::append, object().first(), log.settings().maxMessageBytes());
+                gatherer = new Gatherer(
+                        out.writer()::append, object().first(), log.settings().maxMessageBytes());
             }
             out.replaces(object(), cursor.footer().aborted());
             freedBytes += object().bytes();
@@ -144,7 +150,8 @@ public final class ColdRound {
                 finish();
             }
             boolean merges = isSmall(current)
-                    && (out != null || isSmall(current + 1) && Round.expireTogether(objects, current + 1, log.settings()));
+                    && (out != null
+                            || isSmall(current + 1) && Round.expireTogether(objects, current + 1, log.settings()));
             phase = merges ? Phase.WRITING : isSwept(current) ? Phase.PROBING : Phase.DONE;
         }
         cursor = done() ? null : new ObjectCursor(object());
@@ -201,11 +208,15 @@ public final class ColdRound {
         }
         long obstacle = Math.max(log.backlog().settling().obstacle(), sieve.unreadable());
         Removables left = purge.left(bytesBefore() - freedBytes, sieve.end());
-        return new Compacted(sieve.end(), obstacle < 0 ? purged.afterRound(sieve.end()) : purged, completeFrom, obstacle, left);
+        return new Compacted(
+                sieve.end(), obstacle < 0 ? purged.afterRound(sieve.end()) : purged, completeFrom, obstacle, left);
     }
 
     private long bytesBefore() {
-        return objects.stream().filter(object -> object.first() < sieve.end()).mapToLong(RemoteObject::bytes).sum();
+        return objects.stream()
+                .filter(object -> object.first() < sieve.end())
+                .mapToLong(RemoteObject::bytes)
+                .sum();
     }
 
     public CompactionStatus.Running progress() {
@@ -216,6 +227,13 @@ public final class ColdRound {
     public CompactionStatus.Done summary(long atMs, long tookMs) {
         long before = bytesBefore();
         return new CompactionStatus.Done(
-                atMs, tookMs, objects.get(0).first(), sieve.end(), before, before - freedBytes, sieve.keyless(), keys.utilization());
+                atMs,
+                tookMs,
+                objects.get(0).first(),
+                sieve.end(),
+                before,
+                before - freedBytes,
+                sieve.keyless(),
+                keys.utilization());
     }
 }

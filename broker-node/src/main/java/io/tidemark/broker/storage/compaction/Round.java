@@ -140,7 +140,8 @@ public final class Round implements AutoCloseable {
         }
         if (reader == null
                 && isSmall(current)
-                && (out != null && fits() || isSmall(current + 1) && expireTogether(segments, current + 1, log.settings()))) {
+                && (out != null && fits()
+                        || isSmall(current + 1) && expireTogether(segments, current + 1, log.settings()))) {
             phase = Phase.WRITING;
             return null;
         }
@@ -226,10 +227,10 @@ public final class Round implements AutoCloseable {
     }
 
     /** Retention deletes whole files: old records that joined newer ones in every round would never expire. */
-    static boolean expireTogether(List<? extends SealedFile> files, int later, LogSettings settings) throws IOException {
+    static boolean expireTogether(List<? extends SealedFile> files, int later, LogSettings settings)
+            throws IOException {
         long retentionMs = settings.retention().ms();
-        long spanMs =
-                Math.max(1, Math.min(retentionMs, settings.segments().ms()));
+        long spanMs = Math.max(1, Math.min(retentionMs, settings.segments().ms()));
         return retentionMs < 0
                 || files.get(later - 1).agesFromMs() / spanMs
                         == files.get(later).agesFromMs() / spanMs;
@@ -247,7 +248,8 @@ public final class Round implements AutoCloseable {
 
     private BatchHeader nextBatch() throws IOException {
         if (reader == null) {
-            sieve.enter(segment().base(), log.aborted(segment().base(), segment().end()));
+            sieve.enter(
+                    segment().base(), log.aborted(segment().base(), segment().end()));
             reader = log.read(segment());
             deletedDamage = log.deletedDamage(segment());
         }

@@ -12,8 +12,7 @@ import java.nio.ByteBuffer;
  * @param completeFrom a copy of the log is complete only if it ends at or above this offset (G1.37)
  * @param obstacle the offset of a batch that is too large to unpack; -1 if there is none
  */
-public record Compacted(
-        long firstDirty, Settlement settlement, long completeFrom, long obstacle, Removables left) {
+public record Compacted(long firstDirty, Settlement settlement, long completeFrom, long obstacle, Removables left) {
     public static final Compacted NEVER = new Compacted(0, Settlement.NONE, 0, -1, Removables.NONE);
 
     /**
@@ -26,7 +25,8 @@ public record Compacted(
             return null;
         }
         return logCompleteFrom > end
-                ? new Compacted(firstDirty, both, Math.max(completeFrom, logCompleteFrom), obstacle, Removables.unseenFrom(0))
+                ? new Compacted(
+                        firstDirty, both, Math.max(completeFrom, logCompleteFrom), obstacle, Removables.unseenFrom(0))
                 : new Compacted(firstDirty, both, completeFrom, obstacle, left);
     }
 
@@ -36,7 +36,9 @@ public record Compacted(
     }
 
     static Compacted read(ByteBuffer in) {
-        return new Compacted(in.getLong(), new Settlement(in.getLong(), in.getLong()),
+        return new Compacted(
+                in.getLong(),
+                new Settlement(in.getLong(), in.getLong()),
                 in.getLong(),
                 in.getLong(),
                 new Removables(in.getLong(), in.getLong(), in.getLong(), in.getLong()));

@@ -4,6 +4,7 @@ import io.tidemark.broker.storage.log.ProducerStates;
 import io.tidemark.model.Check;
 import io.tidemark.model.EpochAndOffset;
 import io.tidemark.model.EpochHistory;
+import io.tidemark.model.metadata.TierPointer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -81,6 +82,23 @@ public record Manifest(
     /** The leader epoch of the last record; -1 if it is unknown. */
     public int lastEpoch() {
         return epochs.epochAt(end - 1);
+    }
+
+    /** Returns the pointer that commits this manifest. Its local start is not below the last round of compaction (H20). */
+    public TierPointer pointer(long localStart) {
+        long least = Math.max(start, compacted.firstDirty());
+        return new TierPointer(
+                name.commit(),
+                name.toString(),
+                start,
+                end,
+                Math.min(end, Math.max(least, localStart)),
+                lastEpoch(),
+                bytes(),
+                oldestMs(),
+                newestMs(),
+                compacted.settlement(),
+                compacted.completeFrom());
     }
 
     /** Returns all objects in the order of their offsets. Reads every page. */

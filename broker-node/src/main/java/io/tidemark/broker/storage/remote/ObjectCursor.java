@@ -44,7 +44,10 @@ public final class ObjectCursor implements CurrentBatch {
         if (position == object.bytes() || loadedFrom <= position && position < loadedFrom + loaded.limit()) {
             return null;
         }
-        return new Range(object.name(), position, nextBlocks().stream().mapToInt(Footer.Block::bytes).sum());
+        return new Range(
+                object.name(),
+                position,
+                nextBlocks().stream().mapToInt(Footer.Block::bytes).sum());
     }
 
     private List<Footer.Block> nextBlocks() {

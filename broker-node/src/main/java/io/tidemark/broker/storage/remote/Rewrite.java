@@ -44,7 +44,11 @@ public final class Rewrite {
      * producer's later records (G1.13).
      */
     public ObjectWriter.Written finish(RemoteName name, Settlement settlement) {
-        Check.that(writer.end() == originalsEnd, "an object has all offsets of its originals", writer.end(), originalsEnd);
-        return writer.finish(name, List.copyOf(abortedByMarker.tailMap(settlement.forgottenBelow()).values()), originalsMs);
+        Check.that(
+                writer.end() == originalsEnd, "an object has all offsets of its originals", writer.end(), originalsEnd);
+        return writer.finish(
+                name,
+                List.copyOf(abortedByMarker.tailMap(settlement.forgottenBelow()).values()),
+                originalsMs);
     }
 }

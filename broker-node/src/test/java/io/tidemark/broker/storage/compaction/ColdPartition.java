@@ -44,11 +44,14 @@ final class ColdPartition {
     private static final RemoteSizes SIZES = new RemoteSizes(1_500, 100, 4);
     private static final Manifest.Topic TOPIC = new Manifest.Topic("t", 1, 1, false, Map.of());
 
-    LogSettings settings = LogSettings.DEFAULTS.withRetention(-1, -1).withCompaction(new LogSettings.Compaction(0, 0, Long.MAX_VALUE, 100, true));
+    LogSettings settings = LogSettings.DEFAULTS
+            .withRetention(-1, -1)
+            .withCompaction(new LogSettings.Compaction(0, 0, Long.MAX_VALUE, 100, true));
     long nowMs = 1_000;
     long tableBytes = 1 << 20;
     boolean removes = true;
-    Manifest manifest = new ManifestEdit(0).finish(0, 0, () -> 0, TOPIC, 0, SIZES).manifest();
+    Manifest manifest =
+            new ManifestEdit(0).finish(0, 0, () -> 0, TOPIC, 0, SIZES).manifest();
 
     private final Random random = new Random(1);
     private final Map<RemoteName, ByteBuffer> files = new HashMap<>();
@@ -80,10 +83,12 @@ final class ColdPartition {
             return MemoryRecords.withRecords(Compression.NONE, records);
         }
         long producer = Long.parseLong(parts[0]);
-        ControlRecordType marker = Map.of("commit", ControlRecordType.COMMIT, "abort", ControlRecordType.ABORT).get(parts[1]);
+        ControlRecordType marker = Map.of("commit", ControlRecordType.COMMIT, "abort", ControlRecordType.ABORT)
+                .get(parts[1]);
         return marker == null
                 ? MemoryRecords.withTransactionalRecords(Compression.NONE, producer, (short) 0, 0, records)
-                : MemoryRecords.withEndTransactionMarker(nowMs, producer, (short) 0, new EndTransactionMarker(marker, 0));
+                : MemoryRecords.withEndTransactionMarker(
+                        nowMs, producer, (short) 0, new EndTransactionMarker(marker, 0));
     }
 
     private static AbortedTransaction note(ProducerStates states, ByteBuffer batch) {
@@ -103,7 +108,8 @@ final class ColdPartition {
             writer.append(waiting.remove(0), 0);
         }
         ManifestEdit edit = new ManifestEdit(manifest, pages);
-        edit.append(put(writer.finish(nextName(), new Footer(List.of(), aborted).aborted(writer.first(), writer.end()), 0)));
+        edit.append(put(
+                writer.finish(nextName(), new Footer(List.of(), aborted).aborted(writer.first(), writer.end()), 0)));
         edit.endsWith(atEnd, EpochHistory.of(0, 0));
         commit(edit);
         return true;
@@ -182,17 +188,24 @@ final class ColdPartition {
         List<String> records = new ArrayList<>();
         for (RemoteObject object : objects()) {
             ByteBuffer file = files.get(object.name());
-            List<AbortedTransaction> listed = new ArrayList<>(Footer.read(object, file.slice(object.bytes(), object.footerBytes())).aborted());
+            List<AbortedTransaction> listed =
+                    new ArrayList<>(Footer.read(object, file.slice(object.bytes(), object.footerBytes()))
+                            .aborted());
             Set<Long> aborting = new HashSet<>();
-            for (RecordBatch batch : MemoryRecords.readableRecords(file.slice(0, object.bytes())).batches()) {
+            for (RecordBatch batch :
+                    MemoryRecords.readableRecords(file.slice(0, object.bytes())).batches()) {
                 batch.ensureValid();
-                listed.stream().filter(one -> one.firstOffset() <= batch.lastOffset()).forEach(one -> aborting.add(one.producerId()));
+                listed.stream()
+                        .filter(one -> one.firstOffset() <= batch.lastOffset())
+                        .forEach(one -> aborting.add(one.producerId()));
                 listed.removeIf(one -> one.firstOffset() <= batch.lastOffset());
                 for (Record record : batch) {
                     if (batch.isControlBatch() && ControlRecordType.parse(record.key()) == ControlRecordType.ABORT) {
                         aborting.remove(batch.producerId());
                     }
-                    boolean shown = batch.isControlBatch() ? markers : !(batch.isTransactional() && aborting.contains(batch.producerId()));
+                    boolean shown = batch.isControlBatch()
+                            ? markers
+                            : !(batch.isTransactional() && aborting.contains(batch.producerId()));
                     if (shown && record.offset() >= manifest.start()) {
                         records.add(record.offset() + ":" + (batch.isControlBatch() ? "marker" : words(record)));
                     }

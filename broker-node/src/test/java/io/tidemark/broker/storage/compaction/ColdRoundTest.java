@@ -131,7 +131,8 @@ class ColdRoundTest {
         List<String> batches = new ArrayList<>();
         for (int i = 0; i < 150; i++) {
             int producer = random.nextInt(3);
-            String records = "k" + random.nextInt(25) + "=" + i + " k" + random.nextInt(25) + (random.nextBoolean() ? "" : "=x");
+            String records =
+                    "k" + random.nextInt(25) + "=" + i + " k" + random.nextInt(25) + (random.nextBoolean() ? "" : "=x");
             List<String> choices = List.of(records, records, records, "commit", "abort");
             batches.add(producer == 0 ? records : producer + ":" + choices.get(random.nextInt(choices.size())));
         }

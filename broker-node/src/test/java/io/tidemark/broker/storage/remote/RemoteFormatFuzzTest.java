@@ -29,7 +29,8 @@ class RemoteFormatFuzzTest {
         return content;
     }
 
-    private static <T> void refusedOrStable(RemoteName name, byte[] content, Reader<T> reader, Function<T, ByteBuffer> writer) throws Exception {
+    private static <T> void refusedOrStable(
+            RemoteName name, byte[] content, Reader<T> reader, Function<T, ByteBuffer> writer) throws Exception {
         Proportion.hold(content.length, BYTES_PER_BYTE, () -> {
             T value;
             try {
@@ -68,6 +69,10 @@ class RemoteFormatFuzzTest {
     @MethodSource("footers")
     @FuzzTest(maxDuration = "1m")
     void aFooter(byte[] content) throws Exception {
-        refusedOrStable(OBJECT.object().name(), content, bytes -> Footer.read(OBJECT.object(), bytes), footer -> footer.write(OBJECT.object().name()));
+        refusedOrStable(
+                OBJECT.object().name(),
+                content,
+                bytes -> Footer.read(OBJECT.object(), bytes),
+                footer -> footer.write(OBJECT.object().name()));
     }
 }

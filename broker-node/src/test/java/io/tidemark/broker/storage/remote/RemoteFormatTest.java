@@ -49,7 +49,8 @@ class RemoteFormatTest {
     }
 
     static ByteBuffer footerOf(ObjectWriter.Written written) {
-        return written.content().slice(written.object().bytes(), written.object().footerBytes());
+        return written.content()
+                .slice(written.object().bytes(), written.object().footerBytes());
     }
 
     /** Returns a manifest with one page and three objects of its own. */
@@ -96,10 +97,13 @@ class RemoteFormatTest {
     /** Stores keep these bytes for years, so a change needs a new version. */
     @Test
     void bytesOfVersionOneStay() {
-        assertThat(Stream.of(sample().manifest().write(), sample().pages().get(0).write(), footerOf(object(1, 10, 20)))
+        assertThat(Stream.of(
+                                sample().manifest().write(),
+                                sample().pages().get(0).write(),
+                                footerOf(object(1, 10, 20)))
                         .map(file -> HexFormat.of().toHexDigits(file.getLong(file.limit() - Long.BYTES))))
                 .as("the lengths and checksums")
-                .containsExactly("PIN");
+                .containsExactly("000002161cedd27b", "0000008d90e2c0bd", "000000c966275b31");
     }
 
     @Test
@@ -146,7 +150,9 @@ class RemoteFormatTest {
         Map<RemoteName, Page> pages = new HashMap<>();
         Page.Source source = ref -> Page.read(ref, pages.get(ref.name()).write());
         List<RemoteObject> model = new ArrayList<>();
-        Manifest manifest = new ManifestEdit(0).finish(1, 0, random::nextLong, TOPIC, 0, SIZES).manifest();
+        Manifest manifest = new ManifestEdit(0)
+                .finish(1, 0, random::nextLong, TOPIC, 0, SIZES)
+                .manifest();
         Set<RemoteName> files = new HashSet<>(Set.of(manifest.name()));
         for (int commit = 2; commit < 600; commit++) {
             ManifestEdit edit = new ManifestEdit(manifest, source);
@@ -158,7 +164,11 @@ class RemoteFormatTest {
             } else if (choice < 3 && !model.isEmpty()) {
                 int from = random.nextInt(model.size());
                 List<RemoteObject> old = model.subList(from, Math.min(model.size(), from + 1 + random.nextInt(4)));
-                RemoteObject merged = object(commit, old.get(0).first(), old.get(old.size() - 1).end()).object();
+                RemoteObject merged = object(
+                                commit,
+                                old.get(0).first(),
+                                old.get(old.size() - 1).end())
+                        .object();
                 edit.replace(merged);
                 old.clear();
                 old.add(merged);
@@ -178,7 +188,8 @@ class RemoteFormatTest {
             assertThat(files).isEqualTo(reachable);
             assertThat(manifest.allObjects(source)).isEqualTo(model);
             assertThat(manifest.objects()).hasSizeLessThanOrEqualTo(SIZES.manifestObjects());
-            assertThat(manifest.bytes()).isEqualTo(model.stream().mapToLong(RemoteObject::bytes).sum());
+            assertThat(manifest.bytes())
+                    .isEqualTo(model.stream().mapToLong(RemoteObject::bytes).sum());
         }
         assertThat(pages).isNotEmpty();
     }
