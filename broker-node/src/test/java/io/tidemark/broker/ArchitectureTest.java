@@ -269,6 +269,7 @@ class ArchitectureTest {
         uses("partition.work", "core.replica").check(MAIN);
         uses("partition", with(PARTITIONS, "partition.work", "storage.scrub", "storage.compaction"))
                 .check(MAIN);
+        uses("partition.tier", with(PARTITIONS, "storage.compaction")).check(MAIN);
         uses("partition.loop", with(PARTITIONS)).check(MAIN);
         uses("disks", with(PARTITIONS)).check(MAIN);
         uses("disks.drive", "disks", "partition.loop", "storage.directory", "storage.log", "storage.disk", "storage.io")
@@ -277,6 +278,7 @@ class ArchitectureTest {
         onlyIn(
                         BROKER + "partition.loop",
                         BROKER + "partition.loop",
+                        BROKER + "partition.tier",
                         BROKER + "net..",
                         BROKER + "disks..",
                         BROKER + "coordinator..",

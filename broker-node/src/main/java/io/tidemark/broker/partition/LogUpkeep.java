@@ -73,7 +73,7 @@ public final class LogUpkeep {
         });
     }
 
-    private long limit(long wallClockMs) {
+    long limit(long wallClockMs) {
         return Math.max(
                 mirror.retentionLimit(), partition.replica().retentionLimit(Math.max(wallClockMs, controllerMs)));
     }

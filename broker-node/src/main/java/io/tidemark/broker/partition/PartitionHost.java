@@ -3,6 +3,7 @@ package io.tidemark.broker.partition;
 import io.tidemark.broker.core.replica.Replica;
 import io.tidemark.broker.core.replica.ReplicaEvent;
 import io.tidemark.broker.core.replica.ReplicaSettings;
+import io.tidemark.broker.core.tier.TierStatus;
 import io.tidemark.broker.partition.work.Work;
 import io.tidemark.broker.partition.work.WorkOrder;
 import io.tidemark.broker.storage.directory.Claim;
@@ -80,6 +81,7 @@ public final class PartitionHost {
 
     private CompletableFuture<Boolean> whenGone;
     private LogMove move;
+    private LogTier tier;
 
     private PartitionHost(OpenPartition partition) {
         this.partition = partition;
@@ -281,6 +283,19 @@ public final class PartitionHost {
 
     public LogCompaction compaction() {
         return compaction;
+    }
+
+    /** Access for the uploads of the cold tier. The first call creates it. */
+    public LogTier tier() {
+        if (tier == null) {
+            tier = new LogTier(partition, writer, upkeep, damage);
+        }
+        return tier;
+    }
+
+    /** Returns null unless this broker leads the partition, and that has or had the tier. */
+    public TierStatus tierStatus() {
+        return tier == null ? null : tier.status();
     }
 
     public LogScrub scrub() {

@@ -206,9 +206,12 @@ public final class SegmentLog {
 
     /** Returns the segments that compaction may read and replace now (G1.2). */
     public SealedLog sealed(long highWatermark) {
-        long undecided =
-                Math.min(transactions.firstUnstable(highWatermark), transactions.firstInDoubt(localStartOffset()));
-        return new SealedLog(this, index, reader.generation(), highWatermark, undecided);
+        return new SealedLog(this, index, reader.generation(), highWatermark, undecided(highWatermark));
+    }
+
+    /** Returns the first offset of the oldest transaction whose outcome is not known for certain. */
+    public long undecided(long highWatermark) {
+        return Math.min(transactions.firstUnstable(highWatermark), transactions.firstInDoubt(localStartOffset()));
     }
 
     /** Returns the segments that may be scrubbed and repaired now. Transactions do not limit them. */

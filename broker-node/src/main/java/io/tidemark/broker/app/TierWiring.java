@@ -1,0 +1,100 @@
+package io.tidemark.broker.app;
+
+import io.tidemark.broker.api.admin.TopicConfigs;
+import io.tidemark.broker.controllers.QuorumPort;
+import io.tidemark.broker.core.tier.TierFigures;
+import io.tidemark.broker.core.tier.TierLimits;
+import io.tidemark.broker.health.ClockWatch;
+import io.tidemark.broker.partition.loop.Partitions;
+import io.tidemark.broker.partition.tier.Tier;
+import io.tidemark.broker.storage.directory.Removal;
+import io.tidemark.broker.storage.log.SegmentLog;
+import io.tidemark.broker.storage.remote.RemoteSizes;
+import io.tidemark.config.TierConfig;
+import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.node.MonoClock;
+import io.tidemark.node.Threads;
+import io.tidemark.store.Store;
+import java.security.SecureRandom;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+
+/** The {@link Part} that connects a broker to the store of the cold tier. A broker without a store does not have it. */
+final class TierWiring implements Part {
+    private static final long TICK_MS = 1_000;
+    private static final long RETRY_MS = 5_000;
+    private static final long PATIENCE_MS = 20_000;
+    private static final int ROUND_SEGMENTS = 64;
+    private static final long ROUND_BYTES = 1L << 29;
+    /** Longer intervals are cut to this, so that adding one to a time cannot overflow. */
+    private static final long LONGEST_MS = Long.MAX_VALUE / 4;
+
+    private final ScheduledExecutorService home;
+    private final PooledStore store;
+    private final TierLimits limits;
+    private final Tier tier;
+
+    TierWiring(BrokerContext broker, String url, Partitions partitions, QuorumPort quorum, ClockWatch clocks) {
+        TierConfig config = broker.config().tier();
+        String name = "broker-" + broker.id() + "-tier";
+        // Calls to the store may still end when this part has closed.
+        this.home = new ScheduledThreadPoolExecutor(1, Threads.daemon(name), new ThreadPoolExecutor.DiscardPolicy());
+        this.store = new PooledStore(name + "-", config, PATIENCE_MS, () -> Store.openForBroker(url));
+        long heapBytes = Runtime.getRuntime().maxMemory();
+        long lookMs = Math.min(config.taskIntervalMs(), LONGEST_MS);
+        this.limits = new TierLimits(
+                Math.min(TICK_MS, lookMs),
+                lookMs,
+                Math.min(RETRY_MS, lookMs),
+                Math.min(config.sweepIntervalMs(), LONGEST_MS),
+                config.copierThreads(),
+                config.expirationThreads(),
+                ROUND_SEGMENTS,
+                ROUND_BYTES,
+                heapBytes / 7,
+                config.copyBytesPerSecond());
+        RemoteSizes usual = RemoteSizes.DEFAULT;
+        int objectBytes = (int) Math.min(usual.objectBytes(), limits.memoryBytes() / 2);
+        Tier.Ports ports = new Tier.Ports(
+                broker.node().clusterId(),
+                broker.id(),
+                broker.epoch(),
+                partitions,
+                store,
+                quorum,
+                task -> home.execute(UpkeepJob.of("run the tier", task::run)),
+                MonoClock.SYSTEM,
+                System::currentTimeMillis,
+                () -> soundTime(clocks),
+                new SecureRandom()::nextLong,
+                new TopicConfigs(broker.id(), broker.config().shown().given())::defaults);
+        this.tier = new Tier(ports, limits, new RemoteSizes(objectBytes, usual.blockBytes(), usual.manifestObjects()));
+    }
+
+    private static long soundTime(ClockWatch clocks) {
+        long wallMs = System.currentTimeMillis();
+        return clocks.isSound(wallMs, MonoClock.SYSTEM.now()) ? wallMs : SegmentLog.NO_CLOCK;
+    }
+
+    @Override
+    public void start() {
+        home.scheduleWithFixedDelay(tier::tick, 0, limits.tickMs(), TimeUnit.MILLISECONDS);
+    }
+
+    @Override
+    public void onImage(ClusterImage image, Removal unknownTopics) {
+        tier.onImage(image);
+    }
+
+    TierFigures figures() {
+        return tier.figures();
+    }
+
+    @Override
+    public void close() {
+        home.shutdownNow();
+        store.close();
+    }
+}

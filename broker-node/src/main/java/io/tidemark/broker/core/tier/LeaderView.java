@@ -1,0 +1,145 @@
+package io.tidemark.broker.core.tier;
+
+import io.tidemark.model.metadata.TierPointer;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * A leader's log and pointer at one moment, and the offsets that follow from them.
+ *
+ * @param segments the closed segments that are committed and synced, from the first of the log on
+ * @param logBytes the size of the whole local log
+ * @param nowMs the wall time; negative if the clock is not to be trusted
+ */
+public record LeaderView(
+        TierPointer pointer, Policy policy, Offsets offsets, List<Stretch> segments, long logBytes, long nowMs) {
+
+    /** Brokers accept timestamps this far in the future by default. */
+    private static final long USUAL_LEAD_MS = 3_600_000;
+
+    /** The settings of the topic. */
+    public record Policy(boolean uploads, Horizon copyLag, Horizon localRetention, Horizon retention) {}
+
+    /**
+     * @param localStart the first offset that the leader can read from its disk
+     * @param decided all transactions that begin below this offset are decided
+     * @param undamaged the first damaged offset that is not in the store
+     * @param lostTo the end of the last segment with uploaded records that no replica can read; 0 if there is none
+     * @param retentionLimit retention may delete below this offset
+     */
+    public record Offsets(
+            long logStart, long localStart, long decided, long undamaged, long lostTo, long retentionLimit) {}
+
+    /** Returns the first offset that is neither deleted nor in the store. */
+    public long uploadFrom() {
+        return Math.max(pointer.remoteEnd(), offsets.logStart);
+    }
+
+    /** True if records are in neither tier, as far as the pointer tells (H15). */
+    public boolean hasGap() {
+        return uploadFrom() < offsets.localStart;
+    }
+
+    /** Returns the segments that are due for the store. The first one may be there in part. */
+    public List<Stretch> waiting() {
+        long due = policy.copyLag.ms() == 0
+                ? Long.MAX_VALUE
+                : policy.copyLag.passed(plausiblyDated(), logBytes, nowMs, uploadFrom(), Long.MAX_VALUE);
+        return segments.stream()
+                .filter(segment -> policy.uploads && segment.end() > uploadFrom() && segment.end() <= due)
+                .toList();
+    }
+
+    /** Returns the segments of the next round (H6). */
+    public List<Stretch> uploads(TierLimits limits) {
+        List<Stretch> taken = new ArrayList<>();
+        long bytes = 0;
+        for (Stretch segment : waiting()) {
+            if (obstacle(segment) != null || taken.size() == limits.roundSegments() || bytes >= limits.roundBytes()) {
+                break;
+            }
+            taken.add(segment);
+            bytes += segment.bytes();
+        }
+        return taken;
+    }
+
+    /** Returns the reason why a waiting segment cannot be uploaded, or null. */
+    public TierStatus.Reason obstacle(Stretch segment) {
+        if (segment.end() > offsets.undamaged) {
+            return TierStatus.Reason.LOCAL_LOG;
+        }
+        return segment.end() > offsets.decided ? TierStatus.Reason.OPEN_TRANSACTION : null;
+    }
+
+    /** Returns the remote start that belongs to this remote end (H11). */
+    public long remoteStart(long remoteEnd) {
+        return Math.max(pointer.remoteStart(), Math.min(offsets.logStart, remoteEnd));
+    }
+
+    /** Returns the local start that belongs to this remote end (H9). It passes all that the leader's disk lacks (H8). */
+    public long localStart(long remoteEnd) {
+        long lacking = Math.min(remoteEnd, Math.max(offsets.localStart, offsets.lostTo));
+        long least = Math.max(lacking, Math.max(pointer.localStart(), remoteStart(remoteEnd)));
+        return policy.localRetention.passed(plausiblyDated(), logBytes, nowMs, least, remoteEnd);
+    }
+
+    /** A segment from the future counts as old, because it would keep all later ones on the disks. That deletes no record. */
+    private List<Stretch> plausiblyDated() {
+        return segments.stream()
+                .map(one -> one.agesFromMs() > nowMs + USUAL_LEAD_MS
+                        ? new Stretch(one.first(), one.end(), one.bytes(), -1)
+                        : one)
+                .toList();
+    }
+
+    /** Returns the next pointer with the same manifest. Only its local start may differ. */
+    public TierPointer withSameManifest() {
+        return new TierPointer(
+                pointer.number() + 1,
+                pointer.manifest(),
+                pointer.remoteStart(),
+                pointer.remoteEnd(),
+                localStart(pointer.remoteEnd()),
+                pointer.lastEpoch(),
+                pointer.sizeBytes(),
+                pointer.oldestMs(),
+                pointer.newestMs(),
+                pointer.settlement(),
+                pointer.compactedTo());
+    }
+
+    /**
+     * Returns the log start that retention asks for among the uploaded records (H11). This needs no call to the store: the
+     * objects that are not known expire together.
+     *
+     * @param oldest the first objects of the pointer's manifest, as far as they are known
+     */
+    public long expiredTo(List<Stretch> oldest) {
+        List<Stretch> remote = new ArrayList<>(oldest);
+        long known = oldest.isEmpty()
+                ? pointer.remoteStart()
+                : oldest.get(oldest.size() - 1).end();
+        if (known < pointer.remoteEnd()) {
+            remote.add(
+                    new Stretch(known, pointer.remoteEnd(), pointer.sizeBytes() - bytes(oldest), pointer.newestMs()));
+        }
+        return policy.retention.passed(
+                remote, pointer.sizeBytes() + bytesOnlyLocal(), nowMs, offsets.logStart, offsets.retentionLimit);
+    }
+
+    /** Leaves out every segment that may be in the store in part, because bytes that count twice would delete live records. */
+    private long bytesOnlyLocal() {
+        long closedTo = segments.isEmpty()
+                ? offsets.localStart
+                : segments.get(segments.size() - 1).end();
+        List<Stretch> uploaded = segments.stream()
+                .filter(one -> one.first() < pointer.remoteEnd())
+                .toList();
+        return closedTo < pointer.remoteEnd() ? 0 : logBytes - bytes(uploaded);
+    }
+
+    public static long bytes(List<Stretch> stretches) {
+        return stretches.stream().mapToLong(Stretch::bytes).sum();
+    }
+}

@@ -1,0 +1,96 @@
+package io.tidemark.broker.core.tier;
+
+import io.tidemark.model.metadata.TierPointer;
+
+/**
+ * Chooses the steps of one partition's leader in one epoch. One step runs at a time, and none while a commit is pending.
+ * The first is a sweep, whose listing shows whether the pointer can be trusted (H15). Times are monotonic.
+ */
+public final class TierSchedule {
+
+    /** The kinds of work. */
+    public enum Step {
+        NONE,
+        /** Lists the partition's files, and finds the dead and the missing ones. */
+        SWEEP,
+        /** Uploads segments, drops deleted objects, and commits a new manifest. */
+        ROUND,
+        /** Commits the same manifest again, to raise the local start or to make garbage dead. Does not call the store. */
+        COMMIT
+    }
+
+    /** A contradiction lasts until an operator acts, and listings cost money. So the pause is this many times as long. */
+    private static final int CONTRADICTION_FACTOR = 12;
+
+    private final TierLimits limits;
+    private boolean trusted;
+    private boolean contradicted;
+    private boolean undecidedFiles;
+    private boolean lastStepFailed;
+    private long sweepAtMs = Long.MIN_VALUE;
+    private long restUntilMs = Long.MIN_VALUE;
+
+    public TierSchedule(TierLimits limits) {
+        this.limits = limits;
+    }
+
+    /** @param storeBusy true if a step that calls the store would wait for those of other partitions */
+    public Step next(LeaderView view, boolean storeBusy, long nowMs) {
+        if (nowMs < restUntilMs || view.hasGap()) {
+            return Step.NONE;
+        } else if (!trusted) {
+            return Step.SWEEP;
+        }
+        Step inStore = nowMs >= sweepAtMs ? Step.SWEEP : needsRound(view) ? Step.ROUND : Step.NONE;
+        TierPointer pointer = view.pointer();
+        boolean commits = undecidedFiles || view.localStart(pointer.remoteEnd()) > pointer.localStart();
+        // A round would commit the same, but a store that fails or hangs must not keep uploaded segments on the disks.
+        return commits && (inStore == Step.NONE || lastStepFailed || storeBusy) ? Step.COMMIT : inStore;
+    }
+
+    public boolean needsRound(LeaderView view) {
+        TierPointer pointer = view.pointer();
+        return view.remoteStart(pointer.remoteEnd()) > pointer.remoteStart()
+                || !view.uploads(limits).isEmpty();
+    }
+
+    /** True if the last listing has agreed with the pointer. */
+    public boolean trusted() {
+        return trusted;
+    }
+
+    /** Notes the listing of a sweep. Rounds may follow, even if the rest of the sweep fails. */
+    public void listed(Inventory inventory) {
+        contradicted = inventory.contradiction().isPresent();
+        trusted = !contradicted;
+        undecidedFiles = inventory.hasUndecided();
+    }
+
+    public void swept(long nowMs) {
+        sweepAtMs = nowMs + limits.sweepMs();
+    }
+
+    /** A failed round may leave garbage, so a sweep follows. Further rounds come before it, also if the sweep has failed. */
+    public void failed(Step step, long nowMs) {
+        lastStepFailed = true;
+        restUntilMs = nowMs + limits.retryMs() * (contradicted ? CONTRADICTION_FACTOR : 1);
+        long soonMs = restUntilMs + limits.retryMs() + limits.lookMs();
+        sweepAtMs = step == Step.SWEEP ? soonMs : Math.min(sweepAtMs, soonMs);
+    }
+
+    /** @param own false if this leader has not proposed the new pointer, and so does not know which files it drops */
+    public void committed(boolean own) {
+        if (!own || undecidedFiles) {
+            sweepAtMs = Long.MIN_VALUE;
+        }
+        undecidedFiles = false;
+        lastStepFailed = false;
+        restUntilMs = Long.MIN_VALUE;
+    }
+
+    /** Returns the time of the next look at the log, unless a step or a commit ends before. */
+    public long nextLookMs(long nowMs) {
+        long dueMs = restUntilMs > nowMs ? restUntilMs : sweepAtMs > nowMs ? sweepAtMs : Long.MAX_VALUE;
+        return Math.min(dueMs, nowMs + limits.lookMs());
+    }
+}

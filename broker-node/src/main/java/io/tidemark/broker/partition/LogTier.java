@@ -1,0 +1,168 @@
+package io.tidemark.broker.partition;
+
+import io.tidemark.broker.core.replica.ReplicaEvent;
+import io.tidemark.broker.core.tier.Horizon;
+import io.tidemark.broker.core.tier.LeaderView;
+import io.tidemark.broker.core.tier.Stretch;
+import io.tidemark.broker.core.tier.TierStatus;
+import io.tidemark.broker.partition.work.Work;
+import io.tidemark.broker.storage.log.Gap;
+import io.tidemark.broker.storage.log.LogName;
+import io.tidemark.broker.storage.log.LogSettings;
+import io.tidemark.broker.storage.log.SealedLog;
+import io.tidemark.broker.storage.log.SealedSegment;
+import io.tidemark.broker.storage.log.SegmentLog;
+import io.tidemark.broker.storage.log.TierSettings;
+import io.tidemark.model.metadata.ErrorCode;
+import io.tidemark.model.metadata.TierPointer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Connects a leader's log with the broker's tier, whose calls it moves to the partition loop. Only a partition that has led
+ * with the tier has one. Any thread may call it, except for {@link #look}.
+ */
+public final class LogTier {
+
+    /** The leader's log at one moment. {@code segments} has the segments of the view. */
+    public record Look(LogTier log, LeaderView view, SealedLog segments) {}
+
+    private final OpenPartition partition;
+    private final LogWriter writer;
+    private final LogUpkeep upkeep;
+    private final DamageWatch damage;
+    private volatile TierStatus status;
+
+    LogTier(OpenPartition partition, LogWriter writer, LogUpkeep upkeep, DamageWatch damage) {
+        this.partition = partition;
+        this.writer = writer;
+        this.upkeep = upkeep;
+        this.damage = damage;
+    }
+
+    /**
+     * Completes {@code result}, with null unless the replica leads in that epoch. Called on the partition loop only.
+     *
+     * @param wallClockMs the current time, or {@link SegmentLog#NO_CLOCK}
+     */
+    public void look(int leaderEpoch, long wallClockMs, CompletableFuture<Look> result) {
+        Runnable refuse = () -> result.complete(null);
+        partition
+                .work()
+                .run(
+                        () -> {
+                            if (leadsIn(leaderEpoch)) {
+                                describe(wallClockMs, result);
+                            } else {
+                                refuse.run();
+                            }
+                        },
+                        refuse);
+    }
+
+    private boolean leadsIn(int leaderEpoch) {
+        return partition.replica().leads() && partition.replica().state().leaderEpoch() == leaderEpoch;
+    }
+
+    private void describe(long wallClockMs, CompletableFuture<Look> result) {
+        SealedLog sealed = partition.log().sealedForRepair(partition.highWatermark());
+        TierPointer pointer = partition.pointer();
+        LeaderView.Policy policy = policy();
+        LeaderView.Offsets offsets = offsets(sealed, wallClockMs);
+        if (policy.uploads() && sealed.limit() == SealedLog.Limit.NOT_SYNCED) {
+            writer.syncSoon();
+        }
+        TransactionRebuild.ifIndexLacksAny(partition, damage);
+        read(result, () -> {
+            List<Stretch> segments = new ArrayList<>();
+            for (SealedSegment one : sealed.segments()) {
+                segments.add(new Stretch(one.base(), one.end(), one.size(), one.agesFromMs()));
+            }
+            return new Look(
+                    this, new LeaderView(pointer, policy, offsets, segments, sealed.logBytes(), wallClockMs), sealed);
+        });
+    }
+
+    private LeaderView.Policy policy() {
+        TierSettings tier = partition.settings().tier();
+        LogSettings.Retention retention = partition.settings().log().retention();
+        return new LeaderView.Policy(
+                tier.enabled() && !tier.copyDisabled(),
+                new Horizon(tier.copyLagMs(), tier.copyLagBytes()),
+                new Horizon(tier.localRetentionMs(), tier.localRetentionBytes()),
+                new Horizon(retention.ms(), retention.bytes()));
+    }
+
+    private LeaderView.Offsets offsets(SealedLog sealed, long wallClockMs) {
+        SegmentLog log = partition.log();
+        long undamaged = Long.MAX_VALUE;
+        long lostTo = 0;
+        for (SealedSegment segment : sealed.segments()) {
+            for (Gap gap : segment.gaps()) {
+                if (gap.offsets().to()
+                        > Math.max(log.logStartOffset(), partition.pointer().remoteEnd())) {
+                    undamaged = Math.min(undamaged, gap.offsets().from());
+                } else if (partition.replica().errorAtDamage(gap.offsets().to() - 1) == ErrorCode.CORRUPT_MESSAGE) {
+                    lostTo = segment.end();
+                }
+            }
+        }
+        return new LeaderView.Offsets(
+                log.logStartOffset(),
+                log.localStartOffset(),
+                log.undecided(partition.highWatermark()),
+                undamaged,
+                lostTo,
+                upkeep.limit(wallClockMs));
+    }
+
+    /** Completes {@code result} on a thread of the log's disk. */
+    public <T> void read(CompletableFuture<T> result, Callable<T> task) {
+        partition.directory().workers().readers().execute(() -> {
+            try {
+                result.complete(task.call());
+            } catch (Throwable e) {
+                result.completeExceptionally(e);
+            }
+        });
+    }
+
+    /** Raises the log start offset for retention, if the replica still leads in that epoch. */
+    public void expire(int leaderEpoch, long offset) {
+        partition
+                .loop()
+                .post(() -> partition.work().add(new Work() {
+                    @Override
+                    public ReplicaEvent run() {
+                        if (!leadsIn(leaderEpoch)) {
+                            return null;
+                        }
+                        partition
+                                .loop()
+                                .log(
+                                        partition.name(),
+                                        () -> "retention deletes the uploaded records below offset " + offset);
+                        return new ReplicaEvent.RecordsExpired(offset);
+                    }
+                }));
+    }
+
+    /** Has the batch at this offset checked, because a read of it has failed. */
+    public void damagedAt(long offset) {
+        partition.loop().post(() -> damage.met(offset));
+    }
+
+    public LogName name() {
+        return partition.name();
+    }
+
+    TierStatus status() {
+        return status;
+    }
+
+    public void status(TierStatus newer) {
+        status = newer;
+    }
+}

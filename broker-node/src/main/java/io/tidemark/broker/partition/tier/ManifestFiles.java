@@ -1,0 +1,146 @@
+package io.tidemark.broker.partition.tier;
+
+import io.tidemark.broker.core.tier.LeaderView;
+import io.tidemark.broker.core.tier.Stretch;
+import io.tidemark.broker.core.tier.TierStatus;
+import io.tidemark.broker.storage.remote.Manifest;
+import io.tidemark.broker.storage.remote.ManifestEdit;
+import io.tidemark.broker.storage.remote.Page;
+import io.tidemark.broker.storage.remote.RemoteFolder;
+import io.tidemark.broker.storage.remote.RemoteName;
+import io.tidemark.broker.storage.remote.RemoteObject;
+import io.tidemark.broker.storage.remote.RemoteStore;
+import io.tidemark.model.PartitionId;
+import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.ConfigResource;
+import io.tidemark.model.metadata.PartitionState;
+import io.tidemark.model.metadata.TierPointer;
+import io.tidemark.model.metadata.TopicState;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+
+/** Reads and writes the manifests and pages of one partition, and remembers them for the length of one step. */
+final class ManifestFiles implements Page.Source {
+    /** A leader keeps this many objects in memory. So retention drops at most these in one commit, unless it drops all. */
+    private static final int OLDEST_KNOWN = 32;
+
+    private final TierContext tier;
+    private final RemoteFolder folder;
+    private final RemoteStore.Lane lane;
+    private final Map<RemoteName, Page> pages = new HashMap<>();
+    private final Map<String, Long> sizes = new HashMap<>();
+
+    private interface Decoder<T> {
+        T decode(ByteBuffer content) throws IOException;
+    }
+
+    ManifestFiles(TierContext tier, PartitionId id, RemoteStore.Lane lane) {
+        this.tier = tier;
+        this.folder = tier.folder(id);
+        this.lane = lane;
+    }
+
+    /** Completes with null if the pointer has no manifest. */
+    CompletableFuture<Manifest> manifest(TierPointer pointer) {
+        if (pointer.manifest().isEmpty()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        RemoteName name = RemoteName.parse(pointer.manifest()).orElseThrow();
+        return read(name, content -> {
+            Manifest manifest = Manifest.read(name, content);
+            noteSizes(manifest.objects());
+            return manifest;
+        });
+    }
+
+    /** Loads the pages that begin at or below an offset, for {@link #page}. */
+    CompletableFuture<Void> loadPages(Manifest manifest, long offset) {
+        List<Page.Ref> wanted = manifest.pages().stream()
+                .filter(ref -> ref.first() <= offset && !pages.containsKey(ref.name()))
+                .toList();
+        return TierContext.inOrder(
+                wanted,
+                ref -> read(ref.name(), content -> Page.read(ref, content)).thenAccept(page -> {
+                    pages.put(page.name(), page);
+                    noteSizes(page.objects());
+                }));
+    }
+
+    @Override
+    public Page page(Page.Ref ref) {
+        return Objects.requireNonNull(pages.get(ref.name()), "a page is loaded before its use");
+    }
+
+    /** Returns the sizes by name of the files that were read, and of the objects that these list. */
+    Map<String, Long> sizes() {
+        return sizes;
+    }
+
+    /** Returns the first objects of a manifest whose first page is loaded. */
+    List<Stretch> oldest(Manifest manifest) {
+        List<RemoteObject> first = manifest.pages().isEmpty()
+                ? manifest.objects()
+                : page(manifest.pages().get(0)).objects();
+        return first.stream()
+                .limit(OLDEST_KNOWN)
+                .map(object -> new Stretch(object.first(), object.end(), object.bytes(), object.agesFromMs()))
+                .toList();
+    }
+
+    /** Writes the new pages and then the manifest. The objects are in the store already. */
+    CompletableFuture<Proposal> write(ManifestEdit edit, LeaderView view, int leaderEpoch) {
+        long number = view.pointer().number() + 1;
+        ManifestEdit.Result result =
+                edit.finish(number, leaderEpoch, tier.ports.random(), topic(), tier.wallMs(), tier.sizes);
+        Manifest manifest = result.manifest();
+        result.pages().forEach(page -> pages.put(page.name(), page));
+        Map<String, Long> dropped = new LinkedHashMap<>();
+        result.dropped().forEach(name -> dropped.put(folder.path(name), sizes.getOrDefault(name.toString(), 0L)));
+        return loadPages(manifest, manifest.start())
+                .thenCompose(loaded ->
+                        TierContext.inOrder(result.pages(), page -> tier.put(folder.path(page.name()), page.write())))
+                .thenCompose(written -> tier.put(folder.path(manifest.name()), manifest.write()))
+                .thenApply(written ->
+                        new Proposal(manifest.pointer(view.localStart(manifest.end())), dropped, oldest(manifest)));
+    }
+
+    private Manifest.Topic topic() {
+        ClusterImage image = tier.image;
+        PartitionState state = image.partition(folder.partition());
+        if (state == null) {
+            throw new TierFailure(TierStatus.Reason.COMMIT, "the topic was erased");
+        }
+        TopicState topic = image.anyTopic(state.id().topicId());
+        Map<String, String> settings = new TreeMap<>(tier.ports.topicDefaults().apply(image));
+        settings.putAll(image.configs(ConfigResource.topic(topic.name())));
+        return new Manifest.Topic(
+                topic.hidden() ? image.undo().deletion(topic.id()).name() : topic.name(),
+                topic.partitions().size(),
+                state.replicas().size() - state.removing().size(),
+                state.copy().foreign(),
+                settings);
+    }
+
+    private void noteSizes(List<RemoteObject> objects) {
+        objects.forEach(object -> sizes.put(object.name().toString(), object.fileBytes()));
+    }
+
+    private <T> CompletableFuture<T> read(RemoteName name, Decoder<T> decoder) {
+        return tier.atHome(tier.ports.store().get(lane, folder.path(name))).thenApply(content -> {
+            sizes.put(name.toString(), (long) content.remaining());
+            try {
+                return decoder.decode(content);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        });
+    }
+}

@@ -1,0 +1,110 @@
+package io.tidemark.broker.partition.tier;
+
+import io.tidemark.broker.core.tier.TierFigures;
+import io.tidemark.broker.core.tier.TierLimits;
+import io.tidemark.broker.core.tier.TierStatus;
+import io.tidemark.broker.storage.remote.RemoteFolder;
+import io.tidemark.broker.storage.remote.RemoteSizes;
+import io.tidemark.broker.storage.remote.RemoteStore;
+import io.tidemark.model.PartitionId;
+import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.store.Store;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/** The ports, limits and counters that all of a broker's work for the tier shares. Its futures complete at home. */
+final class TierContext {
+    final Tier.Ports ports;
+    final TierLimits limits;
+    final RemoteSizes sizes;
+    /** A partition holds one while it uploads or sweeps. */
+    final Permits turns;
+    /** One for each byte of the objects on the heap. */
+    final Permits memory;
+
+    final CopyQuota quota = new CopyQuota();
+    final StoreIdentity identity = new StoreIdentity(this);
+    final CommitSender commits = new CommitSender(this);
+    volatile ClusterImage image = ClusterImage.EMPTY;
+
+    private final Permits deletions;
+    private long copyRequests;
+    private long copyErrors;
+    private long copyBytes;
+    private long deleteRequests;
+    private long deleteErrors;
+
+    TierContext(Tier.Ports ports, TierLimits limits, RemoteSizes sizes) {
+        this.ports = ports;
+        this.limits = limits;
+        this.sizes = sizes;
+        this.turns = new Permits(ports.home(), limits.rounds());
+        this.memory = new Permits(ports.home(), limits.memoryBytes());
+        this.deletions = new Permits(ports.home(), limits.deletions());
+    }
+
+    long nowMs() {
+        return ports.clock().now().ms();
+    }
+
+    long wallMs() {
+        return ports.wallMs().getAsLong();
+    }
+
+    RemoteFolder folder(PartitionId id) {
+        return new RemoteFolder(ports.clusterId(), id);
+    }
+
+    <T> CompletableFuture<T> atHome(CompletionStage<T> elsewhere) {
+        return elsewhere.whenCompleteAsync((value, failure) -> {}, ports.home()).toCompletableFuture();
+    }
+
+    CompletableFuture<Void> put(String path, ByteBuffer content) {
+        int bytes = content.remaining();
+        copyRequests++;
+        return atHome(ports.store().put(path, content)).whenComplete((done, failure) -> {
+            copyBytes += failure == null ? bytes : 0;
+        });
+    }
+
+    /** Counts a round that the store has failed, in whichever call. */
+    void copyFailed() {
+        copyErrors++;
+    }
+
+    CompletableFuture<Void> delete(String path) {
+        return deletions.with(1, () -> atHome(ports.store().delete(path))).whenComplete((done, failure) -> {
+            deleteRequests++;
+            deleteErrors += failure == null ? 0 : 1;
+        });
+    }
+
+    /** Lists a folder of the right store (H5). */
+    CompletableFuture<List<Store.Entry>> list(String folder) {
+        return identity.check().thenCompose(right -> atHome(ports.store().list(RemoteStore.Lane.UPLOAD, folder)));
+    }
+
+    /** Runs a task for one item after the other, up to the first failure. */
+    static <T> CompletableFuture<Void> inOrder(List<T> items, Function<T, CompletableFuture<Void>> task) {
+        CompletableFuture<Void> all = CompletableFuture.completedFuture(null);
+        for (T item : items) {
+            all = all.thenCompose(before -> task.apply(item));
+        }
+        return all;
+    }
+
+    TierFigures figures(TierStatus.Problem ofStore) {
+        return new TierFigures(
+                ofStore,
+                copyRequests,
+                copyErrors,
+                copyBytes,
+                deleteRequests,
+                deleteErrors,
+                turns.waiting(),
+                quota.throttledMs());
+    }
+}
