@@ -362,6 +362,7 @@ public final class PartitionHost {
         if (!newer.equals(pointer)) {
             pointer = newer;
             work.run(() -> partition.pointer(newer));
+            upkeep.pointerMoved(newer);
         }
     }
 

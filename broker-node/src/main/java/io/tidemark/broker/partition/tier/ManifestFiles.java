@@ -108,6 +108,7 @@ final class ManifestFiles implements Page.Source {
                 .thenCompose(loaded ->
                         TierContext.inOrder(result.pages(), page -> tier.put(folder.path(page.name()), page.write())))
                 .thenCompose(written -> tier.put(folder.path(manifest.name()), manifest.write()))
+                .thenCompose(tier.identity::confirm)
                 .thenApply(written ->
                         new Proposal(manifest.pointer(view.localStart(manifest.end())), dropped, oldest(manifest)));
     }

@@ -23,18 +23,26 @@ final class StoreIdentity {
     private String offered;
 
     private CompletableFuture<Void> running = CompletableFuture.completedFuture(null);
+    private long validUntilMs = Long.MIN_VALUE;
 
     StoreIdentity(TierContext tier) {
         this.tier = tier;
     }
 
-    /** Fails unless the store has the id. Checks at the same time share one call. */
+    /** Fails unless the store has the id. All checks within a tick share one call, also to a store that is down. */
     CompletableFuture<Void> check() {
-        if (running.isDone()) {
+        if (running.isDone() && tier.nowMs() >= validUntilMs) {
             String id = tier.image.tier().storeId();
-            running = id.isEmpty() ? offer() : find(id);
+            running = (id.isEmpty() ? offer() : find(id))
+                    .whenComplete((done, failure) -> validUntilMs = tier.nowMs() + tier.limits.tickMs());
         }
         return running;
+    }
+
+    /** Passes on the result of other calls only if the store still has the id: it may have been unmounted since the check. */
+    <T> CompletableFuture<T> confirm(T result) {
+        String id = tier.image.tier().storeId();
+        return find(id.isEmpty() ? offered : id).thenApply(found -> result);
     }
 
     private CompletableFuture<Void> find(String id) {

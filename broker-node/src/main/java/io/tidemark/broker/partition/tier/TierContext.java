@@ -84,7 +84,9 @@ final class TierContext {
 
     /** Lists a folder of the right store (H5). */
     CompletableFuture<List<Store.Entry>> list(String folder) {
-        return identity.check().thenCompose(right -> atHome(ports.store().list(RemoteStore.Lane.UPLOAD, folder)));
+        return identity.check()
+                .thenCompose(right -> atHome(ports.store().list(RemoteStore.Lane.UPLOAD, folder)))
+                .thenCompose(identity::confirm);
     }
 
     /** Runs a task for one item after the other, up to the first failure. */
