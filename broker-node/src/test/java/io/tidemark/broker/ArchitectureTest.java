@@ -96,6 +96,7 @@ class ArchitectureTest {
             "partition",
             "partition.loop",
             "partition.traffic",
+            "partition.remote",
             "latency",
             "controllers",
             "core.replica",
@@ -266,6 +267,8 @@ class ArchitectureTest {
         uses("controllers", "core.replica").check(MAIN);
         uses("controllers.link", "controllers").check(MAIN);
         uses("partition.traffic", "core.replica", "storage.log").check(MAIN);
+        uses("partition.remote", "partition.traffic", "core.tier", "storage.remote", "storage.log", "storage.io")
+                .check(MAIN);
         uses("partition.work", "core.replica").check(MAIN);
         uses("partition", with(PARTITIONS, "partition.work", "storage.scrub", "storage.compaction"))
                 .check(MAIN);

@@ -45,6 +45,9 @@ final class Fetcher {
     private static final int MAX_RESTARTS = 10;
     private static final long PAUSE_MS = 100;
 
+    /** A fetch without a minimum of bytes waits only for cold records. */
+    private static final int STORE_WAIT_MS = 500;
+
     /** The partitions that one broker leads and that have not arrived. */
     private static final class Lane {
         private final Map<PartitionId, PartitionCopy> copies = new LinkedHashMap<>();
@@ -153,6 +156,7 @@ final class Fetcher {
         int maxBytes = (int) Math.min(sizes.fetchBytes(), 1 + bytesPerSecond / MAX_IN_FLIGHT);
         FetchRequestData data = new FetchRequestData()
                 .setReplicaState(new FetchRequestData.ReplicaState().setReplicaId(FetchRequest.DEBUGGING_CONSUMER_ID))
+                .setMaxWaitMs(STORE_WAIT_MS)
                 .setMaxBytes(maxBytes);
         for (PartitionCopy copy : Iterables.limit(lane.copies.values(), lane.rows)) {
             Uuid topic = KafkaIds.uuid(copy.id.topicId());
@@ -192,12 +196,17 @@ final class Fetcher {
         long bytes = 0;
         int moved = 0;
         PartitionId first = lane.copies.keySet().iterator().next();
-        for (var topic : ((FetchResponse) answer.join()).data().responses()) {
+        FetchResponse response = (FetchResponse) answer.join();
+        boolean empty = response.throttleTimeMs() == 0
+                && response.data().responses().stream()
+                        .flatMap(topic -> topic.partitions().stream())
+                        .allMatch(row -> FetchResponse.recordsSize(row) == 0);
+        for (var topic : response.data().responses()) {
             for (PartitionData row : topic.partitions()) {
                 PartitionCopy copy =
                         lane.copies.get(new PartitionId(KafkaIds.topicId(topic.topicId()), row.partitionIndex()));
                 long end = copy.end();
-                boolean goesOn = receive(copy, row, copy.id.equals(first));
+                boolean goesOn = receive(copy, row, empty && copy.id.equals(first));
                 if (!goesOn) {
                     lane.copies.remove(copy.id);
                 }
@@ -212,9 +221,9 @@ final class Fetcher {
     /**
      * Returns true if the partition needs another fetch from this broker.
      *
-     * @param first true for the first row of the request; the response may have had no room for the others
+     * @param owed true if neither the size of the response, nor a quota, nor the store can have held its records back
      */
-    private boolean receive(PartitionCopy copy, PartitionData row, boolean first) throws IOException {
+    private boolean receive(PartitionCopy copy, PartitionData row, boolean owed) throws IOException {
         Errors error = Errors.forCode(row.errorCode());
         ByteBuffer batches =
                 ((MemoryRecords) FetchResponse.recordsOrFail(row)).buffer().slice();
@@ -234,7 +243,7 @@ final class Fetcher {
                 CompactionFields.compactedTo(row),
                 batches))) {
             troubles.remove(copy.id);
-        } else if (first || batches.hasRemaining()) {
+        } else if (owed || batches.hasRemaining()) {
             failed(
                     copy,
                     "its leader sends no whole batch at offset " + copy.end() + "; run 'tidemark log verify'",

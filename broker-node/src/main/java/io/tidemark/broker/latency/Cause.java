@@ -19,6 +19,8 @@ public enum Cause {
     SYNC,
     /** Records far from the end of a log were loaded and verified. */
     COLD_READ,
+    /** Records were loaded from the store of the cold tier. */
+    STORE,
     /** The high watermark waited for a follower. */
     FOLLOWER,
     /** The partition did other work first, such as the start of a leader epoch. */

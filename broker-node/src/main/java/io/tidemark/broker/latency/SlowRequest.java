@@ -168,6 +168,7 @@ final class SlowRequest {
                 switch (culpritOf(stage).cause()) {
                     case FOLLOWER -> stamps.lastFollower < 0 ? "followers" : "broker " + stamps.lastFollower;
                     case SYNC -> "sync";
+                    case STORE -> "store";
                     case COORDINATOR -> "coordinator";
                     default -> kind == Explained.FETCH || kind == Explained.SHARE_FETCH ? "read" : "write";
                 };

@@ -1,6 +1,7 @@
 package io.tidemark.broker.partition;
 
 import io.tidemark.broker.latency.LoopWatch;
+import io.tidemark.broker.partition.remote.RemoteCache;
 import io.tidemark.broker.partition.traffic.Tally;
 import io.tidemark.broker.storage.directory.LogDirectory;
 import io.tidemark.broker.storage.log.LogName;
@@ -70,6 +71,9 @@ public interface LoopServices {
 
     /** Returns the store of the tier; null if this broker has none. */
     RemoteStore store();
+
+    /** Returns the cache for cold reads; null if this broker has no store. */
+    RemoteCache cache();
 
     TransactionLinks transactions();
 

@@ -66,6 +66,9 @@ final class OpenPartition {
     private RecentHighWatermarks.Entry recent;
 
     private SegmentLog log;
+    /** Null before the first cold read. */
+    private RemoteReads remote;
+
     private boolean told;
     private volatile long highWatermark;
     private long stableOffset;
@@ -202,6 +205,26 @@ final class OpenPartition {
 
     SegmentLog log() {
         return log;
+    }
+
+    /**
+     * Returns the offset below which clients read from the store. Local segments below the pointer's local start may have a
+     * value whose tombstone compaction has removed from the store (H20).
+     */
+    long coldEnd() {
+        return Math.max(
+                log.localStartOffset(), pointer().compactedTo() > 0 ? pointer().localStart() : 0);
+    }
+
+    RemoteReads remote() {
+        if (remote == null) {
+            remote = new RemoteReads(id, this::name, loop, this::pointer);
+        }
+        return remote;
+    }
+
+    boolean hasReadStore() {
+        return remote != null;
     }
 
     boolean leadsIn(int leaderEpoch) {

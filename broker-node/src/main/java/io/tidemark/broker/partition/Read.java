@@ -6,6 +6,8 @@ import io.tidemark.broker.core.replica.Fetch;
 import io.tidemark.broker.core.replica.ReadVerdict;
 import io.tidemark.broker.core.replica.ReplicaEvent;
 import io.tidemark.broker.latency.Cause;
+import io.tidemark.broker.partition.remote.NotLoaded;
+import io.tidemark.broker.partition.remote.RemoteLog;
 import io.tidemark.broker.partition.traffic.Counted;
 import io.tidemark.broker.partition.traffic.ReplicationQuota;
 import io.tidemark.broker.partition.traffic.ReplicationQuotas;
@@ -19,6 +21,7 @@ import io.tidemark.broker.storage.log.CleanedLog;
 import io.tidemark.broker.storage.log.LogTransactions;
 import io.tidemark.broker.storage.log.ReadResult;
 import io.tidemark.model.metadata.ErrorCode;
+import io.tidemark.model.metadata.TierPointer;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -130,6 +133,10 @@ final class Read extends Work {
             nothing(allowed);
             return;
         }
+        if (isCold()) {
+            fromStore(allowed);
+            return;
+        }
         ReadResult result;
         try {
             // A truncation or a rebuild may have lowered the last stable offset since a repeated read was allowed.
@@ -170,7 +177,7 @@ final class Read extends Work {
         }
         boolean more = read.nextOffset() < allowed.limit();
         // G3.5: a repair has no use for the stable offset, and learns in its place how far this log is compacted.
-        long stable = forRepair() ? partition.log().cleaned().completeFrom() : allowed.stableOffset();
+        long stable = forRepair() ? compaction().completeFrom() : allowed.stableOffset();
         if (read.settled()) {
             sink.settled();
         }
@@ -182,6 +189,48 @@ final class Read extends Work {
             sink.read(read.slice(), more, highWatermark(allowed), stable, allowed.logStart());
         } else {
             sink.readCommitted(read.slice(), more, highWatermark(allowed), stable, allowed.logStart(), aborted);
+        }
+    }
+
+    // ---- cold records ----
+
+    private boolean isCold() {
+        long end = fetch instanceof Fetch.OfConsumer
+                ? partition.coldEnd()
+                : partition.log().localStartOffset();
+        return offset < end && offset >= partition.log().logStartOffset();
+    }
+
+    /** No failure here counts against the replica or its disk (H18). A follower starts over at its next fetch (H10). */
+    private void fromStore(ReadVerdict.Allowed allowed) {
+        if (!(fetch instanceof Fetch.OfConsumer) || offset >= allowed.limit()) {
+            nothing(allowed);
+            return;
+        }
+        RemoteReads remote = partition.remote();
+        RemoteLog.Batches found;
+        try {
+            found = remote.log.read(
+                    new RemoteLog.Query(
+                            offset, allowed.limit(), maxBytes, atLeastOneBatch, !forRepair(), sink.isFetch()),
+                    partition.coldEnd());
+        } catch (NotLoaded missing) {
+            remote.await(missing, offset, sink.awaitsStore());
+            if (missing.error == ErrorCode.NONE) {
+                nothing(allowed);
+            } else {
+                sink.refused(missing.error, allowed.highWatermark(), allowed.logStart());
+            }
+            return;
+        }
+        remote.succeeded(offset);
+        if (found.result() instanceof ReadResult.Slice read) {
+            give(read, allowed, committed() ? found.aborted() : List.of());
+        } else if (found.result() instanceof ReadResult.Skipped skipped) {
+            offset = skipped.nextOffset();
+            partition.loop().post(() -> repeat(null));
+        } else {
+            nothing(allowed);
         }
     }
 
@@ -288,13 +337,27 @@ final class Read extends Work {
 
     /** G1.31: called in the turn of the read, so that the offsets are true of its batches. */
     private void tellCompaction() {
-        CleanedLog cleaned = partition.log().cleaned();
-        if ((fetch instanceof Fetch.OfFollower || forRepair()) && cleaned.completeFrom() > 0) {
-            sink.compacted(new CompactedTo(
-                    cleaned.completeFrom(),
-                    cleaned.settlement(),
-                    partition.replica().settledBound().offset()));
+        if ((fetch instanceof Fetch.OfFollower || forRepair()) && compaction().completeFrom() > 0) {
+            sink.compacted(compaction());
         }
+    }
+
+    /** Describes the tier that has the offset. The store is its only compacted copy, and so its own bound (H21). */
+    private CompactedTo compaction() {
+        if (forRepair() && isCold()) {
+            TierPointer pointer = partition.pointer();
+            return new CompactedTo(
+                    pointer.compactedTo(),
+                    pointer.settlement(),
+                    pointer.settlement().settledTo());
+        }
+        CleanedLog cleaned = partition.log().cleaned();
+        return cleaned.completeFrom() == 0
+                ? CompactedTo.NOTHING
+                : new CompactedTo(
+                        cleaned.completeFrom(),
+                        cleaned.settlement(),
+                        partition.replica().settledBound().offset());
     }
 
     private void nothing(ReadVerdict.Allowed allowed) {

@@ -15,6 +15,14 @@ public interface ReadSink {
     /** Called before the records are passed if they had to be loaded from that directory. */
     default void cold(Path directory) {}
 
+    /**
+     * Called before an empty result or an error if the records are in the store and not in memory (H16). The returned task
+     * runs on the partition loop when the read is worth repeating.
+     */
+    default Runnable awaitsStore() {
+        return () -> {};
+    }
+
     /** False if the receiver sends only some of the batches to a client, and counts their bytes itself. */
     default boolean sendsAll() {
         return true;

@@ -39,6 +39,9 @@ public final class Scan {
     private static final int MOST_DOWNLOAD_BYTES = 16 << 20;
     private static final int MOST_NEW_SCHEMAS = 20;
 
+    /** A fetch without a minimum of bytes waits only for cold records. */
+    private static final int STORE_WAIT_MS = 500;
+
     /** The texts of the schemas of one record; null for a part without one. */
     public record Schemas(String key, String value) {}
 
@@ -165,6 +168,7 @@ public final class Scan {
         FetchRequest request = new FetchRequest(
                 new FetchRequestData()
                         .setMaxBytes(FETCH_BYTES)
+                        .setMaxWaitMs(STORE_WAIT_MS)
                         .setIsolationLevel(isolation.id())
                         .setTopics(List.of(rows)),
                 ApiKeys.FETCH.latestVersion(false));

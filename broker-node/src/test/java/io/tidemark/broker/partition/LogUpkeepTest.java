@@ -318,7 +318,7 @@ class LogUpkeepTest {
             case ROLL -> host.settings(TopicSettings.defaults(SETTINGS.withSegment(1, DAY_MS)));
             case RETENTION -> host.upkeep().applyRetention(WRITTEN_MS + DAY_MS + 1);
             case NEW_LEADER_EPOCH -> learn(host, ledInNextEpoch(host.id()));
-            case SEARCH_BY_TIME -> host.reads().lookUp(WRITTEN_MS, 20, (found, error) -> {});
+            case SEARCH_BY_TIME -> host.reads().lookUp(WRITTEN_MS, 20, 0, (found, error) -> {});
         }
         write(host, WRITTEN_MS + 1);
         assertThat(answers).last().isEqualTo("30");

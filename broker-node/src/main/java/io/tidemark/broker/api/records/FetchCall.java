@@ -67,6 +67,10 @@ final class FetchCall {
     private boolean done;
     private boolean answerNow;
     private boolean misdirected;
+
+    /** True if a partition of the last look waits for the store. */
+    private boolean awaitsStore;
+
     private PartitionLoop.Timer timer;
     private long deadlineMs;
     /**
@@ -178,6 +182,7 @@ final class FetchCall {
             return;
         }
         lookAgain = false;
+        awaitsStore = false;
         if (stamps().isAwaitingRecords()) {
             stamps().resumes(Cause.BUSY, System.nanoTime());
         }
@@ -228,14 +233,22 @@ final class FetchCall {
             answer();
         } else if (lookAgain) {
             look();
+        } else if (lacksColdRecords()) {
+            stamps().resumes(Cause.STORE, System.nanoTime());
+            arm();
         } else {
             stamps().awaitsRecords(System.nanoTime());
             arm();
         }
     }
 
+    /** True if the response is empty only because of the store. Then even a fetch without a minimum waits. */
+    private boolean lacksColdRecords() {
+        return awaitsStore && answer.bytes() == 0;
+    }
+
     private boolean hasEnough() {
-        return answer.bytes() >= request.minBytes()
+        return answer.bytes() >= request.minBytes() && !lacksColdRecords()
                 || room != null
                         && room.exhausted(
                                 answer.bytes(), Math.min(request.minBytes(), request.maxBytes()), session.size());
@@ -276,6 +289,11 @@ final class FetchCall {
         boolean record = partition.takeTold() || firstLook;
         boolean watch = partition.takeWatch();
         new PartitionLook(this, partition, loop, left, first, record, watch).start();
+    }
+
+    /** Called before {@link #found} if the partition's records must be loaded from the store. */
+    void awaitsStore() {
+        awaitsStore = true;
     }
 
     /** Called before {@link #found} if later appends cannot add to the partition's row. */
@@ -389,6 +407,10 @@ final class FetchCall {
         home.tally().add(session.isFollower() ? Counted.REPLICATION_BYTES_OUT : Counted.BYTES_OUT, answer.bytes());
         boolean wide = answer.rows() > WIDE_ROWS;
         FetchResponse response = answer.take(session);
+        if (lacksColdRecords()) {
+            // A mirror takes other empty responses as a sign that compaction has left no records (M12).
+            response.maybeSetThrottleTimeMs(1);
+        }
         if (misdirected) {
             LeaderHints.add(response.data(), request.version(), reader.image(), call.listenerName());
         }

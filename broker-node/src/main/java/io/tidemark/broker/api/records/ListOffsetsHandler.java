@@ -7,6 +7,7 @@ import io.tidemark.broker.net.Call;
 import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.partition.loop.Partitions;
 import io.tidemark.broker.storage.log.TimestampLookup;
+import io.tidemark.model.EpochAndOffset;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.TopicState;
@@ -93,8 +94,7 @@ public final class ListOffsetsHandler implements ApiHandler {
         private void ask(PartitionHost host) {
             long timestamp = asked.timestamp();
             OffsetQuery.Bound bound;
-            if (timestamp == ListOffsetsRequest.EARLIEST_TIMESTAMP
-                    || timestamp == ListOffsetsRequest.EARLIEST_LOCAL_TIMESTAMP) {
+            if (timestamp == ListOffsetsRequest.EARLIEST_TIMESTAMP) {
                 bound = OffsetQuery.Bound.EARLIEST;
             } else if (timestamp == ListOffsetsRequest.LATEST_TIMESTAMP) {
                 bound = OffsetQuery.Bound.LATEST;
@@ -105,6 +105,10 @@ public final class ListOffsetsHandler implements ApiHandler {
             host.reads().offset(new OffsetQuery(asked.currentLeaderEpoch(), bound, fromClient, committed), found -> {
                 if (found.error() != ErrorCode.NONE) {
                     done(() -> error(Errors.forCode(found.error().clientCode())));
+                } else if (timestamp <= ListOffsetsRequest.EARLIEST_LOCAL_TIMESTAMP
+                        && timestamp >= ListOffsetsRequest.EARLIEST_PENDING_UPLOAD_TIMESTAMP) {
+                    EpochAndOffset border = host.reads().borderOfTiers(timestamp);
+                    done(() -> offset(ListOffsetsResponse.UNKNOWN_TIMESTAMP, border.offset(), border.epoch()));
                 } else if (bound != OffsetQuery.Bound.LOOKUP) {
                     done(() -> offset(ListOffsetsResponse.UNKNOWN_TIMESTAMP, found.offset(), found.leaderEpoch()));
                 } else {
@@ -116,20 +120,14 @@ public final class ListOffsetsHandler implements ApiHandler {
         private void lookUp(PartitionHost host, long timestamp, long limit) {
             boolean markBehind = fromClient && host.replica().markBehindEpochStart();
             if (timestamp < 0 && timestamp != ListOffsetsRequest.MAX_TIMESTAMP) {
-                // There is no tiered storage, so no offset is tiered or waits to be uploaded.
-                boolean tiered = timestamp == ListOffsetsRequest.LATEST_TIERED_TIMESTAMP
-                        || timestamp == ListOffsetsRequest.EARLIEST_PENDING_UPLOAD_TIMESTAMP;
-                done(() -> {
-                    if (!tiered) {
-                        error(Errors.UNSUPPORTED_VERSION);
-                    }
-                });
+                done(() -> error(Errors.UNSUPPORTED_VERSION));
                 return;
             }
             host.reads()
                     .lookUp(
                             timestamp,
                             limit,
+                            request.timeoutMs(),
                             (found, failure) -> done(() -> {
                                 if (failure != ErrorCode.NONE) {
                                     error(Errors.forCode(failure.clientCode()));

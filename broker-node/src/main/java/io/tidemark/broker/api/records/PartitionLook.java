@@ -53,6 +53,17 @@ final class PartitionLook extends PartitionRows.Visit implements ReadSink {
     /** See {@link ReadSink#cold}; null if that was not called. Set before there is an outcome. */
     private Path coldIn;
 
+    /** See {@link ReadSink#awaitsStore}. Set before there is an outcome. */
+    private boolean awaitsStore;
+
+    /** Makes the session's current fetch look again. All looks of one session give equal tasks. */
+    private record Wake(SessionReader reader) implements Runnable {
+        @Override
+        public void run() {
+            reader.home().execute(reader::lookAgain);
+        }
+    }
+
     /**
      * @param loop the loop of the partition
      * @param left number of bytes that still fit into the response
@@ -145,6 +156,13 @@ final class PartitionLook extends PartitionRows.Visit implements ReadSink {
     }
 
     @Override
+    public Runnable awaitsStore() {
+        awaitsStore = true;
+        fetch.home().execute(fetch::awaitsStore);
+        return new Wake(fetch.reader());
+    }
+
+    @Override
     public void compacted(CompactedTo told) {
         compacted = fetch.request().version() >= CompactionFields.FIRST_VERSION ? told : null;
     }
@@ -220,6 +238,9 @@ final class PartitionLook extends PartitionRows.Visit implements ReadSink {
         if (code == Errors.OFFSET_MOVED_TO_TIERED_STORAGE) {
             LogBase base = host.log().base().orElseThrow();
             fetch.home().execute(() -> fetch.startsOver(partition, row, base));
+        } else if (awaitsStore) {
+            // Clients repeat a failed fetch at once, so an error of the store does not end the wait.
+            fetch.home().execute(() -> fetch.found(partition, row, null, limit, true, false));
         } else {
             fetch.home().execute(() -> fetch.refused(partition, row));
         }

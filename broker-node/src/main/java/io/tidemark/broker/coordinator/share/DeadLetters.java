@@ -109,7 +109,7 @@ public final class DeadLetters {
             threads.execute(() -> build(batch, null, copiesFrom, send));
             return;
         }
-        place.read(batch.next(), LetterBatch.USUAL_BYTES, false, chunk -> {
+        place.read(batch.next(), LetterBatch.USUAL_BYTES, false, () -> {}, chunk -> {
             if (chunk.slice() == null) {
                 failed("offset " + batch.next() + " cannot be read yet (" + chunk.error() + ")");
             } else {

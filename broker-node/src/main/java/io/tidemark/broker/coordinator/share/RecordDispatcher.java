@@ -32,6 +32,7 @@ final class RecordDispatcher {
     private final ShareCounts counts;
     private final Core core;
     private final Runnable proceed;
+    private final Runnable loaded;
 
     /** An estimate from the last read, which sizes the next one. */
     private long bytesPerRecord = 1 << 10;
@@ -42,6 +43,10 @@ final class RecordDispatcher {
         this.counts = counts;
         this.core = core;
         this.proceed = proceed;
+        this.loaded = () -> {
+            core.step(new ShareEvent.RecordsLoaded());
+            proceed.run();
+        };
     }
 
     /** @param committed true for read_committed */
@@ -79,7 +84,8 @@ final class RecordDispatcher {
         private void read(boolean committed) {
             long enough = Math.min(MOST_READ_BYTES, Math.max(LEAST_READ_BYTES, 2 * wanted * bytesPerRecord));
             long began = order.allowance().workBegins();
-            place.read(turn.offer().first(), (int) Math.min(order.maxBytes(), enough), committed, this::wasRead);
+            place.read(
+                    turn.offer().first(), (int) Math.min(order.maxBytes(), enough), committed, loaded, this::wasRead);
             order.allowance().workEnds(began);
         }
 
@@ -87,7 +93,8 @@ final class RecordDispatcher {
             if (chunk.error() != ErrorCode.NONE && chunk.error() != ErrorCode.OFFSET_OUT_OF_RANGE) {
                 refuse(chunk.error());
             } else if (chunk.slice() == null) {
-                // A new log start offset reaches the core by itself, and changes the offer.
+                // A new log start offset reaches the core by itself, and changes the offer. A block from the store
+                // renews it.
                 decline(0);
             } else if (chunk.slice().length() < order.minBytes() && !chunk.more() && turn.allNew()) {
                 chunk.slice().release();
@@ -99,7 +106,9 @@ final class RecordDispatcher {
 
         private void scan(SharePlace.Chunk chunk) {
             ReadBatches batches = new ReadBatches(chunk, turn.offer().first());
-            long thinnedBelow = place.partition().log().thinnedBelow();
+            long thinnedBelow = Math.max(
+                    place.partition().log().thinnedBelow(),
+                    place.partition().pointer().compactedTo());
             Runnable scan = () -> {
                 boolean sound = false;
                 try {

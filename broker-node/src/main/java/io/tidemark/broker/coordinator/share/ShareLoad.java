@@ -95,6 +95,7 @@ final class ShareLoad {
                                 .lookUp(
                                         timestampOf(reset),
                                         end,
+                                        0,
                                         (found, error) -> found(
                                                 error,
                                                 found.map(TimestampLookup.Found::offset)

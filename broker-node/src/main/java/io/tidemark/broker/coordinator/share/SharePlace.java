@@ -59,14 +59,22 @@ record SharePlace(
     /** The outcome of {@link #read}. The receiver releases the slice, which is null if nothing was read. */
     record Chunk(ErrorCode error, FileSlice slice, boolean more, List<AbortedTransaction> aborted) {}
 
-    /** Reads as a consumer does, and at least one batch. */
-    void read(long offset, int maxBytes, boolean committed, Consumer<Chunk> then) {
+    /**
+     * Reads as a consumer does, and at least one batch.
+     *
+     * @param loaded runs when a read that has waited for the store is worth repeating
+     */
+    void read(long offset, int maxBytes, boolean committed, Runnable loaded, Consumer<Chunk> then) {
         partition
                 .reads()
-                .read(new Fetch.OfConsumer(CURRENT_EPOCH, offset, -1, committed), maxBytes, true, new ChunkSink(then));
+                .read(
+                        new Fetch.OfConsumer(CURRENT_EPOCH, offset, -1, committed),
+                        maxBytes,
+                        true,
+                        new ChunkSink(loaded, then));
     }
 
-    private record ChunkSink(Consumer<Chunk> then) implements ReadSink {
+    private record ChunkSink(Runnable awaitsStore, Consumer<Chunk> then) implements ReadSink {
         @Override
         public boolean sendsAll() {
             return false;

@@ -48,6 +48,9 @@ public sealed interface ShareEvent {
     /** The member wants no records now, and gives up its place in the line. */
     record Pass(String member) implements ShareEvent {}
 
+    /** Records have arrived from the store, so an offer that was declined may be readable. */
+    record RecordsLoaded() implements ShareEvent {}
+
     /** The {@link ShareEffect.Read} under way has ended. */
     enum ReadEnded implements ShareEvent {
         /** The batches were passed in as an {@link Acquire}. */

@@ -63,6 +63,8 @@ public final class ShareLeader {
             line.passes(pass.member());
         } else if (event instanceof ShareEvent.ReadEnded outcome) {
             line.endRead(outcome);
+        } else if (event instanceof ShareEvent.RecordsLoaded) {
+            line.renewOffers();
         } else if (isLoaded()) {
             return stepRecords(now, limits, event);
         } else if (event instanceof ShareEvent.LettersSought) {

@@ -89,6 +89,11 @@ final class WaitingLine {
         reading = null;
     }
 
+    /** Every member takes any offer again. */
+    void renewOffers() {
+        waiting.replaceAll((member, declined) -> null);
+    }
+
     boolean isReading() {
         return reading != null;
     }

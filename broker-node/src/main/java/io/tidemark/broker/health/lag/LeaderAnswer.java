@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
 
 /**
  * The leader's side of a lag measurement: answers one {@link UnreadQuery} with an {@link UnreadSearch} for each row.
@@ -31,6 +30,9 @@ public final class LeaderAnswer {
     private final List<Asked> rows = new ArrayList<>();
     private final UnreadQuery.Finding[] findings;
     private final CompletableFuture<UnreadQuery.Answer> answer = new CompletableFuture<>();
+
+    /** The searches that have not ended, and one more until all have begun. */
+    private final AtomicInteger running = new AtomicInteger(1);
 
     private LeaderAnswer(Partitions partitions, UnreadQuery query) {
         this.partitions = partitions;
@@ -56,7 +58,7 @@ public final class LeaderAnswer {
 
     private void searchFrom(int first) {
         if (first == rows.size() || answer.isDone()) {
-            finish();
+            oneEnded();
             return;
         }
         int end = Math.min(rows.size(), first + AT_A_TIME);
@@ -64,8 +66,7 @@ public final class LeaderAnswer {
         for (int i = first; i < end; i++) {
             int place = i;
             PartitionLoop loop = partitions.loopOf(rows.get(i).id());
-            loop.post(() -> search(loop, rows.get(place), finding -> {
-                findings[place] = finding;
+            loop.post(() -> search(loop, place, () -> {
                 if (left.decrementAndGet() == 0) {
                     loop.slices().next(() -> searchFrom(end));
                 }
@@ -73,12 +74,34 @@ public final class LeaderAnswer {
         }
     }
 
-    private static void search(PartitionLoop loop, Asked asked, Consumer<UnreadQuery.Finding> then) {
-        PartitionHost host = loop.host(asked.id());
+    /** @param makeWay runs at the first finding, so that a search which waits for the store holds up no other */
+    private void search(PartitionLoop loop, int place, Runnable makeWay) {
+        PartitionHost host = loop.host(rows.get(place).id());
         if (host == null || host.log() == null) {
-            then.accept(null);
-        } else {
-            new UnreadSearch(loop, host, asked.row(), then).begin();
+            makeWay.run();
+            return;
+        }
+        running.incrementAndGet();
+        new UnreadSearch(loop, host, rows.get(place).row(), early -> note(place, early, makeWay), last -> {
+                    note(place, last, makeWay);
+                    oneEnded();
+                })
+                .begin();
+    }
+
+    /** Returns false if the answer was sent already. */
+    private boolean note(int place, UnreadQuery.Finding finding, Runnable makeWay) {
+        boolean first = findings[place] == null;
+        findings[place] = finding;
+        if (first) {
+            makeWay.run();
+        }
+        return !answer.isDone();
+    }
+
+    private void oneEnded() {
+        if (running.decrementAndGet() == 0) {
+            finish();
         }
     }
 }

@@ -16,6 +16,7 @@ import io.tidemark.model.metadata.ErrorCode;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * Finds the first record that a group has not read in one partition, for {@link LeaderAnswer}. It skips transaction
@@ -32,6 +33,7 @@ final class UnreadSearch implements ReadSink {
     private final PartitionHost host;
     private final UnreadQuery.Row asked;
     private final Consumer<UnreadQuery.Finding> then;
+    private final Predicate<UnreadQuery.Finding> meanwhile;
     private Lag.Bounds log;
     /** The progress of compaction when the search began. An earlier finding with the same stamp is still valid. */
     private long stamp;
@@ -40,11 +42,23 @@ final class UnreadSearch implements ReadSink {
 
     private int reads;
 
-    /** @param then is called once, on the loop; with null if the partition cannot be read here */
-    UnreadSearch(PartitionLoop loop, PartitionHost host, UnreadQuery.Row asked, Consumer<UnreadQuery.Finding> then) {
+    /** True if the last read has found its block missing. */
+    private boolean awaitsStore;
+
+    /**
+     * @param meanwhile receives a provisional finding while the search waits for the store; returns false to end it
+     * @param then is called once otherwise, on the loop; with null if the partition cannot be read here
+     */
+    UnreadSearch(
+            PartitionLoop loop,
+            PartitionHost host,
+            UnreadQuery.Row asked,
+            Predicate<UnreadQuery.Finding> meanwhile,
+            Consumer<UnreadQuery.Finding> then) {
         this.loop = loop;
         this.host = host;
         this.asked = asked;
+        this.meanwhile = meanwhile;
         this.then = then;
     }
 
@@ -55,7 +69,7 @@ final class UnreadSearch implements ReadSink {
                 return;
             }
             log = new Lag.Bounds(host.log().logStartOffset(), host.stableOffset(), end.offset());
-            stamp = host.log().cleaned().completeFrom();
+            stamp = Math.max(host.log().cleaned().completeFrom(), host.pointer().compactedTo());
             offset = Math.max(asked.from(), log.start());
             if (offset == asked.from() && stamp == asked.stamp()) {
                 found(asked.timestampMs());
@@ -67,21 +81,22 @@ final class UnreadSearch implements ReadSink {
 
     private void readOn() {
         if (offset >= log.end() || reads == MOST_READS) {
-            end(-1, offset >= log.end(), UnreadQuery.NO_STAMP);
+            then.accept(finding(-1, offset >= log.end(), UnreadQuery.NO_STAMP));
             return;
         }
+        awaitsStore = false;
         Fetch fetch = new Fetch.OfConsumer(-1, offset, -1, offset < log.stable(), "", false, false);
         host.reads().read(fetch, reads++ < SHORT_READS ? 1 : LONG_READ_BYTES, true, this);
     }
 
     /** A record of an open transaction may still be aborted. */
     private void found(long timestampMs) {
-        end(timestampMs, true, offset < log.stable() ? stamp : UnreadQuery.NO_STAMP);
+        then.accept(finding(timestampMs, true, offset < log.stable() ? stamp : UnreadQuery.NO_STAMP));
     }
 
-    private void end(long timestampMs, boolean complete, long validFor) {
+    private UnreadQuery.Finding finding(long timestampMs, boolean complete, long validFor) {
         StableOffsetHold hold = StableOffsetHold.byTransaction(host);
-        then.accept(new UnreadQuery.Finding(
+        return new UnreadQuery.Finding(
                 log.start(),
                 log.stable(),
                 log.end(),
@@ -92,7 +107,21 @@ final class UnreadSearch implements ReadSink {
                 host.log().settings().retention().ms(),
                 hold != null && offset >= log.stable() ? hold.transaction() : null,
                 asked.lost() + Math.max(0, log.start() - asked.from()),
-                hold != null && hold.stableOffset() == log.stable() ? hold.producerId() : null));
+                hold != null && hold.stableOffset() == log.stable() ? hold.producerId() : null);
+    }
+
+    /** The number of unread records is known without the store, and they are no younger than its newest record. */
+    @Override
+    public Runnable awaitsStore() {
+        awaitsStore = true;
+        reads--;
+        return meanwhile.test(finding(host.pointer().newestMs(), true, UnreadQuery.NO_STAMP)) ? this::readOn : () -> {};
+    }
+
+    private void unreadable() {
+        if (!awaitsStore) {
+            then.accept(null);
+        }
     }
 
     @Override
@@ -104,7 +133,7 @@ final class UnreadSearch implements ReadSink {
             long logStart,
             List<AbortedTransaction> aborted) {
         if (slice == null) {
-            then.accept(null);
+            unreadable();
             return;
         }
         if (reads <= SHORT_READS) {
@@ -152,6 +181,6 @@ final class UnreadSearch implements ReadSink {
 
     @Override
     public void refused(ErrorCode error, long highWatermark, long logStart) {
-        then.accept(null);
+        unreadable();
     }
 }

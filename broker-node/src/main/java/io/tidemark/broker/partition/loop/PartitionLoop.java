@@ -10,6 +10,7 @@ import io.tidemark.broker.partition.PartitionPorts;
 import io.tidemark.broker.partition.Sources;
 import io.tidemark.broker.partition.TransactionLinks;
 import io.tidemark.broker.partition.Turn;
+import io.tidemark.broker.partition.remote.RemoteCache;
 import io.tidemark.broker.partition.traffic.FetchedFrom;
 import io.tidemark.broker.partition.traffic.Tally;
 import io.tidemark.broker.storage.directory.LogDirectory;
@@ -138,6 +139,7 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
     private volatile TransactionLinks transactions;
     private volatile Sources sources;
     private volatile RemoteStore store;
+    private volatile RemoteCache cache;
     private volatile Waker waker = new ByHand();
     private volatile Thread thread;
     private long nextToken;
@@ -201,6 +203,16 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
     @Override
     public RemoteStore store() {
         return store;
+    }
+
+    /** Must be called before the first cold read. May be called on any thread. */
+    public void cache(RemoteCache ofTier) {
+        this.cache = ofTier;
+    }
+
+    @Override
+    public RemoteCache cache() {
+        return cache;
     }
 
     public void waker(Waker host) {

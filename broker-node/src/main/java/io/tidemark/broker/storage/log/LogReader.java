@@ -118,7 +118,7 @@ final class LogReader {
         return entry < 0 ? null : segment.index.get(entry);
     }
 
-    private static ReadResult slice(Segment segment, BatchRegion region, boolean settled) throws IOException {
+    static ReadResult slice(Segment segment, BatchRegion region, boolean settled) throws IOException {
         if (region == null) {
             return ReadResult.Empty.INSTANCE;
         }

@@ -41,6 +41,13 @@ final class ReopeningFile implements Disk.File {
         this.path = path;
     }
 
+    /** Wraps a file that has no descriptor, and so stays open. */
+    ReopeningFile(Disk.File open, Path name) {
+        this.disk = null;
+        this.path = name;
+        this.current = new Opening(open, OpenFiles.UNLIMITED);
+    }
+
     /** Creates an empty file, and replaces the file if there is one. */
     void create() throws IOException {
         disk.openFiles().makeRoom();

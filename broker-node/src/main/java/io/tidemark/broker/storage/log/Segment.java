@@ -60,6 +60,15 @@ public final class Segment {
         this.size = size;
     }
 
+    /** Creates a segment that is on no disk. */
+    Segment(Disk.File content, Path name, long base, int size) {
+        this.disk = null;
+        this.base = base;
+        this.path = name;
+        this.file = new ReopeningFile(content, name);
+        this.size = size;
+    }
+
     /** Creates an empty segment and replaces the file if there is one. */
     static Segment create(Disk disk, Path directory, long base) throws IOException {
         Segment segment = new Segment(disk, directory, base, 0);
@@ -144,6 +153,10 @@ public final class Segment {
     /** The caller holds a reference. */
     BatchScanner scanner(int from, int readAhead, long checkedAbove) throws IOException {
         return new BatchScanner(file(), from, size, readAhead, checkedAbove, gaps);
+    }
+
+    boolean hasReaders() {
+        return references.get() > 1;
     }
 
     /** Adds a reference. Returns false if the last one was released already. */

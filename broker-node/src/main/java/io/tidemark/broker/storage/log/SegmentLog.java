@@ -685,19 +685,19 @@ public final class SegmentLog {
     // ---------------------------------------------------------------------------------------------- time
 
     /**
-     * Blocking: finds the first record with this or a later timestamp, from the log start offset up to
+     * Blocking: finds the first record with this or a later timestamp, from the local start offset up to
      * {@code maxOffset}, exclusive.
      */
     public Optional<TimestampLookup.Found> offsetForTimestamp(long timestamp, long maxOffset) throws IOException {
-        return times().firstAtOrAfter(timestamp, logStart, maxOffset);
+        return times().firstAtOrAfter(timestamp, localStartOffset(), maxOffset);
     }
 
     /**
-     * Blocking: finds the first record with the largest timestamp of the log; empty if it is at or above
+     * Blocking: finds the first record with the largest timestamp of the segments; empty if it is at or above
      * {@code maxOffset}.
      */
     public Optional<TimestampLookup.Found> offsetOfMaxTimestamp(long maxOffset) throws IOException {
-        return times().largest(logStart, maxOffset);
+        return times().largest(localStartOffset(), maxOffset);
     }
 
     TimestampLookup times() {

@@ -292,6 +292,6 @@ abstract class HandDrivenBroker {
     }
 
     static void keepBusy(PartitionHost host) {
-        host.reads().lookUp(0, 1, (found, error) -> {});
+        host.reads().lookUp(0, 1, 0, (found, error) -> {});
     }
 }

@@ -1,0 +1,304 @@
+package io.tidemark.broker.partition.remote;
+
+import com.google.common.collect.Iterables;
+import io.tidemark.broker.partition.traffic.ReplicationQuota;
+import io.tidemark.broker.storage.remote.RemoteFolder;
+import io.tidemark.broker.storage.remote.RemoteName;
+import io.tidemark.broker.storage.remote.RemoteStore;
+import io.tidemark.model.metadata.ErrorCode;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionException;
+import java.util.function.LongSupplier;
+
+/**
+ * Loads pieces of the store for all partitions of a broker, checks them, and keeps them in memory (H17, H18). A call to
+ * the store outlives the read that has started it, and only a read repeats one that has failed. Thread-safe: only cold
+ * reads take its lock, and the store's threads check the bytes outside it.
+ */
+public final class RemoteCache {
+    /** A piece leaves a cache with room once it is unused for this many times the patience. */
+    private static final int IDLE_FACTOR = 10;
+
+    /** A reader that waits for its turn asks this many times as often as one whose call has failed. */
+    private static final int POLLS = 20;
+
+    /**
+     * Counts since the broker started.
+     *
+     * @param throttledMs the time that readers have waited for the quota
+     * @param failure the error of the last call; null if it succeeded, or if no reader waits any more
+     */
+    public record Figures(
+            long gets,
+            long errors,
+            long bytes,
+            long cachedBytes,
+            int underWay,
+            long throttledMs,
+            String failure,
+            long failingMs) {}
+
+    /** A piece that is wanted and missing. */
+    private static final class Load {
+        long sinceMs;
+        long askedMs;
+        long notBeforeMs = Long.MIN_VALUE;
+        boolean underWay;
+        boolean throttled;
+        int timesWrong;
+        String failure;
+
+        /** Null if no reader waits. */
+        Runnable wake;
+
+        long keepMs;
+    }
+
+    private final RemoteStore store;
+    private final String clusterId;
+    private final ReadLimits limits;
+    private final LongSupplier clockMs;
+    private final ReplicationQuota quota = new ReplicationQuota();
+    private volatile long searchMs;
+
+    private final Map<Piece.Key, Load> loads = new HashMap<>();
+    private final Shelf blocks;
+
+    /** Manifests, pages and footers have room of their own, so that unsent blocks can always be found. */
+    private final Shelf indexes;
+
+    private int underWay;
+    private long succeededMs = Long.MIN_VALUE;
+    private long gets;
+    private long errors;
+    private long bytes;
+    private long throttledMs;
+    private String failure;
+    private long failingSinceMs;
+
+    /** @param clockMs is monotonic */
+    public RemoteCache(RemoteStore store, String clusterId, ReadLimits limits, LongSupplier clockMs) {
+        this.store = store;
+        this.clusterId = clusterId;
+        this.limits = limits;
+        this.clockMs = clockMs;
+        this.searchMs = limits.patienceMs();
+        this.indexes = new Shelf(limits.cacheBytes() / 8, limits.patienceMs());
+        this.blocks = new Shelf(limits.cacheBytes() - indexes.capacity, limits.patienceMs());
+    }
+
+    public ReadLimits limits() {
+        return limits;
+    }
+
+    /** Applies the settings that can change while the broker runs. */
+    public void configure(long bytesPerSecond, long longestSearchMs) {
+        quota.rate(bytesPerSecond);
+        searchMs = longestSearchMs;
+    }
+
+    /** The longest time that a search for a timestamp waits for the store. */
+    public long searchMs() {
+        return searchMs;
+    }
+
+    public synchronized Figures figures() {
+        long failingMs = failure == null ? 0 : clockMs.getAsLong() - failingSinceMs;
+        return new Figures(
+                gets, errors, bytes, blocks.bytes() + indexes.bytes(), underWay, throttledMs, failure, failingMs);
+    }
+
+    /** Forgets the pieces that no reader has asked for lately. Call it periodically. */
+    public synchronized void expire() {
+        long nowMs = clockMs.getAsLong();
+        loads.values().removeIf(load -> !load.underWay && nowMs - load.askedMs > limits.patienceMs());
+        failure = loads.isEmpty() ? null : failure;
+        blocks.dropUnusedSince(nowMs - IDLE_FACTOR * limits.patienceMs());
+        indexes.dropUnusedSince(nowMs - IDLE_FACTOR * limits.patienceMs());
+    }
+
+    /**
+     * Returns the piece if it is in memory, and otherwise loads it as soon as the limits allow.
+     *
+     * @param forClient true for a block that is sent: it waits for the quota, and then stays until its reader returns
+     * @param wake runs on any thread when the read should be repeated
+     */
+    @SuppressWarnings("unchecked") // A key always stands for the same kind of piece.
+    synchronized <T> T get(Piece<T> piece, boolean forClient, Runnable wake) throws NotLoaded {
+        long nowMs = clockMs.getAsLong();
+        Object value = shelfOf(piece).use(piece.key(), nowMs);
+        if (value != null) {
+            blocks.keep(piece.key(), nowMs + limits.retryMs());
+            return (T) value;
+        }
+        Load load = loadOf(piece, forClient, nowMs);
+        load.wake = wake;
+        throttledMs += load.throttled ? Math.min(limits.retryMs(), nowMs - load.askedMs) : 0;
+        load.askedMs = nowMs;
+        if (!load.underWay && nowMs >= load.notBeforeMs) {
+            load.throttled = forClient && !quota.open(nowMs);
+            if (load.throttled) {
+                load.sinceMs = load.failure == null ? nowMs : load.sinceMs;
+            } else if (underWay < limits.mostGets() && makeRoom(piece, nowMs)) {
+                start(List.of(piece), nowMs);
+            }
+        }
+        throw verdict(load, nowMs);
+    }
+
+    private NotLoaded verdict(Load load, long nowMs) {
+        ErrorCode error = nowMs - load.sinceMs < limits.patienceMs() ? ErrorCode.NONE : ErrorCode.KAFKA_STORAGE_ERROR;
+        if (load.failure != null) {
+            return new NotLoaded(
+                    load.timesWrong > 1 ? ErrorCode.CORRUPT_MESSAGE : error, load.failure, limits.retryMs());
+        }
+        boolean moves = !load.underWay && Math.max(succeededMs, load.sinceMs) > nowMs - limits.retryMs();
+        return new NotLoaded(
+                error,
+                load.underWay || underWay > 0
+                        ? "the store has not answered"
+                        : "the cache is full; raise remote.log.cache.bytes and the heap",
+                moves ? Math.max(1, limits.retryMs() / POLLS) : limits.retryMs());
+    }
+
+    /** True if the block is in memory, or a reader has asked for it. */
+    synchronized boolean has(Piece<?> block) {
+        return blocks.has(block.key()) || loads.containsKey(block.key());
+    }
+
+    /** Loads neighbouring blocks that it does not have with one call. Returns false if that could delay a waiting reader. */
+    synchronized boolean loadAhead(List<? extends Piece<?>> run) {
+        long nowMs = clockMs.getAsLong();
+        if (underWay > limits.mostGets() / 2
+                || !quota.open(nowMs)
+                || !blocks.shrinkTo(blocks.capacity * 3 / 4 - roomFor(run), nowMs)) {
+            return false;
+        }
+        run.forEach(block -> loadOf(block, true, nowMs));
+        start(List.copyOf(run), nowMs);
+        return true;
+    }
+
+    /** Lets a block give way to others, once its slices are sent. */
+    synchronized void finished(Piece<?> block) {
+        blocks.keep(block.key(), Long.MIN_VALUE);
+    }
+
+    private Load loadOf(Piece<?> piece, boolean forClient, long nowMs) {
+        Load load = loads.get(piece.key());
+        if (load == null) {
+            load = new Load();
+            load.sinceMs = nowMs;
+            load.askedMs = nowMs;
+            loads.put(piece.key(), load);
+        }
+        load.keepMs = Math.max(load.keepMs, forClient ? limits.patienceMs() : limits.retryMs());
+        return load;
+    }
+
+    private Shelf shelfOf(Piece<?> piece) {
+        return piece.isBlock() ? blocks : indexes;
+    }
+
+    /** An empty shelf takes a piece of any size. A reader that has its manifest always gets its page and its footer. */
+    private boolean makeRoom(Piece<?> piece, long nowMs) {
+        Shelf shelf = shelfOf(piece);
+        return shelf.shrinkTo(Math.max(0, shelf.capacity - roomFor(List.of(piece))), nowMs)
+                || !piece.isBlock() && piece.key().file().kind() != RemoteName.Kind.MANIFEST;
+    }
+
+    private static long roomFor(List<? extends Piece<?>> run) {
+        return run.stream()
+                .mapToLong(piece -> (piece.bytes() == Piece.WHOLE ? 0L : piece.bytes()) + Shelf.OVERHEAD_BYTES)
+                .sum();
+    }
+
+    private void start(List<Piece<?>> run, long nowMs) {
+        Piece.Key first = run.get(0).key();
+        Piece<?> last = Iterables.getLast(run);
+        int length = last.key().position() - first.position() + last.bytes();
+        run.forEach(piece -> loads.get(piece.key()).underWay = true);
+        shelfOf(last).reserve(roomFor(run));
+        quota.moved(last.isBlock() ? length : 0, nowMs);
+        underWay++;
+        gets++;
+        String path = new RemoteFolder(clusterId, first.partition()).path(first.file());
+        store.get(RemoteStore.Lane.READ, path, first.position(), length).whenComplete((content, thrown) -> {
+            Throwable problem = thrown instanceof CompletionException ? thrown.getCause() : thrown;
+            answered(content, problem);
+            for (Piece<?> piece : run) {
+                if (problem == null) {
+                    check(piece, content, piece.key().position() - first.position());
+                } else {
+                    failed(piece, problem, false);
+                }
+            }
+        });
+    }
+
+    private synchronized void answered(ByteBuffer content, Throwable problem) {
+        underWay--;
+        if (problem == null) {
+            bytes += content.remaining();
+            succeededMs = clockMs.getAsLong();
+            failure = null;
+        } else {
+            errors++;
+            failingSinceMs = failure == null ? clockMs.getAsLong() : failingSinceMs;
+            failure = String.valueOf(problem.getMessage());
+        }
+    }
+
+    private void check(Piece<?> piece, ByteBuffer content, int at) {
+        int from = Math.min(content.limit(), content.position() + at);
+        int size = Math.min(piece.bytes(), content.limit() - from);
+        ByteBuffer part = content.slice(from, size);
+        Object value;
+        try {
+            // A slice would keep the bytes of its neighbours in memory.
+            value = piece.decoder()
+                    .decode(
+                            size == content.capacity()
+                                    ? part
+                                    : ByteBuffer.allocate(size).put(part).flip());
+        } catch (IOException | RuntimeException e) {
+            failed(piece, e, true);
+            return;
+        }
+        arrived(piece, value, size);
+    }
+
+    private synchronized void arrived(Piece<?> piece, Object value, int size) {
+        long nowMs = clockMs.getAsLong();
+        Load load = loads.remove(piece.key());
+        Shelf shelf = shelfOf(piece);
+        shelf.reserve(-roomFor(List.of(piece)));
+        shelf.put(piece.key(), value, size, nowMs);
+        shelf.keep(piece.key(), nowMs + load.keepMs);
+        if (load.wake != null) {
+            load.wake.run();
+        }
+    }
+
+    /** Wrong bytes are loaded once more at once, since the network may have damaged them. */
+    private synchronized void failed(Piece<?> piece, Throwable problem, boolean wrong) {
+        shelfOf(piece).reserve(-roomFor(List.of(piece)));
+        errors += wrong ? 1 : 0;
+        Load load = loads.get(piece.key());
+        if (load.wake == null) {
+            loads.remove(piece.key());
+            return;
+        }
+        load.underWay = false;
+        load.failure = String.valueOf(problem.getMessage());
+        load.timesWrong += wrong ? 1 : 0;
+        load.notBeforeMs = clockMs.getAsLong() + (wrong && load.timesWrong == 1 ? 0 : limits.retryMs());
+        if (wrong) {
+            load.wake.run();
+        }
+    }
+}

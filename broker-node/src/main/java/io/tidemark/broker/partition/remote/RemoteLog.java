@@ -1,0 +1,239 @@
+package io.tidemark.broker.partition.remote;
+
+import io.tidemark.broker.core.tier.ReadAhead;
+import io.tidemark.broker.storage.io.AbortedTransaction;
+import io.tidemark.broker.storage.io.LogChangedException;
+import io.tidemark.broker.storage.log.CachedBlock;
+import io.tidemark.broker.storage.log.ReadResult;
+import io.tidemark.broker.storage.remote.Footer;
+import io.tidemark.broker.storage.remote.Manifest;
+import io.tidemark.broker.storage.remote.Page;
+import io.tidemark.broker.storage.remote.RemoteName;
+import io.tidemark.broker.storage.remote.RemoteObject;
+import io.tidemark.broker.storage.remote.Span;
+import io.tidemark.config.TierConfig;
+import io.tidemark.model.PartitionId;
+import io.tidemark.model.metadata.ErrorCode;
+import io.tidemark.model.metadata.TierPointer;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * Finds the cold records of one partition in a tree of spans: the manifest has pages and objects, a page has objects, and
+ * an object has blocks. Every call starts at the newest pointer, so it never reads an object that compaction has replaced
+ * (H18). Called on the partition loop only.
+ */
+public final class RemoteLog {
+    private static final long ANY_TIME = Long.MIN_VALUE;
+    private static final long UNREADABLE_RETRY_MS = 1_000;
+
+    /** A block with the object that holds it. */
+    public record Place(RemoteObject object, Footer footer, Footer.Block block) {}
+
+    /**
+     * The arguments of {@link CachedBlock#read}.
+     *
+     * @param forClient false for a single look by the broker itself, which reads nothing ahead
+     */
+    public record Query(
+            long offset, long bound, int maxBytes, boolean atLeastOne, boolean skipEmpty, boolean forClient) {}
+
+    /** @param aborted the aborted transactions that overlap the result's slice */
+    public record Batches(ReadResult result, List<AbortedTransaction> aborted) {}
+
+    private final PartitionId id;
+    private final RemoteCache cache;
+    private final Supplier<TierPointer> pointer;
+    private final Runnable wake;
+    private final ReadAhead ahead;
+
+    /**
+     * @param cache null if this broker has no store
+     * @param wake runs on any thread when a call that threw should be repeated
+     */
+    public RemoteLog(PartitionId id, RemoteCache cache, Supplier<TierPointer> pointer, Runnable wake) {
+        this.id = id;
+        this.cache = cache;
+        this.pointer = pointer;
+        this.wake = wake;
+        this.ahead = cache == null ? null : new ReadAhead(cache.limits().ahead());
+    }
+
+    /** Reads from one block. The read-ahead ends at {@code localStart}. */
+    public Batches read(Query query, long localStart) throws NotLoaded {
+        Place place = holding(query.offset);
+        Footer.Block block = place.block;
+        ReadResult result;
+        try {
+            result = cache.get(pieceOf(place), query.forClient, wake)
+                    .read(query.offset, query.bound, query.maxBytes, query.atLeastOne, query.skipEmpty);
+        } catch (IOException e) {
+            throw problemIn(place, e);
+        }
+        long next = query.offset;
+        if (result instanceof ReadResult.Slice slice) {
+            next = slice.nextOffset();
+        } else if (result instanceof ReadResult.Skipped skipped) {
+            next = skipped.nextOffset();
+        }
+        // The next fetch skips the same batches again if the following block is not loaded yet.
+        if (!query.forClient || next == block.end() && result instanceof ReadResult.Slice) {
+            finished(place);
+        }
+        if (query.forClient && next == block.end()) {
+            readAhead(next, localStart, ahead.finished(block.first(), next, block.bytes()));
+        }
+        return new Batches(result, place.footer.aborted(query.offset, next));
+    }
+
+    /** Starts a call for each run of missing blocks that fits into the window. */
+    private void readAhead(long from, long to, ReadAhead.Window window) {
+        List<Piece<CachedBlock>> run = new ArrayList<>();
+        long passed = 0;
+        long runBytes = 0;
+        try {
+            for (long offset = from; offset < to && passed + window.getBytes() <= window.bytes(); ) {
+                Place place = holding(offset);
+                Piece<CachedBlock> piece = pieceOf(place);
+                offset = place.block.end();
+                runBytes += piece.bytes();
+                boolean missing = !cache.has(piece);
+                if (missing) {
+                    run.add(piece);
+                }
+                if (!missing || runBytes >= window.getBytes() || offset >= Math.min(to, place.object.end())) {
+                    if (!run.isEmpty() && !cache.loadAhead(run)) {
+                        return;
+                    }
+                    run.clear();
+                    passed += runBytes;
+                    runBytes = 0;
+                }
+            }
+        } catch (NotLoaded e) {
+            // The next footer is on its way, and the next read goes on from there.
+        }
+    }
+
+    /** Returns the block for a search. The caller then calls {@link #finished}. */
+    public CachedBlock load(Place place) throws NotLoaded {
+        return cache.get(pieceOf(place), false, wake);
+    }
+
+    public void finished(Place place) {
+        cache.finished(pieceOf(place));
+    }
+
+    /** Explains why a block could not be read from memory: the cache has just dropped it, or it was uploaded damaged. */
+    public NotLoaded problemIn(Place place, Throwable problem) {
+        return new NotLoaded(
+                problem instanceof LogChangedException ? ErrorCode.NONE : ErrorCode.CORRUPT_MESSAGE,
+                "the file " + place.object.name() + " in the store cannot be read: " + problem.getMessage(),
+                cache.limits().retryMs());
+    }
+
+    // ---- the tree ----
+
+    private Place holding(long offset) throws NotLoaded {
+        Place place = firstWith(ANY_TIME, offset, offset + 1);
+        if (place == null) {
+            throw unreadable("its manifest lacks the offset; run 'tidemark tier verify'");
+        }
+        return place;
+    }
+
+    /** Returns the first block with one of these offsets and with this or a later timestamp; null if there is none. */
+    public Place firstWith(long timestamp, long from, long to) throws NotLoaded {
+        return firstWith(root(to), timestamp, from, to);
+    }
+
+    private Place firstWith(List<? extends Span> spans, long timestamp, long from, long to) throws NotLoaded {
+        for (Span span : within(spans, from, to)) {
+            if (span.maxTimestamp() < timestamp) {
+                continue;
+            }
+            if (span instanceof RemoteObject object) {
+                Footer footer = footerOf(object);
+                for (Footer.Block block : within(footer.blocks(), from, to)) {
+                    if (block.maxTimestamp() >= timestamp) {
+                        return new Place(object, footer, block);
+                    }
+                }
+            } else {
+                Place place = firstWith(partsOf(span), timestamp, from, to);
+                if (place != null) {
+                    return place;
+                }
+            }
+        }
+        return null;
+    }
+
+    /** Returns the largest timestamp of the blocks that have one of these offsets; -1 if there is none. */
+    public long largestTimestamp(long from, long to) throws NotLoaded {
+        return largestTimestamp(root(to), from, to);
+    }
+
+    private long largestTimestamp(List<? extends Span> spans, long from, long to) throws NotLoaded {
+        long largest = -1;
+        for (Span span : within(spans, from, to)) {
+            boolean whole = span instanceof Footer.Block || span.first() >= from && span.end() <= to;
+            largest = Math.max(largest, whole ? span.maxTimestamp() : largestTimestamp(partsOf(span), from, to));
+        }
+        return largest;
+    }
+
+    private static <T extends Span> List<T> within(List<T> spans, long from, long to) {
+        int last = Span.indexFrom(spans, to - 1);
+        return spans.subList(
+                Span.indexFrom(spans, from),
+                last < spans.size() && spans.get(last).first() < to ? last + 1 : last);
+    }
+
+    /** Returns the pages and the objects of the manifest, which must reach the offset {@code to}. */
+    private List<Span> root(long to) throws NotLoaded {
+        TierPointer current = pointer.get();
+        RemoteName name = RemoteName.parse(current.manifest()).orElse(null);
+        if (cache == null) {
+            throw unreadable("this broker has no store; set " + TierConfig.URL);
+        } else if (name == null || current.remoteEnd() < to) {
+            throw unreadable("the metadata does not lead to it; if this lasts, run 'tidemark tier status'");
+        }
+        return index(name, 0, Piece.WHOLE, bytes -> {
+            Manifest manifest = Manifest.read(name, bytes);
+            return Stream.<Span>concat(manifest.pages().stream(), manifest.objects().stream())
+                    .toList();
+        });
+    }
+
+    private static NotLoaded unreadable(String reason) {
+        return new NotLoaded(ErrorCode.KAFKA_STORAGE_ERROR, reason, UNREADABLE_RETRY_MS);
+    }
+
+    private List<? extends Span> partsOf(Span span) throws NotLoaded {
+        return span instanceof Page.Ref page
+                ? index(page.name(), 0, Piece.WHOLE, bytes -> Page.read(page, bytes))
+                        .objects()
+                : footerOf((RemoteObject) span).blocks();
+    }
+
+    private Footer footerOf(RemoteObject object) throws NotLoaded {
+        return index(object.name(), object.bytes(), object.footerBytes(), bytes -> Footer.read(object, bytes));
+    }
+
+    private <T> T index(RemoteName file, int position, int bytes, Piece.Decoder<T> decoder) throws NotLoaded {
+        return cache.get(new Piece<>(new Piece.Key(id, file, position), bytes, false, decoder), false, wake);
+    }
+
+    private Piece<CachedBlock> pieceOf(Place place) {
+        Footer.Block block = place.block;
+        RemoteName file = place.object.name();
+        return new Piece<>(new Piece.Key(id, file, block.position()), block.bytes(), true, bytes -> {
+            block.check(file, bytes);
+            return new CachedBlock(block.first(), block.end(), bytes);
+        });
+    }
+}

@@ -1,0 +1,108 @@
+package io.tidemark.broker.partition.remote;
+
+import io.tidemark.broker.storage.log.CachedBlock;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/** A part of the cache's memory. It decides which pieces give way to new ones (H17). The cache's lock guards it. */
+final class Shelf {
+    /** The memory that a piece takes besides its bytes. */
+    static final int OVERHEAD_BYTES = 512;
+
+    private static final class Item {
+        Object value;
+        long bytes;
+        long usedMs;
+        long keptUntilMs;
+    }
+
+    final long capacity;
+    private final long patienceMs;
+
+    /** The piece that was used longest ago comes first. */
+    private final Map<Piece.Key, Item> items = new LinkedHashMap<>(16, 0.75f, true);
+
+    /** Includes the room that is reserved for calls under way. */
+    private long bytes;
+
+    Shelf(long capacity, long patienceMs) {
+        this.capacity = capacity;
+        this.patienceMs = patienceMs;
+    }
+
+    long bytes() {
+        return bytes;
+    }
+
+    boolean has(Piece.Key key) {
+        return items.containsKey(key);
+    }
+
+    /** Returns null if the piece is missing. */
+    Object use(Piece.Key key, long nowMs) {
+        Item item = items.get(key);
+        if (item == null) {
+            return null;
+        }
+        item.usedMs = nowMs;
+        return item.value;
+    }
+
+    void put(Piece.Key key, Object value, int size, long nowMs) {
+        Item item = new Item();
+        item.value = value;
+        item.bytes = (long) size + OVERHEAD_BYTES;
+        item.usedMs = nowMs;
+        items.put(key, item);
+        bytes += item.bytes;
+    }
+
+    /** Sets the time from which the piece gives way. */
+    void keep(Piece.Key key, long untilMs) {
+        Item item = items.get(key);
+        if (item != null) {
+            item.keptUntilMs = untilMs;
+        }
+    }
+
+    /** A negative size gives the room back. */
+    void reserve(long size) {
+        bytes += size;
+    }
+
+    /** Drops pieces until at most {@code most} bytes are taken. Returns false if too many must stay. */
+    boolean shrinkTo(long most, long nowMs) {
+        for (Iterator<Item> all = items.values().iterator(); bytes > most && all.hasNext(); ) {
+            Item item = all.next();
+            // A client that does not read its response holds the memory only for a while.
+            if (nowMs >= item.keptUntilMs && (!isBeingSent(item) || nowMs - item.usedMs >= patienceMs)) {
+                drop(all, item);
+            }
+        }
+        return bytes <= most;
+    }
+
+    void dropUnusedSince(long sinceMs) {
+        for (Iterator<Item> all = items.values().iterator(); all.hasNext(); ) {
+            Item item = all.next();
+            if (item.usedMs > sinceMs) {
+                return;
+            } else if (!isBeingSent(item)) {
+                drop(all, item);
+            }
+        }
+    }
+
+    private static boolean isBeingSent(Item item) {
+        return item.value instanceof CachedBlock block && block.inUse();
+    }
+
+    private void drop(Iterator<Item> at, Item item) {
+        at.remove();
+        bytes -= item.bytes;
+        if (item.value instanceof CachedBlock block) {
+            block.close();
+        }
+    }
+}

@@ -1,0 +1,101 @@
+package io.tidemark.broker.storage.log;
+
+import io.tidemark.broker.storage.io.IndexEntry;
+import io.tidemark.broker.storage.io.LogChangedException;
+import io.tidemark.broker.storage.io.ReadOnlyFile;
+import io.tidemark.model.EpochHistory;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.Record;
+import org.apache.kafka.common.record.internal.RecordBatch;
+import org.apache.kafka.common.utils.internals.BufferSupplier;
+
+/** Holds batches from the store in memory, and reads them like a segment (H16). Any thread may use it. */
+public final class CachedBlock extends ReadOnlyFile {
+    private final Segment segment;
+    private final long end;
+
+    /** Null after {@link #close}. */
+    private volatile ByteBuffer batches;
+
+    /** @param batches have the offsets from {@code first} to {@code end}, exclusive, and begin at position 0 */
+    public CachedBlock(long first, long end, ByteBuffer batches) {
+        this.end = end;
+        this.batches = batches;
+        this.segment = new Segment(this, Path.of("store"), first, batches.limit());
+    }
+
+    /** See {@link SegmentLog#read}; the offset lies in this block. */
+    public ReadResult read(long offset, long bound, int maxBytes, boolean atLeastOneBatch, boolean skipEmpty)
+            throws IOException {
+        BatchRegion region = BatchRegion.findVerified(
+                segment.path(),
+                this,
+                new IndexEntry(segment.base(), 0, -1),
+                new BatchRegion.Query(segment.size, end, offset, bound, maxBytes, atLeastOneBatch, skipEmpty),
+                EpochHistory.EMPTY);
+        return LogReader.slice(segment, region, true);
+    }
+
+    /**
+     * Finds the first record from that offset on with this or a later timestamp. It unpacks batches, which is no work for
+     * a partition loop.
+     *
+     * @param largest true to go on to the first record with the largest timestamp
+     */
+    public Optional<TimestampLookup.Found> find(long timestamp, long from, boolean largest) throws IOException {
+        TimestampLookup.Found best = null;
+        long toBeat = timestamp - 1;
+        for (RecordBatch batch :
+                MemoryRecords.readableRecords(batches().duplicate()).batches()) {
+            if (batch.maxTimestamp() <= toBeat || batch.nextOffset() <= from) {
+                continue;
+            }
+            try (var records = batch.streamingIterator(BufferSupplier.NO_CACHING)) {
+                while (records.hasNext()) {
+                    Record record = records.next();
+                    if (record.timestamp() > toBeat && record.offset() >= from) {
+                        best = new TimestampLookup.Found(
+                                record.offset(), record.timestamp(), batch.partitionLeaderEpoch());
+                        toBeat = largest ? record.timestamp() : Long.MAX_VALUE;
+                    }
+                }
+            }
+        }
+        return Optional.ofNullable(best);
+    }
+
+    /** True while a reader has a slice of this block. */
+    public boolean inUse() {
+        return segment.hasReaders();
+    }
+
+    private ByteBuffer batches() throws LogChangedException {
+        ByteBuffer bytes = batches;
+        if (bytes == null) {
+            throw new LogChangedException(segment.path());
+        }
+        return bytes;
+    }
+
+    @Override
+    public int read(ByteBuffer target, long position) throws IOException {
+        int length = (int) Math.min(target.remaining(), size() - position);
+        target.put(batches().slice((int) position, length));
+        return length;
+    }
+
+    @Override
+    public long size() {
+        return segment.size;
+    }
+
+    /** Frees the memory. A slice that is still unsent then fails, as after a truncation. */
+    @Override
+    public void close() {
+        batches = null;
+    }
+}

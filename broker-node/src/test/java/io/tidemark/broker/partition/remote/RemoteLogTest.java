@@ -1,0 +1,236 @@
+package io.tidemark.broker.partition.remote;
+
+import static io.tidemark.broker.partition.remote.StoredPartition.BLOCK;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.tidemark.broker.core.tier.ReadAhead;
+import io.tidemark.broker.storage.io.AbortedTransaction;
+import io.tidemark.broker.storage.log.FileSlice;
+import io.tidemark.broker.storage.log.ReadResult;
+import io.tidemark.model.metadata.ErrorCode;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Tests H17 to H19 with a store and a clock that the test drives. A block stands for a MiB. */
+class RemoteLogTest {
+    private static final long PATIENCE_MS = 30_000;
+    private static final long RETRY_MS = 1_000;
+
+    private final StoredPartition store = new StoredPartition();
+    private RemoteCache cache;
+    private RemoteLog log;
+    private long nowMs = -5;
+    private int wakes;
+
+    private interface Attempt<T> {
+        T run() throws NotLoaded;
+    }
+
+    private void open(int objects, long cachedBlocks) {
+        store.write(objects, offset -> offset);
+        ReadAhead.Window ahead = new ReadAhead.Window(32L * BLOCK, 8L * BLOCK);
+        cache = new RemoteCache(
+                store, "cluster", new ReadLimits(cachedBlocks * BLOCK, ahead, 20, PATIENCE_MS, RETRY_MS), () -> nowMs);
+        log = new RemoteLog(StoredPartition.FOLDER.partition(), cache, () -> store.pointer, () -> wakes++);
+    }
+
+    private RemoteLog.Batches read(long offset, boolean forClient) throws NotLoaded {
+        return log.read(
+                new RemoteLog.Query(offset, Long.MAX_VALUE, BLOCK, true, true, forClient), store.pointer.localStart());
+    }
+
+    private NotLoaded miss(long offset) {
+        return assertThrows(NotLoaded.class, () -> read(offset, true));
+    }
+
+    /** Answers calls until the attempt succeeds. Each miss must wake the reader, and must not be an error. */
+    private <T> T loaded(Attempt<T> attempt) {
+        while (true) {
+            try {
+                return attempt.run();
+            } catch (NotLoaded e) {
+                int before = wakes;
+                store.answer();
+                assertThat(e.error).isEqualTo(ErrorCode.NONE);
+                assertThat(wakes).as(e.getMessage()).isGreaterThan(before);
+            }
+        }
+    }
+
+    private FileSlice slice(long offset, boolean forClient) {
+        ReadResult.Slice read =
+                (ReadResult.Slice) loaded(() -> read(offset, forClient)).result();
+        assertThat(read.firstBatchBase()).isEqualTo(offset);
+        return read.slice();
+    }
+
+    @Test
+    void sixteenObjectsTakeAtMost160GetsAndNoBlockIsLoadedTwice() throws IOException {
+        open(16, 128);
+        int mostAtOnce = 0;
+        for (long offset = 0; offset < store.pointer.remoteEnd(); offset += 2) {
+            FileSlice slice = slice(offset, true);
+            ByteBuffer bytes = ByteBuffer.allocate(BLOCK);
+            slice.copyTo(bytes);
+            slice.release();
+            assertThat(bytes.getLong(BLOCK / 2)).isEqualTo(offset + 1);
+            assertThat(cache.figures().cachedBytes()).isLessThanOrEqualTo(128L * BLOCK);
+            mostAtOnce = Math.max(mostAtOnce, store.calls.size());
+        }
+        assertThat(mostAtOnce).isGreaterThanOrEqualTo(4);
+        assertThat(cache.figures().gets()).isLessThanOrEqualTo(160);
+        assertThat(cache.figures().bytes())
+                .isEqualTo(store.files.values().stream()
+                        .mapToLong(ByteBuffer::limit)
+                        .sum());
+    }
+
+    @Test
+    void aLookOfTheBrokerLoadsTheManifestAFooterAndOneBlock() {
+        open(2, 128);
+        slice(131, false).release();
+        assertThat(cache.figures().gets()).isEqualTo(3);
+        assertThat(cache.figures().bytes()).isLessThan(2L * BLOCK);
+    }
+
+    @Test
+    void aHangingStoreGetsABoundedNumberOfCallsAndEveryReaderAnErrorAfter30Seconds() {
+        open(1, 128);
+        slice(127, false).release();
+        IntStream.range(0, 100).forEach(this::miss);
+        nowMs += PATIENCE_MS - 1;
+        assertThat(IntStream.range(0, 100)).allMatch(offset -> miss(offset).error == ErrorCode.NONE);
+        nowMs++;
+        assertThat(IntStream.range(0, 100)).allMatch(offset -> miss(offset).error == ErrorCode.KAFKA_STORAGE_ERROR);
+        assertThat(store.calls).hasSize(20);
+        store.answer();
+        slice(0, true);
+    }
+
+    @Test
+    void aFailedCallIsRepeatedOnceASecondAndGivesItsRoomBack() {
+        open(1, 128);
+        store.down = true;
+        for (int i = 0; i < 300; i++, nowMs += 100) {
+            assertThat(miss(0).error).isEqualTo(ErrorCode.NONE);
+            store.answer();
+            cache.expire();
+        }
+        assertThat(cache.figures()).isEqualTo(new RemoteCache.Figures(30, 30, 0, 0, 0, 0, "down", PATIENCE_MS));
+        assertThat(miss(0).error).isEqualTo(ErrorCode.KAFKA_STORAGE_ERROR);
+        store.down = false;
+        store.answer();
+        slice(0, true);
+        assertThat(cache.figures().failure()).isNull();
+    }
+
+    @Test
+    void onlyABlockThatIsWrongTwiceIsCorruptAndOnlyUntilItIsRight() {
+        open(1, 128);
+        slice(0, false);
+        store.wrongAnswers = 1;
+        slice(2, false);
+        store.wrongAnswers = 2;
+        for (int i = 0; i < 2; i++) {
+            assertThat(miss(4).error).isEqualTo(ErrorCode.NONE);
+            store.answer();
+        }
+        nowMs += RETRY_MS;
+        assertThat(miss(4).error).isEqualTo(ErrorCode.CORRUPT_MESSAGE);
+        store.answer();
+        slice(4, true);
+    }
+
+    @Test
+    void aNewPointerLeadsPastObjectsThatAreGoneOrStillCached() throws IOException {
+        open(1, 128);
+        slice(0, false);
+        miss(10);
+        store.write(1, offset -> 7_000 + offset);
+        slice(10, true);
+        assertThat(loaded(() -> log.load(log.firstWith(0, 0, 1)))
+                        .find(0, 0, false)
+                        .orElseThrow()
+                        .timestamp())
+                .isEqualTo(7_000);
+    }
+
+    @Test
+    void aBlockStaysUntilItWasSentOrIs30SecondsOldEvenInACacheThatIsTooSmall() {
+        open(1, 1);
+        FileSlice unsent = slice(0, true);
+        assertThat(miss(10)).hasMessageContaining("cache is full");
+        unsent.release();
+        miss(10);
+        store.answer();
+        nowMs += PATIENCE_MS - 1;
+        assertThat(miss(20)).hasMessageContaining("cache is full");
+        nowMs++;
+        FileSlice stalled = slice(20, true);
+        nowMs += PATIENCE_MS;
+        slice(30, true).release();
+        assertThrows(IOException.class, () -> stalled.copyTo(ByteBuffer.allocate(BLOCK)));
+        nowMs += 10 * PATIENCE_MS;
+        cache.expire();
+        assertThat(cache.figures().cachedBytes()).isZero();
+    }
+
+    @Test
+    void theQuotaDelaysClientsWithoutAnErrorAndNoSearch() {
+        open(1, 128);
+        cache.configure(BLOCK / 50, PATIENCE_MS);
+        slice(0, true);
+        for (int i = 0; i < 45; i++, nowMs += 1_000) {
+            assertThat(miss(2).error).isEqualTo(ErrorCode.NONE);
+            assertThat(store.calls).isEmpty();
+        }
+        assertThat(cache.figures().throttledMs()).isEqualTo(44_000);
+        nowMs += 5_000;
+        slice(2, true);
+        slice(40, false);
+    }
+
+    @Test
+    void aReadGetsTheAbortedTransactionsThatOverlapIt() {
+        open(1, 128);
+        AbortedTransaction endsBehindTheObject = new AbortedTransaction(7, 3, 900, 901, -1);
+        store.write(1, offset -> 0, endsBehindTheObject);
+        assertThat(loaded(() -> read(0, true)).aborted()).isEmpty();
+        assertThat(loaded(() -> read(126, true)).aborted()).containsExactly(endsBehindTheObject);
+    }
+
+    @Test
+    void theTreeFindsTheSameTimestampsAsAScan() {
+        open(1, 128);
+        Random random = new Random(1);
+        long[] times = random.longs(8 * 128, 0, 10_000).toArray();
+        store.write(8, offset -> times[(int) offset]);
+        for (int i = 0; i < 500; i++) {
+            int from = 2 * random.nextInt(times.length / 2);
+            int to = from + 2 + 2 * random.nextInt((times.length - from) / 2);
+            long wanted = 9_900L + random.nextInt(100);
+            RemoteLog.Place place = loaded(() -> log.firstWith(wanted, from, to));
+            assertThat(place == null ? -1 : place.block().first())
+                    .isEqualTo(IntStream.range(from, to)
+                            .filter(at -> times[at] >= wanted)
+                            .map(at -> at & ~1)
+                            .findFirst()
+                            .orElse(-1));
+            assertThat(loaded(() -> log.largestTimestamp(from, to)))
+                    .isEqualTo(Arrays.stream(times, from, to).max().orElseThrow());
+        }
+    }
+
+    @Test
+    void anOffsetThatThePointerLacksIsAStorageError() {
+        open(1, 128);
+        assertThat(miss(128).error).isEqualTo(ErrorCode.KAFKA_STORAGE_ERROR);
+        log = new RemoteLog(StoredPartition.FOLDER.partition(), null, () -> store.pointer, () -> {});
+        assertThat(miss(0)).hasMessageContaining("remote.log.storage.url");
+    }
+}
