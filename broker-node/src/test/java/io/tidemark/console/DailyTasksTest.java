@@ -213,8 +213,8 @@ class DailyTasksTest {
     @Test
     void settingsWithoutAnEffectAreMarked() throws Exception {
         cluster.topic("tuned", 1);
-        browser.open("topics/tuned/settings?q=retention")
-                .shows("no effect", "no tiered storage")
+        browser.open("topics/tuned/settings?q=segment")
+                .shows("no effect", "has no limit of its own")
                 .fits("tasks-settings");
         assertThat(browser.text("tbody tr")).doesNotContain("no effect");
         clients.set(ConfigResource.Type.BROKER, "2", "no.such.key", "1");

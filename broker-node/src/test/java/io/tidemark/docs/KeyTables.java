@@ -36,7 +36,13 @@ final class KeyTables {
 
     /** Includes the keys that only requests set. The defaults of topics are in {@link #ofTopics}. */
     static String ofBrokers() {
-        return nodeKeys(key -> !key.roles().contains(NodeRole.CONTROLLER) && key.topicKey() == null);
+        return nodeKeys(key -> !key.roles().contains(NodeRole.CONTROLLER)
+                && key.topicKey() == null
+                && !key.name().startsWith("remote."));
+    }
+
+    static String ofTier() {
+        return nodeKeys(key -> key.name().startsWith("remote."));
     }
 
     static String ofTopics() {

@@ -38,6 +38,7 @@ class ReferencePagesTest {
             Map.entry("node-keys", KeyTables::ofAllNodes),
             Map.entry("controller-keys", KeyTables::ofControllers),
             Map.entry("broker-keys", KeyTables::ofBrokers),
+            Map.entry("tier-keys", KeyTables::ofTier),
             Map.entry("group-keys", () -> Table.code(GroupKeys.names()) + "\n"),
             Map.entry("topic-keys", KeyTables::ofTopics),
             Map.entry("idle-topic-keys", KeyTables::ofTopicsWithoutEffect),

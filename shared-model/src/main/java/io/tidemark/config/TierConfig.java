@@ -30,6 +30,9 @@ public record TierConfig(
         long copyLagBytes) {
 
     public static final String URL = "remote.log.storage.url";
+    public static final String COPIERS = "remote.log.manager.copier.thread.pool.size";
+    public static final String DELETERS = "remote.log.manager.expiration.thread.pool.size";
+    public static final String READERS = "remote.log.reader.threads";
     public static final String COPY_RATE = "remote.log.manager.copy.max.bytes.per.second";
     public static final String FETCH_RATE = "remote.log.manager.fetch.max.bytes.per.second";
     public static final String LIST_OFFSETS_TIMEOUT = "remote.list.offsets.request.timeout.ms";
@@ -49,11 +52,9 @@ public record TierConfig(
                         .says("Milliseconds between two searches for records to upload or to remove from the store."),
                 number("remote.log.sweep.interval.ms", 604_800_000, 1, MAX_LONG)
                         .says("Milliseconds between two searches for garbage in the store."),
-                integer("remote.log.manager.copier.thread.pool.size", 10, 1, MAX_INT)
-                        .says("Most uploads at a time."),
-                integer("remote.log.manager.expiration.thread.pool.size", 10, 1, MAX_INT)
-                        .says("Most deletions in the store at a time."),
-                integer("remote.log.reader.threads", 10, 1, MAX_INT).says("Most reads from the store at a time."),
+                integer(COPIERS, 10, 1, MAX_INT).dynamic().says("Most uploads at a time."),
+                integer(DELETERS, 10, 1, MAX_INT).dynamic().says("Most deletions in the store at a time."),
+                integer(READERS, 10, 1, MAX_INT).dynamic().says("Most reads from the store at a time."),
                 integer("remote.log.reader.max.pending.tasks", 100, 1, MAX_INT)
                         .says("Most reads from the store that wait for a thread."),
                 number(COPY_RATE, MAX_LONG, 1, MAX_LONG).dynamic().says("Most bytes per second that a broker uploads."),
@@ -89,9 +90,9 @@ public record TierConfig(
                 reader.number("remote.log.cache.bytes"),
                 reader.number("remote.log.manager.task.interval.ms"),
                 reader.number("remote.log.sweep.interval.ms"),
-                reader.integer("remote.log.manager.copier.thread.pool.size"),
-                reader.integer("remote.log.manager.expiration.thread.pool.size"),
-                reader.integer("remote.log.reader.threads"),
+                reader.integer(COPIERS),
+                reader.integer(DELETERS),
+                reader.integer(READERS),
                 reader.integer("remote.log.reader.max.pending.tasks"),
                 reader.number(COPY_RATE),
                 reader.number(FETCH_RATE),
@@ -109,7 +110,7 @@ public record TierConfig(
             // The message leaves out the value, which may hold a password.
             reader.problem(URL + ": write file:///path or s3://bucket/prefix, without credentials");
         }
-        if (reader.flag(SYSTEM) != present && reader.has(SYSTEM)) {
+        if (!reader.text(SYSTEM).isEmpty() && reader.flag(SYSTEM) != present) {
             reader.problem(SYSTEM
                     + (present
                             ? ": false contradicts " + URL + "; remove one of the two"

@@ -238,9 +238,38 @@ class ConfigReaderTest {
                 .contains(DiskConfig.CORDONED);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "'', '', true",
+        "'', false, true",
+        "'', true, false",
+        "file:///cold, '', true",
+        "s3://bucket/a, true, true",
+        "s3://bucket, false, false",
+        "cold, '', false",
+        "file://cold, '', false",
+        "s3://me:secret@bucket, '', false"
+    })
+    void theUrlOfAStoreTurnsTheTierOn(String url, String enable, boolean accepted) {
+        Map<String, String> keys = Map.of(TierConfig.URL, url, "remote.log.storage.system.enable", enable);
+        if (accepted) {
+            assertThat(BrokerConfig.from(new ConfigReader("x", with(keys)))
+                            .tier()
+                            .url()
+                            .orElse(""))
+                    .isEqualTo(url);
+        } else {
+            assertThat(refused(keys).problems())
+                    .singleElement()
+                    .asString()
+                    .contains(TierConfig.URL)
+                    .doesNotContain("secret");
+        }
+    }
+
     /** A node without them would let through what Kafka stops. */
     @ParameterizedTest
-    @ValueSource(strings = {"client.quota.callback.class=org.example.A", "remote.log.storage.system.enable=true"})
+    @ValueSource(strings = {"client.quota.callback.class=org.example.A"})
     void aPromiseThatCannotBeKeptIsRefusedWithTheRemedy(String line) {
         String key = line.substring(0, line.indexOf('='));
         assertThat(refused(Map.of(key, line.substring(key.length() + 1))).problems())

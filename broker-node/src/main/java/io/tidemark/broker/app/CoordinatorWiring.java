@@ -3,6 +3,7 @@ package io.tidemark.broker.app;
 import io.tidemark.broker.api.ApiDispatcher;
 import io.tidemark.broker.api.admin.AuditedCommands;
 import io.tidemark.broker.api.admin.StreamsTopics;
+import io.tidemark.broker.api.admin.TopicConfigs;
 import io.tidemark.broker.api.groups.GroupApis;
 import io.tidemark.broker.api.groups.StreamsApis;
 import io.tidemark.broker.api.transactions.TransactionApis;
@@ -45,7 +46,12 @@ final class CoordinatorWiring implements Part {
             AccessWiring access) {
         Partitions partitions = loops.partitions();
         this.broker = broker;
-        this.streamsTopics = new StreamsTopics(broker.image(), policed, loops.publisher(), MonoClock.SYSTEM);
+        this.streamsTopics = new StreamsTopics(
+                broker.image(),
+                policed,
+                loops.publisher(),
+                MonoClock.SYSTEM,
+                new TopicConfigs(broker.id(), broker.config().shown().given()));
         GroupSettings settings = new GroupSettings(broker.config().groups());
         GroupConfigs configs = new GroupConfigs(settings);
         this.shares = new ShareWiring(

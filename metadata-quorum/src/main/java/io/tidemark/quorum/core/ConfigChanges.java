@@ -19,6 +19,7 @@ import io.tidemark.model.metadata.QuorumCommand.ConfigEdit;
 import io.tidemark.model.metadata.QuorumReply;
 import io.tidemark.model.metadata.QuorumReply.Rows.Row;
 import io.tidemark.model.metadata.ThrottledReplicas;
+import io.tidemark.model.metadata.Tiering;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -65,7 +66,7 @@ final class ConfigChanges {
     private static final Set<String> FOUNDED = Set.of(BalanceSettings.MODE, Deletion.RETENTION);
 
     private final ClusterImage image;
-    private final List<ConfigSet> records = new ArrayList<>();
+    private final List<MetadataRecord> records = new ArrayList<>();
     private boolean uncleanAllowed;
 
     private ConfigChanges(ClusterImage image) {
@@ -148,8 +149,15 @@ final class ConfigChanges {
         if (problem == null && ofTopic) {
             problem = MirroredTopicRules.problem(image, image.topic(resource.name()), before, after);
         }
+        if (problem == null && ofTopic) {
+            problem = TierRules.problem(image, resource.name(), before, after);
+        }
         if (problem == null) {
             record(resource, before, after);
+            if (ofTopic && Tiering.turnsOff(before, after)) {
+                records.add(new MetadataRecord.TierEmptied(
+                        image.topic(resource.name()).id()));
+            }
         }
         return problem;
     }

@@ -1,5 +1,6 @@
 package io.tidemark.quorum.core;
 
+import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.MetadataRecord.ConfigSet;
 import io.tidemark.model.metadata.MetadataRecord.PartitionChanged;
 import io.tidemark.model.metadata.SeatReport;
@@ -47,11 +48,14 @@ record EntryBound(int changes, int bytes) {
     }
 
     /** Returns what remains of this limit in an entry that already has those records. */
-    EntryBound beside(List<ConfigSet> records) {
+    EntryBound beside(List<MetadataRecord> records) {
         long left = bytes;
-        for (ConfigSet set : records) {
-            left -= 24 + set.resource().name().length() + set.key().length();
-            left -= set.value() == null ? 0 : set.value().length();
+        for (MetadataRecord record : records) {
+            left -= 24;
+            if (record instanceof ConfigSet set) {
+                left -= set.resource().name().length() + set.key().length();
+                left -= set.value() == null ? 0 : set.value().length();
+            }
         }
         return new EntryBound(changes, (int) Math.max(1, left));
     }

@@ -7,6 +7,7 @@ import io.tidemark.model.metadata.Deletion;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.Protection;
+import io.tidemark.model.metadata.Tiering;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -81,6 +82,8 @@ final class ProtectionRules {
             Map<String, String> rest = new TreeMap<>(after);
             rest.put(Protection.KEY, before.get(Protection.KEY));
             return rest.equals(before) ? null : "lose its protection together with another change";
+        } else if (Tiering.turnsOff(before, after)) {
+            return "turn the cold tier off";
         }
         for (String key : Protection.PINNED) {
             if (!after.containsKey(key)) {

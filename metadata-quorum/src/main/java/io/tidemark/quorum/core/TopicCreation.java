@@ -86,6 +86,10 @@ final class TopicCreation {
         if (unprotected != null) {
             return unprotected;
         }
+        Problem ofTier = TierRules.problem(image, topic.name(), Map.of(), topic.configs());
+        if (ofTier != null) {
+            return ofTier;
+        }
         if (!topic.assignment().isEmpty()) {
             return ReplicaLists.problem(image, topic.assignment());
         }

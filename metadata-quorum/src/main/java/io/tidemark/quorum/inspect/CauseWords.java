@@ -56,6 +56,8 @@ final class CauseWords {
             case "CreateAcls", "DeleteAcls", "AlterScramCredentials", "RestoreUser", "AlterClientQuotas" ->
                 client(cause) + " " + EventWords.some(AccessWords.deeds(entry.records()), "; ");
             case "OrderMirror" -> client(cause) + " " + MirrorWords.deeds(entry);
+            case "SetStoreId" -> "broker " + cause.brokerId() + " began to use the store of the cold tier";
+            case "AdoptPointers" -> client(cause) + " adopted newer records in the store of the cold tier";
             case "ElectLeaders" -> client(cause) + " asked for an election";
             case "AlterReassignments" -> client(cause) + " asked for other replicas";
             case "AlterConfigs" ->

@@ -63,6 +63,10 @@ record EntryFilter(String topic, int partition, int broker, String kind) {
     static PartitionId partitionOf(MetadataRecord record) {
         if (record instanceof MetadataRecord.PartitionChanged changed) {
             return changed.id();
+        } else if (record instanceof MetadataRecord.PointerCommitted commit) {
+            return commit.id();
+        } else if (record instanceof MetadataRecord.TierAdopted adopted) {
+            return adopted.id();
         }
         return record instanceof MetadataRecord.PartitionCreated created
                 ? created.state().id()
@@ -78,6 +82,10 @@ record EntryFilter(String topic, int partition, int broker, String kind) {
             return ofRestore.topicId();
         } else if (record instanceof MetadataRecord.OfMirrorTopic ofMirror) {
             return ofMirror.topicId();
+        } else if (record instanceof MetadataRecord.TierEmptied emptied) {
+            return emptied.topicId();
+        } else if (record instanceof MetadataRecord.ErasureForgotten forgotten) {
+            return forgotten.topicId();
         }
         return record instanceof MetadataRecord.TopicDeleted deleted ? deleted.topicId() : null;
     }

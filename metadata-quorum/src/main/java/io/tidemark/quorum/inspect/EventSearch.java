@@ -94,10 +94,8 @@ public record EventSearch(Sight sight, String topic, int partition) {
     }
 
     private boolean keeps(MetadataRecord record, TopicNames names) {
-        if (record instanceof MetadataRecord.PartitionChanged changed) {
-            return keeps(changed.id(), names);
-        } else if (record instanceof MetadataRecord.PartitionCreated created) {
-            return keeps(created.state().id(), names);
+        if (EntryFilter.partitionOf(record) != null) {
+            return keeps(EntryFilter.partitionOf(record), names);
         } else if (record instanceof MetadataRecord.TopicCreated created) {
             return keeps(HiddenName.is(created.name()) ? names.of(created.topicId()) : created.name());
         } else if (EntryFilter.topicOf(record) != null) {

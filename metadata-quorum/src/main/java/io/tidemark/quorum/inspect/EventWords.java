@@ -49,6 +49,7 @@ final class EventWords {
         MetadataEntry.Cause cause = step.entry().cause();
         return switch (cause.kind()) {
             case "AllocateProducerIds", "NoOp", "SaveOffsets", "NoteBackup", "FinishRestore" -> null;
+            case "CommitPointers", "ForgetErased" -> null;
             case "CreateTopics" -> topics(" created by ", true);
             case "DeleteTopics" -> topics(" deleted by ", false);
             case "RestoreTopic" -> topics(" restored by ", true);
@@ -139,6 +140,8 @@ final class EventWords {
         for (MetadataRecord record : step.entry().records()) {
             if (record instanceof MetadataRecord.PartitionChanged changed) {
                 ids.add(changed.id());
+            } else if (record instanceof MetadataRecord.TierAdopted adopted) {
+                ids.add(adopted.id());
             } else if (record instanceof MetadataRecord.ReplicasPlaced placed && placed.renewed()) {
                 ids.addAll(placed.partitions());
             }

@@ -1,6 +1,7 @@
 package io.tidemark.quorum.inspect;
 
 import com.google.common.collect.Sets;
+import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.BrokerDisks;
 import io.tidemark.model.metadata.BrokerState;
@@ -103,6 +104,7 @@ final class ImageDiff {
         diff.brokers();
         diff.topics();
         diff.disks();
+        diff.tier();
         diff.configs();
         diff.access();
         return diff.differences;
@@ -195,6 +197,24 @@ final class ImageDiff {
         before.topics().values().forEach(topic -> ids.put(topic.name() + " " + topic.id(), topic.id()));
         after.topics().values().forEach(topic -> ids.put(topic.name() + " " + topic.id(), topic.id()));
         ids.values().stream().distinct().forEach(id -> topic(before.topic(id), after.topic(id)));
+    }
+
+    private void tier() {
+        compare("cluster", "cold tier", TierFields.ofCluster(before), TierFields.ofCluster(after))
+                .ifPresent(differences::add);
+        Set<PartitionId> ids = new TreeSet<>(after.tier().changedSince(before.tier()));
+        ids.addAll(before.tier().changedSince(after.tier()));
+        for (PartitionId id : ids) {
+            String topic = (after.partition(id) == null ? before : after)
+                    .anyTopic(id.topicId())
+                    .name();
+            compare(
+                            "pointer",
+                            topic + "-" + id.partition(),
+                            TierFields.of(before.tier().pointer(id)),
+                            TierFields.of(after.tier().pointer(id)))
+                    .ifPresent(differences::add);
+        }
     }
 
     private void topic(TopicState left, TopicState right) {

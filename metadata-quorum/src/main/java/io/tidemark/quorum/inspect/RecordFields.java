@@ -42,6 +42,8 @@ final class RecordFields {
             restore(fields, ofRestore, names);
         } else if (record instanceof MetadataRecord.OfMirror ofMirror) {
             MirrorWords.fields(fields, ofMirror, names);
+        } else if (record instanceof MetadataRecord.OfTier ofTier) {
+            TierFields.add(fields, ofTier, names);
         } else if (record instanceof MetadataRecord.BackupNoted noted) {
             fields.putAll(backup(noted.note()));
         } else if (record instanceof MetadataRecord.OfDisks ofDisks) {

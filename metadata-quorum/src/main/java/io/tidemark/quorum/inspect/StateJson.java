@@ -6,6 +6,7 @@ import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.DiskUse;
 import io.tidemark.model.metadata.Endpoint;
 import io.tidemark.model.metadata.ReplicaDisk;
+import io.tidemark.model.metadata.TierPointer;
 import io.tidemark.quorum.status.ClusterStatus;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -43,7 +44,9 @@ final class StateJson {
                 "partitions",
                 selection.partitions(image).stream()
                         .map(one -> withDisks(
-                                partition(one),
+                                withPointer(
+                                        partition(one),
+                                        image.tier().pointer(one.state().id())),
                                 ReplicaDisk.of(image, one.state()).stream()
                                         .map(ReplicaDisk::json)
                                         .toList()))
@@ -56,7 +59,17 @@ final class StateJson {
         if (!image.mirrors().isEmpty()) {
             row.put("mirrors", MirrorWords.all(image));
         }
+        if (!image.tier().isEmpty()) {
+            row.put("tier", TierFields.ofCluster(image));
+        }
         return Json.of(row);
+    }
+
+    private static Map<String, Object> withPointer(Map<String, Object> row, TierPointer pointer) {
+        if (pointer.number() > 0) {
+            row.put("pointer", TierFields.of(pointer));
+        }
+        return row;
     }
 
     private static Map<String, Object> withDisks(Map<String, Object> row, List<?> disks) {

@@ -6,6 +6,7 @@ import io.tidemark.model.metadata.DiskUse;
 import io.tidemark.model.metadata.Endpoint;
 import io.tidemark.model.metadata.PartitionText;
 import io.tidemark.model.metadata.ReplicaDisk;
+import io.tidemark.model.metadata.TierPointer;
 import io.tidemark.quorum.status.ClusterStatus;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,6 +34,11 @@ final class StateText {
             for (ClusterStatus.Partition row : partitions) {
                 lines.add(row.name() + ": " + PartitionText.of(row.state()));
                 ReplicaDisk.of(image, row.state()).forEach(replica -> lines.add("  " + replica.words()));
+                TierPointer pointer = image.tier().pointer(row.state().id());
+                if (pointer.number() > 0) {
+                    lines.add("  cold tier: commit " + pointer.number() + ", remote start " + pointer.remoteStart()
+                            + ", remote end " + pointer.remoteEnd() + ", local start " + pointer.localStart());
+                }
             }
         }
         selection.configs(image).forEach((resource, values) -> {

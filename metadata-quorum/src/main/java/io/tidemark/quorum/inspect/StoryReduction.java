@@ -37,11 +37,11 @@ final class StoryReduction implements UnaryOperator<MetadataEntry> {
     }
 
     private boolean keeps(MetadataRecord record) {
-        if (record instanceof MetadataRecord.PartitionChanged changed) {
-            // A restore can give any topic this name.
-            return changed.id().partition() == partition;
-        } else if (record instanceof MetadataRecord.PartitionCreated || EntryFilter.topicOf(record) != null) {
+        if (record instanceof MetadataRecord.PartitionCreated || EntryFilter.topicOf(record) != null) {
             return true;
+        } else if (EntryFilter.partitionOf(record) != null) {
+            // A restore can give any topic this name.
+            return EntryFilter.partitionOf(record).partition() == partition;
         } else if (record instanceof MetadataRecord.ConfigSet set) {
             return set.resource().equals(ConfigResource.topic(topic))
                     || set.key().equals(ClusterImage.MIN_ISR_KEY)

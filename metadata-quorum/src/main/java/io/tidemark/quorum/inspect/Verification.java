@@ -104,7 +104,7 @@ final class Verification implements Timeline.Visitor {
         Set<PartitionId> seen = new HashSet<>();
         for (MetadataRecord record : step.entry().records()) {
             PartitionId id = EntryFilter.partitionOf(record);
-            if (id != null && seen.add(id)) {
+            if (id != null && !(record instanceof MetadataRecord.PointerCommitted) && seen.add(id)) {
                 epochs(step, id, step.before().partition(id), step.after().partition(id));
             }
         }

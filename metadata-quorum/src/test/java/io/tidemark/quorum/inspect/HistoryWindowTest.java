@@ -2,6 +2,8 @@ package io.tidemark.quorum.inspect;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.model.PartitionId;
+import io.tidemark.model.Settlement;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.fuzz.TestSeed;
 import io.tidemark.model.metadata.BackupOrder;
@@ -16,6 +18,8 @@ import io.tidemark.model.metadata.Mirror;
 import io.tidemark.model.metadata.MirrorOrder;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumReply;
+import io.tidemark.model.metadata.TierPointer;
+import io.tidemark.model.metadata.Tiering;
 import io.tidemark.quorum.files.DirectorySource;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -133,6 +137,50 @@ class HistoryWindowTest {
                             .from(window, 0, true, 99, () -> true)
                             .toString())
                     .doesNotContain("salaries", "Backup");
+        }
+    }
+
+    @Test
+    void toolShowsEveryPointerAndTheConsoleOnlyAdoptions() throws IOException {
+        long committed;
+        try (FixtureLog log = new FixtureLog(directory)) {
+            startAtLatestLevel(log);
+            log.run(new QuorumCommand.CreateTopics(
+                    List.of(new QuorumCommand.NewTopic("salaries", 2, 1, List.of(), Map.of(Tiering.ENABLE, "true"))),
+                    false,
+                    "me"));
+            PartitionId id = log.image().topic("salaries").partition(1).id();
+            committed = log.run(new QuorumCommand.CommitPointers(
+                    1,
+                    log.ref(1).brokerEpoch(),
+                    List.of(new QuorumCommand.PointerCommit(id, 0, TierPointer.NONE.emptied()))));
+            TierPointer found = new TierPointer(5, "m", 0, 90, 40, 7, 1, 1, 1, Settlement.NONE, 0);
+            log.run(new QuorumCommand.AdoptPointers("s", List.of(new QuorumCommand.Adoption(id, 1, found)), "me"));
+            log.committed();
+        }
+        assertThat(Tool.run("verify", "--dir", directory).status()).isZero();
+        assertThat(Tool.run("dump", "--dir", directory, "--topic", "salaries", "--kind", "PointerCommitted")
+                        .out())
+                .contains("remoteEnd=90");
+        assertThat(Tool.run("show", "--dir", directory).out()).containsOnlyOnce("cold tier: commit 5");
+        assertThat(Tool.run("show", "--dir", directory, "--json").out())
+                .contains("\"pointer\":{\"commit\":5", "\"storeId\":\"s\"");
+        assertThat(Tool.run("diff", committed, committed + 1, "--dir", directory)
+                        .out())
+                .contains("pointer salaries-1", "localStart 0 -> 40");
+        assertThat(Tool.run("why", "--dir", directory, "--topic", "salaries", "--partition", 1)
+                        .out())
+                .contains("adopted newer records");
+        try (DirectorySource source = new DirectorySource(directory, finding -> {})) {
+            assertThat(new EventSearch(new Only("orders"), null, -1)
+                            .from(new HistoryWindow(source, BYTES), 0, true, 99, () -> true)
+                            .toString())
+                    .doesNotContain("salaries");
+            assertThat(new EventSearch(new Only("salaries"), "salaries", -1)
+                            .from(new HistoryWindow(source, BYTES), 0, true, 99, () -> true)
+                            .toString())
+                    .contains("AdoptPointers")
+                    .doesNotContain("CommitPointers");
         }
     }
 

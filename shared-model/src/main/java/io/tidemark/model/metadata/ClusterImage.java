@@ -167,10 +167,9 @@ public final class ClusterImage {
     /** True if no broker, topic, setting, level or right has changed since that earlier image, not even back and forth. */
     public boolean hasValuesOf(ClusterImage earlier) {
         return brokers == earlier.brokers
-                && topics == earlier.topics
+                && hasTopicsOf(earlier)
                 && configs == earlier.configs
                 && access == earlier.access
-                && hidden == earlier.hidden
                 && undo == earlier.undo
                 && retiring == earlier.retiring
                 && disks == earlier.disks
@@ -179,6 +178,11 @@ public final class ClusterImage {
                 && tier == earlier.tier
                 && level == earlier.level
                 && featureLevels == earlier.featureLevels;
+    }
+
+    /** True if no topic and no partition's state has changed since that earlier image. Takes constant time. */
+    public boolean hasTopicsOf(ClusterImage earlier) {
+        return topics == earlier.topics && hidden == earlier.hidden;
     }
 
     /** True if the entry takes effect on this image (chain rule). */

@@ -31,7 +31,25 @@ public record LocalChanges(
     public static LocalChanges between(ClusterImage before, ClusterImage after, int brokerId) {
         List<PartitionState> changed = new ArrayList<>();
         List<PartitionId> removed = new ArrayList<>();
+        if (!after.hasTopicsOf(before)) {
+            compareTopics(before, after, brokerId, changed, removed);
+        }
         Set<PartitionId> touched = new HashSet<>();
+        changed.forEach(state -> touched.add(state.id()));
+        List<PartitionState> reconfigured = configChanges(before, after, brokerId, touched);
+        List<PartitionId> repointed = after.tier().changedSince(before.tier()).stream()
+                .filter(after.partitionsOf(brokerId)::contains)
+                .toList();
+        return new LocalChanges(
+                changed, removed, eligibilityChanges(before, after, brokerId, touched), reconfigured, repointed);
+    }
+
+    private static void compareTopics(
+            ClusterImage before,
+            ClusterImage after,
+            int brokerId,
+            List<PartitionState> changed,
+            List<PartitionId> removed) {
         for (TopicState now : after.allTopics()) {
             TopicState old = before.anyTopic(now.id());
             if (old == now) {
@@ -45,7 +63,6 @@ public record LocalChanges(
                 }
                 if (state.replicas().contains(brokerId)) {
                     changed.add(state);
-                    touched.add(state.id());
                 } else if (previous != null && previous.replicas().contains(brokerId)) {
                     removed.add(state.id());
                 }
@@ -60,12 +77,6 @@ public record LocalChanges(
                 }
             }
         }
-        List<PartitionState> reconfigured = configChanges(before, after, brokerId, touched);
-        List<PartitionId> repointed = after.tier().changedSince(before.tier()).stream()
-                .filter(after.partitionsOf(brokerId)::contains)
-                .toList();
-        return new LocalChanges(
-                changed, removed, eligibilityChanges(before, after, brokerId, touched), reconfigured, repointed);
     }
 
     private static List<PartitionState> configChanges(

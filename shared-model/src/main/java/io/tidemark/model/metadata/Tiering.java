@@ -18,4 +18,14 @@ public final class Tiering {
     public static boolean covers(ClusterImage image, String topic) {
         return isIn(image.configs(ConfigResource.topic(topic)));
     }
+
+    public static boolean turnsOff(Map<String, String> before, Map<String, String> after) {
+        return isIn(before) && !isIn(after);
+    }
+
+    /** Explains why a compacted topic cannot turn the tier off (H22). */
+    public static String refusalOfCompacted(String topic) {
+        return "the topic " + topic + " is compacted, and would lose keys without the tier; copy it into another topic,"
+                + " or first set cleanup.policy=delete if its old records may go";
+    }
 }

@@ -181,7 +181,8 @@ final class AlterConfigsHandlers {
             refuse(change, wish, Errors.INVALID_REQUEST, "Error due to duplicate config keys");
         } else if (Type.forId(wish.type()) == Type.TOPIC) {
             ConfigResource topic = ConfigResource.topic(wish.name());
-            String problem = TopicConfigs.problem(whole(wish, image.get().configs(topic)));
+            Map<String, String> before = image.get().configs(topic);
+            String problem = topicConfigs.problem(wish.name(), before, whole(wish, before), image.get());
             if (wish.name().isEmpty()) {
                 refuse(change, wish, Errors.INVALID_REQUEST, "Default topic resources are not allowed.");
             } else if (problem != null) {

@@ -71,7 +71,7 @@ final class CreateTopicsHandler implements ApiHandler {
             }
             Refusal refusal = repeated.contains(topic.name())
                     ? new Refusal(Errors.INVALID_REQUEST, "the request names the topic twice")
-                    : refusal(topic, own);
+                    : refusal(topic, own, topicConfigs, image.get());
             if (refusal != null) {
                 change.refuse(topic.name(), TopicId.ZERO, refusal.error(), refusal.message());
             } else {
@@ -110,7 +110,7 @@ final class CreateTopicsHandler implements ApiHandler {
         return configs;
     }
 
-    static Refusal refusal(CreatableTopic topic, Map<String, String> configs) {
+    static Refusal refusal(CreatableTopic topic, Map<String, String> configs, TopicConfigs rules, ClusterImage image) {
         try {
             Topic.validate(topic.name());
         } catch (InvalidTopicException e) {
@@ -132,7 +132,7 @@ final class CreateTopicsHandler implements ApiHandler {
                     Errors.INVALID_REPLICATION_FACTOR,
                     "Replication factor must be larger than 0, or -1 to use the default value.");
         }
-        String problem = TopicConfigs.problem(configs);
+        String problem = rules.problem(topic.name(), Map.of(), configs, image);
         return problem == null ? null : new Refusal(Errors.INVALID_CONFIG, problem);
     }
 

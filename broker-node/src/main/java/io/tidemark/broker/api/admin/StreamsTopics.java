@@ -37,11 +37,18 @@ public final class StreamsTopics {
     private record Attempt(long untilMs, String reason) {}
 
     private final Supplier<ClusterImage> image;
+    private final TopicConfigs rules;
     private final QuorumRequest quorum;
     private final MonoClock clock;
     private final Map<String, Attempt> attempts = new HashMap<>();
 
-    public StreamsTopics(Supplier<ClusterImage> image, QuorumPort quorum, MetadataWaiter waiter, MonoClock clock) {
+    public StreamsTopics(
+            Supplier<ClusterImage> image,
+            QuorumPort quorum,
+            MetadataWaiter waiter,
+            MonoClock clock,
+            TopicConfigs rules) {
+        this.rules = rules;
         this.image = image;
         this.quorum = new QuorumRequest(quorum, waiter);
         this.clock = clock;
@@ -72,10 +79,10 @@ public final class StreamsTopics {
         return failures(topics);
     }
 
-    private static void add(CreatableTopic topic, TopicChange<QuorumCommand.NewTopic> change) {
+    private void add(CreatableTopic topic, TopicChange<QuorumCommand.NewTopic> change) {
         Map<String, String> configs = CreateTopicsHandler.configs(topic);
         CreateTopicsHandler.Refusal refusal = fitsOneRequest(topic)
-                ? CreateTopicsHandler.refusal(topic, configs)
+                ? CreateTopicsHandler.refusal(topic, configs, rules, image.get())
                 : new CreateTopicsHandler.Refusal(
                         Errors.INVALID_PARTITIONS, "it must have 1 to " + TopicChange.MAX_PER_REQUEST + " partitions");
         if (refusal == null) {

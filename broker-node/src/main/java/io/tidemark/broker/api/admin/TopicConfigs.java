@@ -2,12 +2,14 @@ package io.tidemark.broker.api.admin;
 
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Maps;
+import io.tidemark.config.TierConfig;
 import io.tidemark.config.TopicKeys;
 import io.tidemark.model.metadata.BrokerDefaults;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ConfigResource;
 import io.tidemark.model.metadata.Deletion;
 import io.tidemark.model.metadata.Protection;
+import io.tidemark.model.metadata.Tiering;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -17,6 +19,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
 import org.apache.kafka.server.config.ConfigSynonym;
@@ -37,6 +40,8 @@ public final class TopicConfigs {
             ConfigDef.Type.BOOLEAN,
             Deletion.RETENTION,
             ConfigDef.Type.LONG);
+
+    private static final String POLICY = TopicConfig.CLEANUP_POLICY_CONFIG;
 
     private final int brokerId;
     private final Map<String, String> brokerConfig;
@@ -78,6 +83,35 @@ public final class TopicConfigs {
             return null;
         } catch (ConfigException | InvalidConfigurationException e) {
             return e.getMessage();
+        }
+    }
+
+    /**
+     * Like {@link #problem(Map)}, and also applies Kafka's rules for the cold tier, which need this broker's store and
+     * defaults. Unlike in Kafka, a compacted topic can be tiered.
+     *
+     * @param before empty for a new topic
+     */
+    String problem(String topic, Map<String, String> before, Map<String, String> after, ClusterImage image) {
+        String problem = problem(after);
+        if (problem != null || !Tiering.isIn(before) && !Tiering.isIn(after)) {
+            return problem;
+        }
+        Map<String, String> defaults = defaults(image);
+        Map<String, String> kafkas = new HashMap<>(Maps.filterKeys(after, key -> !OURS.containsKey(key)));
+        String usual = defaults.get(POLICY);
+        if (!Tiering.isIn(after)
+                && (before.getOrDefault(POLICY, usual) + after.getOrDefault(POLICY, usual)).contains("compact")) {
+            return Tiering.refusalOfCompacted(topic);
+        }
+        kafkas.put(POLICY, TopicConfig.CLEANUP_POLICY_DELETE);
+        boolean allowed = Tiering.isIn(before)
+                || !brokerConfig.getOrDefault(TierConfig.URL, "").isEmpty();
+        try {
+            LogConfig.validate(before, kafkas, defaults, allowed);
+            return null;
+        } catch (ConfigException | InvalidConfigurationException e) {
+            return e.getMessage() + (allowed ? "" : " Set " + TierConfig.URL + " in the file of every broker.");
         }
     }
 

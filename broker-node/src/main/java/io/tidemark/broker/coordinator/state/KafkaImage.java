@@ -58,7 +58,7 @@ final class KafkaImage {
      */
     MetadataDelta advance(ClusterImage newer) {
         MetadataDelta delta = new MetadataDelta.Builder().setImage(image).build();
-        boolean changed = brokers(newer, delta) | topics(newer, delta);
+        boolean changed = brokers(newer, delta) | (!newer.hasTopicsOf(reflected) && topics(newer, delta));
         if (image == MetadataImage.EMPTY) {
             // Q3.2: the share coordinator trims its log only if the image has this feature.
             delta.replay(new FeatureLevelRecord().setName("share.version").setFeatureLevel((short) 1));

@@ -61,6 +61,9 @@ class KeysOfKafkaTest {
             "broker.warm.up.max.ms",
             "log.flush.interval.bytes",
             "quorum.rpc",
+            "remote.log.cache.bytes",
+            "remote.log.storage.url",
+            "remote.log.sweep.interval.ms",
             "transaction.version",
             "unclean.recovery.strategy",
             // Kafka has these keys, but lists them only if they are set.

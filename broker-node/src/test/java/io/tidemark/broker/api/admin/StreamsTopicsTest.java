@@ -27,7 +27,8 @@ class StreamsTopicsTest {
 
     private final FakeQuorum quorum = new FakeQuorum();
     private long nowMs;
-    private final StreamsTopics topics = new StreamsTopics(quorum, quorum, quorum, () -> new MonoTime(nowMs));
+    private final StreamsTopics topics =
+            new StreamsTopics(quorum, quorum, quorum, () -> new MonoTime(nowMs), new TopicConfigs(1, Map.of()));
 
     private Map<String, String> create(int count, int partitions) {
         return topics.create(

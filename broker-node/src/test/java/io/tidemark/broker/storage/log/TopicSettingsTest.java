@@ -49,6 +49,32 @@ class TopicSettingsTest {
         assertThat(settings.log().segments().bytes()).isEqualTo(1 << 20);
     }
 
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            # policy, key, value; local retention in ms and bytes, lag in ms, segment.ms
+            delete,  retention.ms,            7000,      7000,      700, 0,    7000
+            delete,  local.retention.ms,      0,         0,         700, 0,    1000
+            delete,  local.retention.bytes,   5,         7000,      5,   0,    7000
+            delete,  remote.copy.lag.ms,      -1,        7000,      700, 7000, 7000
+            delete,  remote.log.copy.disable, true,      -1,        -1,  -1,   9000
+            compact, retention.ms,            7000,      86400000,  -1,  0,    9000
+            compact, local.retention.ms,      100000000, 100000000, -1,  0,    9000
+            compact, max.compaction.lag.ms,   2000,      2000,      -1,  0,    2000
+            """)
+    void tieredTopicGetsLimitsThatReferToNoOtherSetting(
+            String policy, String key, String value, long ms, long bytes, long lagMs, long segmentMs) {
+        TopicSettings settings =
+                of(Map.of("remote.storage.enable", "true", "segment.ms", "9000", "cleanup.policy", policy, key, value));
+        assertThat(settings.tier()).isEqualTo(new TierSettings(true, value.equals("true"), ms, bytes, lagMs, bytes));
+        assertThat(settings.log().segments().ms()).isEqualTo(segmentMs);
+    }
+
+    @Test
+    void localRetentionHasNoEffectWithoutTheTier() {
+        assertThat(of(Map.of("segment.ms", "9000", "local.retention.ms", "1")))
+                .isEqualTo(of(Map.of("segment.ms", "9000")));
+    }
+
     @Test
     void topicSettingsOverrideTheBrokers() {
         TopicSettings settings = of(Map.of(
