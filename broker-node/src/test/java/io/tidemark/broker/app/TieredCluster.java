@@ -15,8 +15,11 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.IntFunction;
 import java.util.stream.LongStream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -44,9 +47,14 @@ public final class TieredCluster implements AutoCloseable {
 
     /** @param extra further settings of all brokers */
     public TieredCluster(Path root, int brokerCount, Map<String, String> extra) throws IOException {
+        this(root, brokerCount, extra, id -> Map.of());
+    }
+
+    /** @param own further settings of a single broker, by id */
+    public TieredCluster(Path root, int brokerCount, Map<String, String> extra, IntFunction<Map<String, String>> own) throws IOException {
         store = Files.createDirectories(root.resolve("store"));
         unmounted = root.resolve("store-unmounted");
-        brokers = new BrokerCluster(root, 1, brokerCount, merged(settings(store), extra));
+        brokers = new BrokerCluster(root, 1, brokerCount, merged(settings(store), extra), own);
         admin = Admin.create(Map.of("bootstrap.servers", brokers.bootstrap()));
     }
 
@@ -99,6 +107,16 @@ public final class TieredCluster implements AutoCloseable {
         brokers.awaitIsr(topic, 0, replicas.length);
         brokers.awaitSameMetadata();
         return new TopicPartition(topic, 0);
+    }
+
+    /** Reassigns a partition to one broker, and waits until that leads it. */
+    public void moveTo(int broker, TopicPartition partition) {
+        NewPartitionReassignment target = new NewPartitionReassignment(List.of(broker));
+        Futures.getUnchecked(admin.alterPartitionReassignments(Map.of(partition, Optional.of(target))).all());
+        Awaitility.await("broker " + broker + " as the leader of " + partition)
+                .atMost(BrokerCluster.PATIENCE)
+                .until(() -> brokers.partition(partition.topic(), partition.partition()).leader() == broker);
+        brokers.awaitSameMetadata();
     }
 
     /** Returns the 1,000 bytes that {@link #produce} writes at an offset. */

@@ -86,6 +86,15 @@ class LogToolTest {
         return new Run(status, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
     }
 
+    @Test
+    void replicaWithoutLocalRecordsAgreesAndNamesTheTier() throws IOException {
+        rigs.get(0).log.release(50);
+        rigs.get(0).log.dropDeleted(Runnable::run);
+
+        assertThat(run("compare").out()).contains("2 replicas agree from offset 50");
+        assertThat(run("inspect").out()).containsOnlyOnce("the records below offset 50 are in the cold tier");
+    }
+
     private static Path format(Path directory, int broker) throws IOException {
         Files.writeString(
                 Files.createDirectories(directory).resolve("meta.properties"),
