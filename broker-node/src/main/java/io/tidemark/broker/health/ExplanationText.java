@@ -103,6 +103,8 @@ final class ExplanationText {
             return "leads" + log;
         } else if (why.followership() != null) {
             return "follows broker " + why.followership().leader() + log;
+        } else if (state.leader() == why.broker()) {
+            return "is elected, and must first cut its log or read the manifest of the cold tier" + log;
         }
         return "no leader" + log;
     }

@@ -5,6 +5,7 @@ import io.tidemark.broker.core.replica.ReplicaEvent;
 import io.tidemark.broker.partition.traffic.ReplicationQuota;
 import io.tidemark.broker.partition.traffic.ReplicationQuotas;
 import io.tidemark.broker.partition.work.Work;
+import io.tidemark.broker.storage.log.LogBase;
 import io.tidemark.broker.storage.log.LogName;
 import io.tidemark.model.PartitionId;
 import java.nio.ByteBuffer;
@@ -128,6 +129,15 @@ public final class FollowingPartition {
                 moved();
             }
         });
+    }
+
+    /**
+     * Offers the replica a base at which its log can start over (H8, H10).
+     *
+     * @param logStart that of the leader; 0 for the base of a manifest
+     */
+    public void offer(LogBase base, int leaderEpoch, long logStart) {
+        heard(new ReplicaEvent.BaseOffered(leaderEpoch, base.offset(), logStart, base.epochs(), base.toBytes()));
     }
 
     /** Called when the fetcher has dropped this partition. */

@@ -10,6 +10,7 @@ import io.tidemark.broker.storage.directory.Claim;
 import io.tidemark.broker.storage.directory.LogDirectory;
 import io.tidemark.broker.storage.directory.LogStore;
 import io.tidemark.broker.storage.directory.Removal;
+import io.tidemark.broker.storage.log.LogBase;
 import io.tidemark.broker.storage.log.LogName;
 import io.tidemark.broker.storage.log.OpenedLog;
 import io.tidemark.broker.storage.log.ProducerState;
@@ -364,6 +365,11 @@ public final class PartitionHost {
             work.run(() -> partition.pointer(newer));
             upkeep.pointerMoved(newer);
         }
+    }
+
+    /** Passes the base of the pointer's manifest to a replica that {@link Replica#awaitsBase} in that epoch. */
+    public void continueAt(LogBase base, int leaderEpoch) {
+        following.offer(base, leaderEpoch, 0);
     }
 
     /** Applies the configuration of the topic, from the next batch on. */

@@ -51,7 +51,8 @@ public final class TieredCluster implements AutoCloseable {
     }
 
     /** @param own further settings of a single broker, by id */
-    public TieredCluster(Path root, int brokerCount, Map<String, String> extra, IntFunction<Map<String, String>> own) throws IOException {
+    public TieredCluster(Path root, int brokerCount, Map<String, String> extra, IntFunction<Map<String, String>> own)
+            throws IOException {
         store = Files.createDirectories(root.resolve("store"));
         unmounted = root.resolve("store-unmounted");
         brokers = new BrokerCluster(root, 1, brokerCount, merged(settings(store), extra), own);
@@ -112,10 +113,13 @@ public final class TieredCluster implements AutoCloseable {
     /** Reassigns a partition to one broker, and waits until that leads it. */
     public void moveTo(int broker, TopicPartition partition) {
         NewPartitionReassignment target = new NewPartitionReassignment(List.of(broker));
-        Futures.getUnchecked(admin.alterPartitionReassignments(Map.of(partition, Optional.of(target))).all());
+        Futures.getUnchecked(admin.alterPartitionReassignments(Map.of(partition, Optional.of(target)))
+                .all());
         Awaitility.await("broker " + broker + " as the leader of " + partition)
                 .atMost(BrokerCluster.PATIENCE)
-                .until(() -> brokers.partition(partition.topic(), partition.partition()).leader() == broker);
+                .until(() -> brokers.partition(partition.topic(), partition.partition())
+                                .leader()
+                        == broker);
         brokers.awaitSameMetadata();
     }
 

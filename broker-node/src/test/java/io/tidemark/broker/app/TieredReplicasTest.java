@@ -64,7 +64,10 @@ class TieredReplicasTest {
     /** Returns null while the broker has no open log. */
     private static <T> T at(int broker, TopicPartition partition, Function<PartitionHost, T> question) {
         CompletableFuture<T> answer = new CompletableFuture<>();
-        brokers.onLoop(broker, partition.topic(), 0,
+        brokers.onLoop(
+                broker,
+                partition.topic(),
+                0,
                 host -> answer.complete(host == null || host.log() == null ? null : question.apply(host)));
         return answer.join();
     }
@@ -118,7 +121,11 @@ class TieredReplicasTest {
 
             cluster.storeUp();
 
-            assertThat(consumer.poll(BrokerCluster.PATIENCE).records(partition).get(0).offset()).isEqualTo(5);
+            assertThat(consumer.poll(BrokerCluster.PATIENCE)
+                            .records(partition)
+                            .get(0)
+                            .offset())
+                    .isEqualTo(5);
         }
         cluster.assertReads(partition, 0, end);
     }
@@ -134,7 +141,9 @@ class TieredReplicasTest {
         awaitAt(2, partition, host -> host.highWatermark() == end);
         brokers.awaitIsr("wiped", 0, 2);
         Function<PartitionHost, List<Object>> state = host -> List.of(
-                host.log().logStartOffset(), host.log().epochs().truncateFromEnd(end), host.log().producers().copy());
+                host.log().logStartOffset(),
+                host.log().epochs().truncateFromEnd(end),
+                host.log().producers().copy());
         assertThat(at(2, partition, state)).isEqualTo(at(1, partition, state));
     }
 
@@ -157,28 +166,40 @@ class TieredReplicasTest {
         try (var producer = cluster.producer(Map.of("transactional.id", "orders"))) {
             producer.initTransactions();
             producer.beginTransaction();
-            producer.send(new ProducerRecord<>("orders", TieredCluster.value(0))).get();
+            producer.send(new ProducerRecord<>("orders", TieredCluster.value(0)))
+                    .get();
             producer.abortTransaction();
             awaitAt(1, partition, host -> host.log().localStartOffset() == 2);
 
             cluster.moveTo(2, partition);
 
-            assertThat(cluster.admin().describeProducers(List.of(partition)).partitionResult(partition).get().activeProducers())
+            assertThat(cluster.admin()
+                            .describeProducers(List.of(partition))
+                            .partitionResult(partition)
+                            .get()
+                            .activeProducers())
                     .hasSize(1);
             producer.beginTransaction();
-            producer.send(new ProducerRecord<>("orders", TieredCluster.value(2))).get();
+            producer.send(new ProducerRecord<>("orders", TieredCluster.value(2)))
+                    .get();
             producer.commitTransaction();
         }
         awaitAt(2, partition, host -> host.stableOffset() == 4);
-        assertThat(cluster.read(partition, 0)).extracting(ConsumerRecord::offset).containsExactly(2L);
+        assertThat(cluster.read(partition, 0))
+                .extracting(ConsumerRecord::offset)
+                .containsExactly(2L);
     }
 
     @Test
     void moveToAnotherDiskTakesTheBaseAndTheFormatAlong() throws Exception {
         TopicPartition partition = cold("disks", Map.of(), 3);
-        Path target = disks.get(1 - disks.indexOf(at(3, partition, host -> host.directory().path())));
+        Path target = disks.get(
+                1 - disks.indexOf(at(3, partition, host -> host.directory().path())));
 
-        cluster.admin().alterReplicaLogDirs(Map.of(new TopicPartitionReplica("disks", 0, 3), target.toString())).all().get();
+        cluster.admin()
+                .alterReplicaLogDirs(Map.of(new TopicPartitionReplica("disks", 0, 3), target.toString()))
+                .all()
+                .get();
         awaitAt(3, partition, host -> host.directory().path().equals(target));
         assertThat(target.resolve("meta.properties")).content().contains("format.version=3");
         brokers.stop(3);
@@ -197,7 +218,10 @@ class TieredReplicasTest {
 
         damageFirstBatch(partition);
 
-        awaitAt(1, partition, host -> host.log().localStartOffset() > 0 && host.replica().damage() == null);
+        awaitAt(
+                1,
+                partition,
+                host -> host.log().localStartOffset() > 0 && host.replica().damage() == null);
         cluster.assertReads(partition, 0, end);
     }
 
@@ -220,7 +244,8 @@ class TieredReplicasTest {
     }
 
     private static void overwrite(TopicPartition partition) throws IOException {
-        try (var file = new RandomAccessFile(folder(1, partition).resolve(Segment.fileName(0)).toFile(), "rw")) {
+        try (var file = new RandomAccessFile(
+                folder(1, partition).resolve(Segment.fileName(0)).toFile(), "rw")) {
             file.seek(200);
             file.writeBytes("rot");
         }

@@ -45,7 +45,8 @@ class TieredCopiesTest {
 
     private static Path file(TieredCluster cluster) throws IOException {
         return Files.writeString(
-                cluster.store().resolveSibling("client.properties"), "bootstrap.servers=" + cluster.brokers().bootstrap());
+                cluster.store().resolveSibling("client.properties"),
+                "bootstrap.servers=" + cluster.brokers().bootstrap());
     }
 
     private static TopicPartition mirror(String name) throws IOException {
@@ -86,7 +87,8 @@ class TieredCopiesTest {
         eastCluster.awaitCold(partition, eastCluster.produce(partition, 20));
         westCluster.produce(partition, 5);
 
-        assertThat(east.run(0, "mirror rejoin forked --after forked --yes --from", file(westCluster)).out())
+        assertThat(east.run(0, "mirror rejoin forked --after forked --yes --from", file(westCluster))
+                        .out())
                 .contains("forked is copied anew");
 
         east.run(0, "mirror verify forked");

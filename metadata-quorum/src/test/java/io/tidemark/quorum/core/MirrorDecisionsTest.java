@@ -6,6 +6,7 @@ import static io.tidemark.model.metadata.ErrorCode.NONE;
 import static io.tidemark.model.metadata.ErrorCode.POLICY_VIOLATION;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.model.Settlement;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.WallTime;
 import io.tidemark.model.codec.SnapshotCodec;
@@ -33,6 +34,7 @@ import io.tidemark.model.metadata.Protection;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumCommand.ConfigEdit;
 import io.tidemark.model.metadata.QuorumReply;
+import io.tidemark.model.metadata.TierPointer;
 import io.tidemark.model.metadata.TopicState;
 import io.tidemark.quorum.files.KeyframeFile;
 import io.tidemark.quorum.ratis.NewQuorum;
@@ -292,6 +294,14 @@ class MirrorDecisionsTest {
         assertThat(c.image.mirrors().topic(a().id()).findings()).containsExactly(found);
         give(new MirrorOrder.Rewind(OLD, version(), List.of(new MirrorOrder.CutBack("a", 0, 40)), List.of()));
         assertThat(c.image.mirrors().topic(a().id()).findings()).containsExactly(new MirroredTopic.Finding(0, 7, -1));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"40, NONE", "41, INVALID_REQUEST"})
+    void m18_rewindCutsNoRecordOfTheColdTier(long remoteEnd, ErrorCode error) {
+        TierPointer pointer = new TierPointer(1, "m", 0, remoteEnd, 0, 7, 1, 0, 0, Settlement.NONE, 0);
+        c.force(new MetadataRecord.PointerCommitted(a().partition(0).id(), pointer));
+        assertThat(cut(0)).isEqualTo(error);
     }
 
     @Test

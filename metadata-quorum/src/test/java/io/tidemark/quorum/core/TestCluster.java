@@ -133,12 +133,12 @@ final class TestCluster {
     }
 
     void setTopicConfig(String topic, String key, String value) {
-        fold(new MetadataEntry(
-                image.tip(),
-                0,
-                Causes.controller("test", ""),
-                List.of(new MetadataRecord.ConfigSet(ConfigResource.topic(topic), key, value)),
-                new QuorumReply.Done()));
+        force(new MetadataRecord.ConfigSet(ConfigResource.topic(topic), key, value));
+    }
+
+    /** Applies a record that no command has decided. */
+    void force(MetadataRecord record) {
+        fold(new MetadataEntry(image.tip(), 0, Causes.controller("test", ""), List.of(record), new QuorumReply.Done()));
     }
 
     void createTopic(String name, List<List<Integer>> assignment, Map<String, String> configs) {

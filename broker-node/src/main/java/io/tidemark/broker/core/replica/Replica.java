@@ -327,15 +327,16 @@ public final class Replica {
             TieredLog.commitRemote(log, pointer, effects);
             lead(leadsAfterCut, before, now, effects);
             leadsAfterCut = null;
-            leading.deleteBelow(TieredLog.lowestStart(log, pointer), effects);
+            leading.deleteBelow(TieredLog.lowestStart(log, pointer, pointer), effects);
         }
     }
 
     private void pointerMoved(TierPointer newer, long now, Effects effects) {
         boolean waited = awaitsBase();
+        TierPointer before = pointer;
         pointer = newer;
         if (leading != null) {
-            leading.deleteBelow(TieredLog.lowestStart(log, pointer), effects);
+            leading.deleteBelow(TieredLog.lowestStart(log, before, newer), effects);
         } else if (waited) {
             leadIfReady(null, now, effects);
         }

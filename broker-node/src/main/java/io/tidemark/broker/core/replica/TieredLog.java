@@ -54,9 +54,12 @@ final class TieredLog {
         }
     }
 
-    /** Returns the lowest log start offset of a leader (H11). When the tier was turned off, only segments are left (H14). */
-    static long lowestStart(LogView log, TierPointer pointer) {
-        boolean off = pointer.number() > 0 && pointer.manifest().isEmpty();
+    /**
+     * Returns the lowest log start offset of a leader (H11). When the tier was turned off, only its segments are left (H14).
+     * A pointer from before the first upload does not count as that, because restored controllers may have it (H15).
+     */
+    static long lowestStart(LogView log, TierPointer before, TierPointer pointer) {
+        boolean off = pointer.manifest().isEmpty() && before.remoteEnd() > 0;
         return Math.max(pointer.remoteStart(), off ? log.localStart() : 0);
     }
 

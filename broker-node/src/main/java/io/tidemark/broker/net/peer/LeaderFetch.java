@@ -425,8 +425,7 @@ final class LeaderFetch {
                 BacklogField.bytes(row),
                 response::releaseFrame);
         if (error == ErrorCode.OFFSET_MOVED_TO_TIERED_STORAGE) {
-            BaseField.base(row)
-                    .ifPresent(base -> partition.heard(base.offer(asked.leaderEpoch(), row.logStartOffset())));
+            BaseField.base(row).ifPresent(base -> partition.offer(base, asked.leaderEpoch(), row.logStartOffset()));
         }
     }
 

@@ -59,7 +59,7 @@ final class LedLog {
 
     private CompletableFuture<Void> offer(LogBase base) {
         return onLoop((host, result) -> {
-            host.receive(base.offer(epoch, 0));
+            host.continueAt(base, epoch);
             result.complete(null);
         });
     }

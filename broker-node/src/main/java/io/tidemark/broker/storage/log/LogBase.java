@@ -1,6 +1,5 @@
 package io.tidemark.broker.storage.log;
 
-import io.tidemark.broker.core.replica.ReplicaEvent;
 import io.tidemark.model.Check;
 import io.tidemark.model.EpochAndOffset;
 import io.tidemark.model.EpochHistory;
@@ -52,15 +51,6 @@ public final class LogBase {
     /** Returns a copy, which the caller may change. */
     public ProducerStates producers() {
         return ProducerStates.fromBytes(producers).orElseThrow();
-    }
-
-    /**
-     * Returns the event that offers this base to a replica.
-     *
-     * @param logStart that of the leader; 0 for the base of a manifest
-     */
-    public ReplicaEvent offer(int leaderEpoch, long logStart) {
-        return new ReplicaEvent.BaseOffered(leaderEpoch, offset, logStart, epochs, toBytes());
     }
 
     /** The serialized form, with a version and a checksum; see FORMAT.md. */

@@ -151,9 +151,9 @@ class TieredLogTest {
     }
 
     @Test
-    void restoredControllersWithoutAPointerDeleteNothing() {
+    void restoredControllersFromBeforeTheFirstUploadDeleteNothing() {
         Replica leader = recovered(LEADER, "0-45-70 3:0 5:30");
-        leader.step(NOW, new ReplicaEvent.PointerMoved(TierPointer.NONE));
+        leader.step(NOW, new ReplicaEvent.PointerMoved(TierPointer.NONE.emptied()));
 
         leader.step(NOW, election(LEADER, EPOCH));
 
