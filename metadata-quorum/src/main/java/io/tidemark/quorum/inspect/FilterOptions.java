@@ -13,7 +13,7 @@ import picocli.CommandLine.Option;
 final class FilterOptions {
     /** The kinds of commands, then those of records. */
     private static final List<String> KINDS = Stream.of(QuorumCommand.class, MetadataRecord.class)
-            .flatMap(type -> Stream.of(type.getPermittedSubclasses()))
+            .flatMap(FilterOptions::kinds)
             .map(Class::getSimpleName)
             .toList();
 
@@ -64,5 +64,11 @@ final class FilterOptions {
             remark.accept("note: " + e.getMessage() + " (its entries are shown once it exists)");
             return new EntryFilter(topic, partition, broker, kind);
         }
+    }
+
+    private static Stream<Class<?>> kinds(Class<?> type) {
+        return type.isSealed()
+                ? Stream.of(type.getPermittedSubclasses()).flatMap(FilterOptions::kinds)
+                : Stream.of(type);
     }
 }
