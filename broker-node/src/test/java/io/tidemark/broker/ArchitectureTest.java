@@ -259,7 +259,8 @@ class ArchitectureTest {
         uses("storage.disk", "storage.io").check(MAIN);
         uses("storage.log", "storage.io").check(MAIN);
         uses("storage.directory", "storage.log", "storage.io").check(MAIN);
-        uses("storage.compaction", "storage.directory", "storage.log", "storage.io")
+        uses("storage.remote", "storage.log", "storage.io").check(MAIN);
+        uses("storage.compaction", "storage.remote", "storage.directory", "storage.log", "storage.io")
                 .check(MAIN);
         uses("storage.scrub", "storage.compaction", "storage.log", "storage.io").check(MAIN);
         uses("security.access").check(MAIN);

@@ -96,7 +96,7 @@ public final class WarningsPage implements Page {
             if (host.compaction().wanted()) {
                 RemovalText.warning(
                                 host.compaction().status(),
-                                host.replica().settledBound(),
+                                host.compaction().bound(),
                                 host.replica().state())
                         .ifPresent(warning -> found.removal(host.name() + ": " + warning));
             }

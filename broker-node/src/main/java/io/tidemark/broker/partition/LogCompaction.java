@@ -1,10 +1,12 @@
 package io.tidemark.broker.partition;
 
 import io.tidemark.broker.core.replica.ReplicaEvent;
+import io.tidemark.broker.core.replica.SettledBound;
 import io.tidemark.broker.partition.work.Work;
 import io.tidemark.broker.partition.work.WorkOrder;
 import io.tidemark.broker.storage.compaction.Cleanable;
 import io.tidemark.broker.storage.compaction.Cleaner;
+import io.tidemark.broker.storage.compaction.ColdLog;
 import io.tidemark.broker.storage.compaction.CompactionStatus;
 import io.tidemark.broker.storage.log.CleanedLog;
 import io.tidemark.broker.storage.log.LogName;
@@ -16,12 +18,18 @@ import java.util.function.Consumer;
 
 /** Connects the log of one partition with the broker's cleaner, whose calls it moves to the partition loop. */
 public final class LogCompaction implements Cleanable {
+    /** Lets the leader of a tiered log compact its objects, on the thread of the cleaner. */
+    public record Cold(Cleanable partition, Cleaner.Host cleaner, ColdLog.Terms terms) {}
+
     private final OpenPartition partition;
     private final WorkOrder work;
     private final LogWriter writer;
     private final CoordinatorAccess coordinator;
     private final DamageWatch damage;
     private volatile CompactionStatus status = CompactionStatus.UNKNOWN;
+
+    /** The cleaner that has last asked for this log while it was tiered; null if none has. */
+    private Cleaner.Host coldCleaner;
 
     LogCompaction(OpenPartition partition, LogWriter writer, CoordinatorAccess coordinator, DamageWatch damage) {
         this.partition = partition;
@@ -32,14 +40,34 @@ public final class LogCompaction implements Cleanable {
     }
 
     /**
-     * True if the log is compacted. Before the first metadata a partition has the broker's default policy, which may not
-     * be that of its topic. A log that is being restored waits (M22). Called on the partition loop only.
+     * True if this replica compacts. Before the first metadata a partition has the broker's default policy, which may not
+     * be that of its topic. A log that is being restored waits (M22), and only the leader compacts a tiered one (H20).
+     * Called on the partition loop only.
      */
     public boolean wanted() {
         return partition.replica() != null
                 && partition.replica().state() != null
                 && !partition.replica().isBeingRestored()
-                && partition.settings().compacted();
+                && partition.settings().compacted()
+                && (!tiered() || partition.replica().leads());
+    }
+
+    private boolean tiered() {
+        return partition.settings().tier().enabled();
+    }
+
+    /** Returns null unless the leader is to compact the objects. Called on the partition loop only. */
+    Cold cold(long wallClockMs) {
+        if (coldCleaner == null || !wanted() || !tiered() || partition.settings().tier().copyDisabled()) {
+            return null;
+        }
+        ColdLog.Terms terms = new ColdLog.Terms(partition.settings().log(), partition.pointer().localStart(), partition.log().logEndOffset(), !partition.replica().keepsTombstones(wallClockMs));
+        return new Cold(this, coldCleaner, terms);
+    }
+
+    /** Returns the offset below which tombstones may go. No replica holds back those in the store (H21). */
+    public SettledBound bound() {
+        return tiered() ? new SettledBound(partition.pointer().settlement().settledTo(), -1) : partition.replica().settledBound();
     }
 
     /**
@@ -48,7 +76,8 @@ public final class LogCompaction implements Cleanable {
      * @param wallClockMs the current time, or {@link SegmentLog#NO_CLOCK}
      */
     public void offerTo(Cleaner cleaner, long wallClockMs) {
-        if (!wanted() || partition.moving) {
+        coldCleaner = tiered() ? cleaner.host() : null;
+        if (!wanted() || tiered() || partition.moving) {
             return;
         }
         TransactionRebuild.ifIndexLacksAny(partition, damage);
@@ -116,7 +145,7 @@ public final class LogCompaction implements Cleanable {
         Runnable refuse = () -> then.accept(false);
         onLoop(
                 () -> {
-                    if (wanted() && !partition.moving) {
+                    if (wanted() && !tiered() && !partition.moving) {
                         partition.swap(segment, cleanedTo, then);
                     } else {
                         refuse.run();
@@ -129,7 +158,7 @@ public final class LogCompaction implements Cleanable {
     public void roundEnded(SealedLog began, RoundResult result, Runnable then) {
         onLoop(
                 () -> {
-                    if (partition.log().cleaned().roundEnded(began, result)) {
+                    if (!tiered() && partition.log().cleaned().roundEnded(began, result)) {
                         settle(result, then);
                     } else {
                         then.run();

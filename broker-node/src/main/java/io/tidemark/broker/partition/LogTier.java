@@ -26,20 +26,26 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class LogTier {
 
-    /** The leader's log at one moment. {@code segments} has the segments of the view. */
-    public record Look(LogTier log, LeaderView view, SealedLog segments) {}
+    /**
+     * The leader's log at one moment. {@code segments} has the segments of the view.
+     *
+     * @param compaction null unless the objects are compacted
+     */
+    public record Look(LogTier log, LeaderView view, SealedLog segments, LogCompaction.Cold compaction) {}
 
     private final OpenPartition partition;
     private final LogWriter writer;
     private final LogUpkeep upkeep;
     private final DamageWatch damage;
+    private final LogCompaction compaction;
     private volatile TierStatus status;
 
-    LogTier(OpenPartition partition, LogWriter writer, LogUpkeep upkeep, DamageWatch damage) {
+    LogTier(OpenPartition partition, LogWriter writer, LogUpkeep upkeep, DamageWatch damage, LogCompaction compaction) {
         this.partition = partition;
         this.writer = writer;
         this.upkeep = upkeep;
         this.damage = damage;
+        this.compaction = compaction;
     }
 
     /**
@@ -75,23 +81,27 @@ public final class LogTier {
             writer.syncSoon();
         }
         TransactionRebuild.ifIndexLacksAny(partition, damage);
+        LogCompaction.Cold cold = compaction.cold(wallClockMs);
         read(result, () -> {
             List<Stretch> segments = new ArrayList<>();
             for (SealedSegment one : sealed.segments()) {
                 segments.add(new Stretch(one.base(), one.end(), one.size(), one.agesFromMs()));
             }
             return new Look(
-                    this, new LeaderView(pointer, policy, offsets, segments, sealed.logBytes(), wallClockMs), sealed);
+                    this, new LeaderView(pointer, policy, offsets, segments, sealed.logBytes(), wallClockMs), sealed, cold);
         });
     }
 
     private LeaderView.Policy policy() {
         TierSettings tier = partition.settings().tier();
         LogSettings.Retention retention = partition.settings().log().retention();
+        // Replicas that were compacted apart differ. They keep their segments until the store has a complete log (H22).
+        long completeFrom = Math.max(partition.log().cleaned().completeFrom(), partition.pointer().compactedTo());
+        boolean keepsAll = partition.pointer().remoteEnd() < completeFrom;
         return new LeaderView.Policy(
                 tier.enabled() && !tier.copyDisabled(),
                 new Horizon(tier.copyLagMs(), tier.copyLagBytes()),
-                new Horizon(tier.localRetentionMs(), tier.localRetentionBytes()),
+                keepsAll ? new Horizon(-1, -1) : new Horizon(tier.localRetentionMs(), tier.localRetentionBytes()),
                 new Horizon(retention.ms(), retention.bytes()));
     }
 

@@ -289,7 +289,7 @@ public final class PartitionHost {
     /** Access for the uploads of the cold tier. The first call creates it. */
     public LogTier tier() {
         if (tier == null) {
-            tier = new LogTier(partition, writer, upkeep, damage);
+            tier = new LogTier(partition, writer, upkeep, damage, compaction);
         }
         return tier;
     }

@@ -15,6 +15,8 @@ public final class TierSchedule {
         SWEEP,
         /** Uploads segments, drops deleted objects, and commits a new manifest. */
         ROUND,
+        /** Commits an object that compaction has written, or the end of its round (H21). */
+        REPLACE,
         /** Commits the same manifest again, to raise the local start or to make garbage dead. Does not call the store. */
         COMMIT
     }
@@ -24,6 +26,7 @@ public final class TierSchedule {
 
     private final TierLimits limits;
     private boolean trusted;
+    private boolean replaces;
     private boolean contradicted;
     private boolean undecidedFiles;
     private boolean lastStepFailed;
@@ -41,11 +44,16 @@ public final class TierSchedule {
         } else if (!trusted) {
             return Step.SWEEP;
         }
-        Step inStore = nowMs >= sweepAtMs ? Step.SWEEP : needsRound(view) ? Step.ROUND : Step.NONE;
+        Step inStore = nowMs >= sweepAtMs ? Step.SWEEP : replaces ? Step.REPLACE : needsRound(view) ? Step.ROUND : Step.NONE;
         TierPointer pointer = view.pointer();
         boolean commits = undecidedFiles || view.localStart(pointer.remoteEnd()) > pointer.localStart();
         // A round would commit the same, but a store that fails or hangs must not keep uploaded segments on the disks.
         return commits && (inStore == Step.NONE || lastStepFailed || storeBusy) ? Step.COMMIT : inStore;
+    }
+
+    /** Notes whether compaction waits for a commit. */
+    public void replaces(boolean waits) {
+        replaces = waits;
     }
 
     public boolean needsRound(LeaderView view) {

@@ -25,6 +25,9 @@ final class TierContext {
     /** One for each byte of the objects on the heap. */
     final Permits memory;
 
+    /** A partition holds the only one while it compacts its objects, because the keys take much memory. */
+    final Permits compactions;
+
     final CopyQuota quota = new CopyQuota();
     final StoreIdentity identity = new StoreIdentity(this);
     final CommitSender commits = new CommitSender(this);
@@ -42,6 +45,7 @@ final class TierContext {
         this.limits = limits;
         this.sizes = sizes;
         this.turns = new Permits(ports.home(), limits.rounds());
+        this.compactions = new Permits(ports.home(), 1);
         this.memory = new Permits(ports.home(), limits.memoryBytes());
         this.deletions = new Permits(ports.home(), limits.deletions());
     }

@@ -38,6 +38,7 @@ final class TierLeader {
     private final LedLog led;
     private final TierSchedule schedule;
     private final Garbage garbage;
+    private final ColdCleaner cleaner;
     /** The last failure of each step. That of a look is under {@link Step#NONE}. */
     private final Map<Step, Problem> problems = new EnumMap<>(Step.class);
 
@@ -67,6 +68,7 @@ final class TierLeader {
         this.led = new LedLog(tier, id, epoch);
         this.schedule = new TierSchedule(tier.limits);
         this.garbage = new Garbage(tier);
+        this.cleaner = new ColdCleaner(tier, led, this::look);
     }
 
     int epoch() {
@@ -95,6 +97,7 @@ final class TierLeader {
     /** Ends the epoch. The next leader's first sweep may come before the last upload of this one, which then sweeps again. */
     void end(Leftovers leftovers) {
         led.end();
+        cleaner.stop();
         if (aimedAt > 0 && schedule.trusted()) {
             running.whenComplete((result, failure) -> leftovers.ofRound(led.id, aimedAt));
         }
@@ -110,6 +113,7 @@ final class TierLeader {
             looking = false;
             if (failure != null) {
                 lookAtMs = tier.nowMs() + tier.limits.retryMs();
+                cleaner.stop();
                 note(Step.NONE, TierFailure.of(failure, Reason.STORE));
             }
             if (looksAgain) {
@@ -123,6 +127,7 @@ final class TierLeader {
 
     private CompletableFuture<Void> take(LogTier.Look look) {
         if (look == null || led.ended()) {
+            cleaner.stop();
             return led.supplyBase();
         }
         LeaderView view = look.view();
@@ -137,7 +142,11 @@ final class TierLeader {
             look.log().expire(led.epoch, expiredTo);
             lookAtMs = nowMs;
         }
+        boolean mayCommit = schedule.trusted() && !view.hasGap() && !problems.containsKey(Step.COMMIT);
+        cleaner.offer(mayCommit ? look.compaction() : null);
         if (running.isDone() && proposal == null) {
+            cleaner.beginIfDue();
+            schedule.replaces(cleaner.waiting() != null);
             begin(schedule.next(view, turn != Turn.GRANTED && tier.turns.exhausted(), nowMs), look);
         }
         return CompletableFuture.completedFuture(null);
@@ -156,6 +165,7 @@ final class TierLeader {
         proposal = null;
         problems.remove(Step.COMMIT);
         schedule.committed(own);
+        cleaner.committed(newer, own);
     }
 
     private void describe(LeaderView view) {
@@ -180,6 +190,8 @@ final class TierLeader {
         } else {
             problems.remove(Step.NONE);
         }
+        // The status of compaction keeps such a failure until its next round.
+        problems.remove(Step.REPLACE);
         if (!schedule.needsRound(view)) {
             problems.remove(Step.ROUND);
         }
@@ -199,6 +211,9 @@ final class TierLeader {
         } else if (step == Step.ROUND && turn == Turn.GRANTED) {
             aimedAt = pointer.number() + 1;
             run(step, new UploadRound(tier, led, look).run(), this::propose);
+        } else if (step == Step.REPLACE && turn == Turn.GRANTED) {
+            aimedAt = pointer.number() + 1;
+            run(step, cleaner.waiting().write(look.view()), this::propose);
         }
     }
 

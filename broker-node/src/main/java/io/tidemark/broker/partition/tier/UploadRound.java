@@ -2,6 +2,7 @@ package io.tidemark.broker.partition.tier;
 
 import io.tidemark.broker.core.tier.LeaderView;
 import io.tidemark.broker.core.tier.Stretch;
+import io.tidemark.broker.core.tier.TierStatus;
 import io.tidemark.broker.partition.LogTier;
 import io.tidemark.broker.storage.log.SealedSegment;
 import io.tidemark.broker.storage.remote.Manifest;
@@ -65,6 +66,10 @@ final class UploadRound {
     }
 
     private CompletableFuture<Void> uploadSegments() {
+        if (!edit.admits(look.segments().settlement(), look.segments().completeFrom())) {
+            throw new TierFailure(TierStatus.Reason.LOCAL_LOG, "this replica may lack tombstones whose values another one has uploaded;"
+                + " make another replica the leader until offset " + look.segments().completeFrom() + " is in the store");
+        }
         return led.read(look, () -> look.segments().baseAt(end)).thenCompose(base -> {
             edit.endsWith(base.producers(), base.epochs());
             return TierContext.inOrder(segments, segment -> upload(new SegmentObjects(look, segment, tier.sizes)));

@@ -22,8 +22,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class Cleaner {
     private static final Logger LOG = LoggerFactory.getLogger(Cleaner.class);
-    private static final long FIRST_RETRY_MS = 1_000;
-    private static final long LAST_RETRY_MS = 3_600_000;
     private static final long URGENT_BYTES = 4L << 30;
 
     /** The offers of all partitions arrive within this time, and are compared before one is chosen. */
@@ -106,6 +104,11 @@ public final class Cleaner {
      */
     public void offer(Cleanable partition, SealedLog log, long wallMs) {
         host.after(0, () -> consider(partition, log, wallMs));
+    }
+
+    /** Rounds over the objects of the tier use the same thread and limits (H21). */
+    public Host host() {
+        return host;
     }
 
     /** See {@link Host#settles}. */
@@ -206,15 +209,13 @@ public final class Cleaner {
         });
     }
 
-    /** G1.61: the pause doubles with each failure in a row. */
     private void failed(Cleanable partition, Exception problem) {
         if (problem instanceof LogChangedException) {
             return;
         }
-        CompactionStatus.Failure before = partition.status().failure();
-        long pauseMs = before == null ? FIRST_RETRY_MS : Math.min(LAST_RETRY_MS, 2 * before.pauseMs());
-        partition.status(
-                partition.status().with(new CompactionStatus.Failure(problem.toString(), pauseMs, nowMs() + pauseMs)));
+        CompactionStatus.Failure failure = CompactionStatus.Failure.after(partition.status().failure(), problem.toString(), nowMs());
+        long pauseMs = failure.pauseMs();
+        partition.status(partition.status().with(failure));
         if (problem instanceof IOException) {
             LOG.warn(
                     "[{}] compaction failed and is retried after {} ms: {}",

@@ -22,7 +22,7 @@ public record ColdLog(
      *
      * @param removes false while no tombstone or marker may go
      */
-    public record Terms(LogSettings settings, long localStart, long logEnd, boolean removes, long wallMs) {}
+    public record Terms(LogSettings settings, long localStart, long logEnd, boolean removes) {}
 
     /**
      * Takes the objects below the local start. A record replaces others only once its marker is in the store too, so that
@@ -30,7 +30,7 @@ public record ColdLog(
      *
      * @param all the objects of the manifest
      */
-    public static ColdLog of(Manifest manifest, List<RemoteObject> all, Terms terms) throws IOException {
+    public static ColdLog of(Manifest manifest, List<RemoteObject> all, Terms terms, long wallMs) throws IOException {
         Compacted state = manifest.compacted();
         long end = Math.min(
                 terms.localStart, manifest.producers().oldestOpenTransaction().orElse(Long.MAX_VALUE));
@@ -40,11 +40,11 @@ public record ColdLog(
         long firstDirty = obstacle < 0 ? settledTo : Math.max(state.firstDirty(), settledTo);
         // The store has the only compacted copy, so its own settled offset is the bound (H21).
         long removableTo = state.settlement().removableTo(terms.removes ? settledTo : 0);
-        long quietMs = terms.logEnd > terms.localStart ? 0 : terms.wallMs - manifest.newestMs();
-        Settling settling = new Settling(terms.wallMs, settledTo, removableTo, state.left(), quietMs, obstacle);
+        long quietMs = terms.logEnd > terms.localStart ? 0 : wallMs - manifest.newestMs();
+        Settling settling = new Settling(wallMs, settledTo, removableTo, state.left(), quietMs, obstacle);
         SealedLog.Limit limit = end < terms.localStart ? SealedLog.Limit.OPEN_TRANSACTION : SealedLog.Limit.LOCAL_START;
         Backlog backlog = Backlog.of(
-                below, firstDirty, terms.settings.compaction(), settling, manifest.bytes(), limit, terms.wallMs);
+                below, firstDirty, terms.settings.compaction(), settling, manifest.bytes(), limit, wallMs);
         return new ColdLog(below.subList(0, backlog.segments()), terms.settings, backlog, firstDirty, manifest.end());
     }
 }

@@ -40,21 +40,30 @@ public record CompactionStatus(Backlog backlog, Running running, Done last, Fail
     }
 
     /** @param retryAtMs monotonic time of the next attempt, {@code pauseMs} after the failure */
-    public record Failure(String error, long pauseMs, long retryAtMs) {}
+    public record Failure(String error, long pauseMs, long retryAtMs) {
+        private static final long FIRST_RETRY_MS = 1_000;
+        private static final long LAST_RETRY_MS = 3_600_000;
 
-    CompactionStatus with(Backlog newer) {
+        /** The pause doubles with each failure in a row (G1.61). {@code before} is null for the first one. */
+        public static Failure after(Failure before, String error, long nowMs) {
+            long pauseMs = before == null ? FIRST_RETRY_MS : Math.min(LAST_RETRY_MS, 2 * before.pauseMs);
+            return new Failure(error, pauseMs, nowMs + pauseMs);
+        }
+    }
+
+    public CompactionStatus with(Backlog newer) {
         return new CompactionStatus(newer, running, last, newer.due() ? failure : null);
     }
 
-    CompactionStatus with(Running newer) {
+    public CompactionStatus with(Running newer) {
         return new CompactionStatus(backlog, newer, last, failure);
     }
 
-    CompactionStatus with(Done newer) {
+    public CompactionStatus with(Done newer) {
         return new CompactionStatus(backlog, null, newer, null);
     }
 
-    CompactionStatus with(Failure newer) {
+    public CompactionStatus with(Failure newer) {
         return new CompactionStatus(backlog, null, last, newer);
     }
 }

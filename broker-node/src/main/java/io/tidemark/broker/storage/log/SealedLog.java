@@ -5,6 +5,7 @@ import io.tidemark.broker.storage.io.OffsetIndex;
 import io.tidemark.model.Check;
 import io.tidemark.model.EpochHistory;
 import io.tidemark.model.PartitionId;
+import io.tidemark.model.Settlement;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -45,7 +46,8 @@ public final class SealedLog {
     private final Set<Long> producers = new HashSet<>();
     private final AbortedTransactions aborted;
     private final long decidedTo;
-    private final long forgottenBelow;
+    private final Settlement settlement;
+    private final long completeFrom;
     private final long logStart;
 
     private final long logBytes;
@@ -74,7 +76,8 @@ public final class SealedLog {
         this.logEnd = log.logEndOffset();
         this.logStart = log.logStartOffset();
         this.base = files.base;
-        this.forgottenBelow = log.cleaned().forgottenBelow();
+        this.settlement = log.cleaned().settlement();
+        this.completeFrom = log.cleaned().completeFrom();
         limitOffset = files.active().base();
         lower(highWatermark, Limit.HIGH_WATERMARK);
         lower(undecided, Limit.OPEN_TRANSACTION);
@@ -129,6 +132,15 @@ public final class SealedLog {
         return segment.damaged() && deletedDamage(segment).isEmpty();
     }
 
+    public Settlement settlement() {
+        return settlement;
+    }
+
+    /** See {@link CleanedLog#completeFrom()}. */
+    public long completeFrom() {
+        return completeFrom;
+    }
+
     public Limit limit() {
         return limit;
     }
@@ -170,7 +182,7 @@ public final class SealedLog {
                 .or(() -> Optional.ofNullable(base)
                         .filter(first -> first.offset() == segment.base())
                         .map(LogBase::producers));
-        producers.ifPresent(states -> states.closeDeletedTransactions(forgottenBelow, segment.base()));
+        producers.ifPresent(states -> states.closeDeletedTransactions(settlement.forgottenBelow(), segment.base()));
         return producers;
     }
 
@@ -186,7 +198,7 @@ public final class SealedLog {
         Optional<ProducerStates> kept = snapshot.flatMap(found -> ProducerStates.fromBytes(found.states()));
         ProducerStates states = kept.orElseGet(() -> base == null ? new ProducerStates() : base.producers());
         long from = kept.isPresent() ? snapshot.get().offset() : first;
-        states.closeDeletedTransactions(forgottenBelow, from);
+        states.closeDeletedTransactions(settlement.forgottenBelow(), from);
         for (SealedSegment segment : segments) {
             if (Math.max(from, segment.base()) < Math.min(offset, segment.end())) {
                 replay(segment, from, offset, states);

@@ -3,6 +3,7 @@ package io.tidemark.broker.storage.remote;
 import io.tidemark.broker.storage.log.ProducerStates;
 import io.tidemark.model.Check;
 import io.tidemark.model.EpochHistory;
+import io.tidemark.model.Settlement;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,6 +63,13 @@ public final class ManifestEdit {
     public void endsWith(ProducerStates producersAtEnd, EpochHistory history) {
         producers = producersAtEnd;
         epochs = history;
+    }
+
+    /** Prepares for batches of a log. Returns false if they could bring a deleted key back; see {@link Compacted#taking}. */
+    public boolean admits(Settlement log, long logCompleteFrom) {
+        Compacted both = compacted.taking(log, logCompleteFrom, start, end);
+        compacted = both == null ? compacted : both;
+        return both != null;
     }
 
     public void compacted(Compacted state) {

@@ -122,7 +122,7 @@ final class ColdPartition {
     }
 
     ColdLog look(long localStart) throws IOException {
-        return ColdLog.of(manifest, objects(), new ColdLog.Terms(settings, localStart, end, removes, nowMs));
+        return ColdLog.of(manifest, objects(), new ColdLog.Terms(settings, localStart, end, removes), nowMs);
     }
 
     /** Returns null if no round is due. */
