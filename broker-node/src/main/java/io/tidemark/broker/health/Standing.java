@@ -40,7 +40,9 @@ record Standing(
                 host.lacksRoom(),
                 host.log() == null ? null : host.log().heldBy().orElse(null),
                 host.compaction().wanted() ? host.compaction().status() : null,
-                host.replica() == null ? SettledBound.UNKNOWN : host.compaction().bound(),
+                host.replica() == null
+                        ? SettledBound.UNKNOWN
+                        : host.compaction().bound(),
                 host.scrub().status(),
                 StableOffsetHold.of(host),
                 host.progress());

@@ -58,16 +58,25 @@ public final class LogCompaction implements Cleanable {
 
     /** Returns null unless the leader is to compact the objects. Called on the partition loop only. */
     Cold cold(long wallClockMs) {
-        if (coldCleaner == null || !wanted() || !tiered() || partition.settings().tier().copyDisabled()) {
+        if (coldCleaner == null
+                || !wanted()
+                || !tiered()
+                || partition.settings().tier().copyDisabled()) {
             return null;
         }
-        ColdLog.Terms terms = new ColdLog.Terms(partition.settings().log(), partition.pointer().localStart(), partition.log().logEndOffset(), !partition.replica().keepsTombstones(wallClockMs));
+        ColdLog.Terms terms = new ColdLog.Terms(
+                partition.settings().log(),
+                partition.pointer().localStart(),
+                partition.log().logEndOffset(),
+                !partition.replica().keepsTombstones(wallClockMs));
         return new Cold(this, coldCleaner, terms);
     }
 
     /** Returns the offset below which tombstones may go. No replica holds back those in the store (H21). */
     public SettledBound bound() {
-        return tiered() ? new SettledBound(partition.pointer().settlement().settledTo(), -1) : partition.replica().settledBound();
+        return tiered()
+                ? new SettledBound(partition.pointer().settlement().settledTo(), -1)
+                : partition.replica().settledBound();
     }
 
     /**

@@ -88,7 +88,10 @@ public final class LogTier {
                 segments.add(new Stretch(one.base(), one.end(), one.size(), one.agesFromMs()));
             }
             return new Look(
-                    this, new LeaderView(pointer, policy, offsets, segments, sealed.logBytes(), wallClockMs), sealed, cold);
+                    this,
+                    new LeaderView(pointer, policy, offsets, segments, sealed.logBytes(), wallClockMs),
+                    sealed,
+                    cold);
         });
     }
 
@@ -96,7 +99,8 @@ public final class LogTier {
         TierSettings tier = partition.settings().tier();
         LogSettings.Retention retention = partition.settings().log().retention();
         // Replicas that were compacted apart differ. They keep their segments until the store has a complete log (H22).
-        long completeFrom = Math.max(partition.log().cleaned().completeFrom(), partition.pointer().compactedTo());
+        long completeFrom = Math.max(
+                partition.log().cleaned().completeFrom(), partition.pointer().compactedTo());
         boolean keepsAll = partition.pointer().remoteEnd() < completeFrom;
         return new LeaderView.Policy(
                 tier.enabled() && !tier.copyDisabled(),

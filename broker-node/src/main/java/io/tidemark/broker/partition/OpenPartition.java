@@ -209,9 +209,15 @@ final class OpenPartition {
 
     /**
      * Returns the offset below which clients read from the store. Local segments below the pointer's local start may have a
-     * value whose tombstone compaction has removed from the store (H20).
+     * value whose tombstone compaction has removed from the store (H20). Later segments may lack the tombstone of a value
+     * that a less compacted replica has uploaded (H22).
      */
     long coldEnd() {
+        long purgedTo = pointer().isEmpty() ? 0 : log.cleaned().settlement().purgedTo();
+        if (purgedTo > pointer().settlement().settledTo()
+                && purgedTo <= pointer().remoteEnd()) {
+            return Math.max(purgedTo, Math.max(log.localStartOffset(), pointer().localStart()));
+        }
         return Math.max(
                 log.localStartOffset(), pointer().compactedTo() > 0 ? pointer().localStart() : 0);
     }

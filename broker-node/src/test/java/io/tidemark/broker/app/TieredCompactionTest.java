@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
@@ -27,6 +28,7 @@ import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.Serdes;
@@ -46,14 +48,30 @@ import org.junit.jupiter.api.io.TempDir;
 /** Compacted topics in the cold tier (H20 to H22), with real brokers and Kafka's clients. */
 @Tag("long")
 class TieredCompactionTest {
-    private static final Map<String, String> COMPACTED =
-            Map.of("cleanup.policy", "compact", "min.cleanable.dirty.ratio", "0", "delete.retention.ms", "100", "segment.ms", "500");
+    private static final Map<String, String> COMPACTED = Map.of(
+            "cleanup.policy",
+            "compact",
+            "min.cleanable.dirty.ratio",
+            "0",
+            "delete.retention.ms",
+            "100",
+            "segment.ms",
+            "500");
 
     private static TieredCluster cluster;
 
     @BeforeAll
     static void start(@TempDir Path root) throws IOException {
-        cluster = new TieredCluster(root, 3, Map.of("log.cleaner.backoff.ms", "100", "offsets.topic.num.partitions", "1", "transaction.state.log.num.partitions", "1"));
+        cluster = new TieredCluster(
+                root,
+                3,
+                Map.of(
+                        "log.cleaner.backoff.ms",
+                        "100",
+                        "offsets.topic.num.partitions",
+                        "1",
+                        "transaction.state.log.num.partitions",
+                        "1"));
     }
 
     @AfterEach
@@ -91,14 +109,18 @@ class TieredCompactionTest {
 
     @Test
     void logThatWasCompactedBeforeKeepsItsKeysAndTheLocalCleanerLeavesIt() throws Exception {
-        TopicPartition topic = create("older", Map.of("remote.storage.enable", "false", "local.retention.ms", "3600000"), 1, 2);
+        TopicPartition topic =
+                create("older", Map.of("remote.storage.enable", "false", "local.retention.ms", "3600000"), 1, 2);
         write(topic, "a=1", "b=1", "c=1", "a");
         await(() -> read(topic), List.of("b=1", "c=1")::equals);
 
         set(topic, "remote.storage.enable", "true");
         write(topic, "b", "c=2");
         await(() -> pointer(topic), pointer -> pointer.remoteEnd() == 6);
-        await(() -> atLeader(topic, host -> host.compaction().status().backlog().limit()), SealedLog.Limit.LOCAL_START::equals);
+        await(
+                () -> atLeader(
+                        topic, host -> host.compaction().status().backlog().limit()),
+                SealedLog.Limit.LOCAL_START::equals);
         moveTo(topic, 3, 2);
         assertThat(pointer(topic).settlement()).isEqualTo(new Settlement(4, 4));
         assertThat(read(topic)).containsExactly("b=1", "c=1", "b", "c=2");
@@ -109,7 +131,7 @@ class TieredCompactionTest {
     }
 
     @Test
-    void replicaThatIsPurgedTooFarUploadsNothing() throws Exception {
+    void replicaThatIsPurgedTooFarUploadsNothingAndReadsFromTheStore() throws Exception {
         TopicPartition topic = create("unequal", Map.of("local.retention.ms", "3600000"), 1, 2);
         write(topic, "a=1");
         await(() -> pointer(topic), pointer -> pointer.remoteEnd() == 1);
@@ -121,11 +143,17 @@ class TieredCompactionTest {
         });
         cluster.storeUp();
 
-        await(() -> atLeader(topic, host -> String.valueOf(host.tierStatus())), status -> status.contains("may lack tombstones"));
+        await(
+                () -> atLeader(topic, host -> String.valueOf(host.tierStatus())),
+                status -> status.contains("may lack tombstones"));
         assertThat(pointer(topic).remoteEnd()).isEqualTo(1);
 
-        moveTo(topic, 2);
+        elect(topic, 2, 1);
         await(() -> pointer(topic), pointer -> pointer.remoteEnd() == 3);
+        elect(topic, 1, 2);
+
+        assertThat(cluster.offset(topic, OffsetSpec.earliestLocal())).isEqualTo(2);
+        assertThat(read(topic)).containsExactly("a=1", "a", "b=1");
     }
 
     @Test
@@ -141,7 +169,10 @@ class TieredCompactionTest {
 
         set(topic, "min.compaction.lag.ms", "0");
 
-        await(() -> atLeader(topic, host -> String.valueOf(host.compaction().status().failure())), failure -> failure.contains(object.getFileName() + " in the store is damaged"));
+        await(
+                () -> atLeader(
+                        topic, host -> String.valueOf(host.compaction().status().failure())),
+                failure -> failure.contains(object.getFileName() + " in the store is damaged"));
         write(topic, "b=1");
         write(other, "a=1", "a=2");
         cluster.awaitCold(topic, 3);
@@ -174,17 +205,32 @@ class TieredCompactionTest {
         StreamsBuilder builder = new StreamsBuilder();
         builder.<String, String>stream("words")
                 .groupByKey()
-                .reduce((text, word) -> text.strip() + word, Materialized.<String, String>as(Stores.inMemoryKeyValueStore("texts"))
-                        .withCachingDisabled()
-                        .withLoggingEnabled(Map.of("remote.storage.enable", "true", "local.retention.ms", "200", "min.cleanable.dirty.ratio", "0")));
+                .reduce(
+                        (text, word) -> text.strip() + word,
+                        Materialized.<String, String>as(Stores.inMemoryKeyValueStore("texts"))
+                                .withCachingDisabled()
+                                .withLoggingEnabled(Map.of(
+                                        "remote.storage.enable",
+                                        "true",
+                                        "local.retention.ms",
+                                        "200",
+                                        "min.cleanable.dirty.ratio",
+                                        "0")));
         StreamsConfig config = new StreamsConfig(Map.of(
-                "bootstrap.servers", cluster.brokers().bootstrap(),
-                "application.id", "joiner",
-                "group.protocol", "streams",
-                "processing.guarantee", "exactly_once_v2",
-                "state.dir", state.toString(),
-                "default.key.serde", Serdes.StringSerde.class,
-                "default.value.serde", Serdes.StringSerde.class));
+                "bootstrap.servers",
+                cluster.brokers().bootstrap(),
+                "application.id",
+                "joiner",
+                "group.protocol",
+                "streams",
+                "processing.guarantee",
+                "exactly_once_v2",
+                "state.dir",
+                state.toString(),
+                "default.key.serde",
+                Serdes.StringSerde.class,
+                "default.value.serde",
+                Serdes.StringSerde.class));
         try (KafkaStreams streams = new KafkaStreams(builder.build(), config)) {
             streams.start();
             await(streams::state, KafkaStreams.State.RUNNING::equals);
@@ -201,13 +247,31 @@ class TieredCompactionTest {
 
     private static void set(TopicPartition topic, String key, String value) throws Exception {
         AlterConfigOp change = new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET);
-        cluster.admin().incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.TOPIC, topic.topic()), List.of(change))).all().get();
+        cluster.admin()
+                .incrementalAlterConfigs(
+                        Map.of(new ConfigResource(ConfigResource.Type.TOPIC, topic.topic()), List.of(change)))
+                .all()
+                .get();
         cluster.brokers().awaitSameMetadata();
     }
 
     private static void moveTo(TopicPartition topic, Integer... replicas) throws Exception {
-        cluster.admin().alterPartitionReassignments(Map.of(topic, Optional.of(new NewPartitionReassignment(List.of(replicas))))).all().get();
+        cluster.admin()
+                .alterPartitionReassignments(
+                        Map.of(topic, Optional.of(new NewPartitionReassignment(List.of(replicas)))))
+                .all()
+                .get();
         await(() -> state(topic).replicas(), List.of(replicas)::equals);
+    }
+
+    private static void elect(TopicPartition topic, Integer... replicas) throws Exception {
+        moveTo(topic, replicas);
+        cluster.admin()
+                .electLeaders(ElectionType.PREFERRED, Set.of(topic))
+                .partitions()
+                .get();
+        await(() -> state(topic).leader(), replicas[0]::equals);
+        cluster.brokers().awaitSameMetadata();
     }
 
     private static void write(TopicPartition topic, String... records) {
@@ -220,7 +284,9 @@ class TieredCompactionTest {
     private static void send(KafkaProducer<byte[], byte[]> producer, TopicPartition topic, String... records) {
         for (String record : records) {
             String[] parts = record.split("=");
-            byte[] value = parts.length < 2 ? null : Strings.padEnd(parts[1], 1_000, ' ').getBytes(UTF_8);
+            byte[] value = parts.length < 2
+                    ? null
+                    : Strings.padEnd(parts[1], 1_000, ' ').getBytes(UTF_8);
             producer.send(new ProducerRecord<>(topic.topic(), parts[0].getBytes(UTF_8), value));
         }
         producer.flush();
@@ -228,7 +294,8 @@ class TieredCompactionTest {
 
     private static List<String> read(TopicPartition topic) {
         return cluster.read(topic, 0).stream()
-                .map(record -> new String(record.key(), UTF_8) + (record.value() == null ? "" : "=" + new String(record.value(), UTF_8).strip()))
+                .map(record -> new String(record.key(), UTF_8)
+                        + (record.value() == null ? "" : "=" + new String(record.value(), UTF_8).strip()))
                 .toList();
     }
 
@@ -262,6 +329,9 @@ class TieredCompactionTest {
     }
 
     private static <T> void await(Callable<T> value, Predicate<T> reached) {
-        Awaitility.await().atMost(BrokerCluster.PATIENCE).pollInterval(Duration.ofMillis(200)).until(value, reached);
+        Awaitility.await()
+                .atMost(BrokerCluster.PATIENCE)
+                .pollInterval(Duration.ofMillis(200))
+                .until(value, reached);
     }
 }

@@ -44,7 +44,8 @@ public final class TierSchedule {
         } else if (!trusted) {
             return Step.SWEEP;
         }
-        Step inStore = nowMs >= sweepAtMs ? Step.SWEEP : replaces ? Step.REPLACE : needsRound(view) ? Step.ROUND : Step.NONE;
+        Step inStore =
+                nowMs >= sweepAtMs ? Step.SWEEP : replaces ? Step.REPLACE : needsRound(view) ? Step.ROUND : Step.NONE;
         TierPointer pointer = view.pointer();
         boolean commits = undecidedFiles || view.localStart(pointer.remoteEnd()) > pointer.localStart();
         // A round would commit the same, but a store that fails or hangs must not keep uploaded segments on the disks.

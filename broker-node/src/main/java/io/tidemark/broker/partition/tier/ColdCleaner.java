@@ -99,7 +99,9 @@ final class ColdCleaner {
             job = null;
             partition.status(partition.status().with((CompactionStatus.Running) null));
             if (failure != null && !led.ended()) {
-                failed(partition, TierFailure.of(failure, TierStatus.Reason.STORE).getMessage());
+                failed(
+                        partition,
+                        TierFailure.of(failure, TierStatus.Reason.STORE).getMessage());
             }
         });
     }
@@ -107,7 +109,8 @@ final class ColdCleaner {
     /** Completes with null unless a round is due. */
     private CompletableFuture<ColdLog> due() {
         boolean known = manifest != null && manifest.name().toString().equals(pointer.manifest());
-        CompletableFuture<Void> loading = known ? CompletableFuture.completedFuture(null) : tier.turns.with(1, this::load);
+        CompletableFuture<Void> loading =
+                known ? CompletableFuture.completedFuture(null) : tier.turns.with(1, this::load);
         return loading.thenApply(loaded -> ColdJob.unchecked(this::judge));
     }
 
@@ -124,7 +127,9 @@ final class ColdCleaner {
                     objects = ColdJob.unchecked(() -> loaded.allObjects(files));
                     manifest = wanted.number() >= foreignCommit ? loaded : null;
                 }))
-                .exceptionallyCompose(failure -> wanted.equals(pointer) ? CompletableFuture.failedFuture(failure) : CompletableFuture.completedFuture(null));
+                .exceptionallyCompose(failure -> wanted.equals(pointer)
+                        ? CompletableFuture.failedFuture(failure)
+                        : CompletableFuture.completedFuture(null));
     }
 
     private ColdLog judge() throws IOException {
@@ -139,7 +144,9 @@ final class ColdCleaner {
 
     /** Other partitions may take long, so the job begins from the state after the wait. */
     private CompletableFuture<Void> runInTurn(ColdLog log) {
-        return log == null ? CompletableFuture.completedFuture(null) : tier.compactions.with(1, () -> due().thenCompose(this::run));
+        return log == null
+                ? CompletableFuture.completedFuture(null)
+                : tier.compactions.with(1, () -> due().thenCompose(this::run));
     }
 
     private CompletableFuture<Void> run(ColdLog log) {
@@ -151,8 +158,13 @@ final class ColdCleaner {
     }
 
     private void failed(Cleanable partition, String error) {
-        CompactionStatus.Failure failure = CompactionStatus.Failure.after(partition.status().failure(), error, tier.nowMs());
+        CompactionStatus.Failure failure =
+                CompactionStatus.Failure.after(partition.status().failure(), error, tier.nowMs());
         partition.status(partition.status().with(failure));
-        LOG.warn("[{}] compaction in the store failed and is retried after {} ms: {}", led.name(), failure.pauseMs(), error);
+        LOG.warn(
+                "[{}] compaction in the store failed and is retried after {} ms: {}",
+                led.name(),
+                failure.pauseMs(),
+                error);
     }
 }

@@ -143,16 +143,19 @@ final class ColdJob {
         waits = false;
         ManifestFiles files = new ManifestFiles(tier, led.id, RemoteStore.Lane.UPLOAD);
         long end = rewrite == null ? 0 : rewrite.end();
-        return tier.identity.check()
+        return tier.identity
+                .check()
                 .thenCompose(right -> patiently(ATTEMPTS, () -> files.manifest(view.pointer())))
                 .thenCompose(current -> patiently(ATTEMPTS, () -> files.loadPages(current, end))
-                        .thenCompose(loaded -> unchecked(() -> replace(current, files, view.pointer().number() + 1))))
+                        .thenCompose(loaded -> unchecked(
+                                () -> replace(current, files, view.pointer().number() + 1))))
                 .thenCompose(edit -> files.write(edit, view, led.epoch))
                 .thenApply(this::written)
                 .whenComplete(this::endIfFailed);
     }
 
-    private CompletableFuture<ManifestEdit> replace(Manifest current, Page.Source pages, long commit) throws IOException {
+    private CompletableFuture<ManifestEdit> replace(Manifest current, Page.Source pages, long commit)
+            throws IOException {
         Compacted state = round.state(current.compacted());
         ManifestEdit edit = new ManifestEdit(current, pages);
         edit.compacted(state);
@@ -162,8 +165,10 @@ final class ColdJob {
         RemoteName name = RemoteName.object(commit, tier.ports.random().getAsLong());
         ObjectWriter.Written written = rewrite.finish(name, state.settlement());
         edit.replace(written.object());
-        return tier.quota.admit(written.object().bytes())
-                .thenCompose(admitted -> patiently(ATTEMPTS, () -> tier.put(tier.folder(led.id).path(name), written.content())))
+        return tier.quota
+                .admit(written.object().bytes())
+                .thenCompose(admitted ->
+                        patiently(ATTEMPTS, () -> tier.put(tier.folder(led.id).path(name), written.content())))
                 .thenApply(put -> edit);
     }
 
@@ -191,9 +196,10 @@ final class ColdJob {
     private <T> CompletableFuture<T> patiently(int attempts, Io<CompletableFuture<T>> call) {
         return CompletableFuture.completedFuture(call)
                 .thenCompose(ColdJob::unchecked)
-                .exceptionallyCompose(failure -> attempts > 1 && !ended.isDone() && TierFailure.unwrapped(failure) instanceof IOException
-                        ? patiently(attempts - 1, call)
-                        : CompletableFuture.failedFuture(failure));
+                .exceptionallyCompose(failure ->
+                        attempts > 1 && !ended.isDone() && TierFailure.unwrapped(failure) instanceof IOException
+                                ? patiently(attempts - 1, call)
+                                : CompletableFuture.failedFuture(failure));
     }
 
     static <T> T unchecked(Io<T> task) {

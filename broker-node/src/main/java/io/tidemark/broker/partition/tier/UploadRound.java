@@ -67,8 +67,11 @@ final class UploadRound {
 
     private CompletableFuture<Void> uploadSegments() {
         if (!edit.admits(look.segments().settlement(), look.segments().completeFrom())) {
-            throw new TierFailure(TierStatus.Reason.LOCAL_LOG, "this replica may lack tombstones whose values another one has uploaded;"
-                + " make another replica the leader until offset " + look.segments().completeFrom() + " is in the store");
+            throw new TierFailure(
+                    TierStatus.Reason.LOCAL_LOG,
+                    "this replica may lack tombstones whose values another one has uploaded;"
+                            + " make another replica the leader until offset "
+                            + look.segments().completeFrom() + " is in the store");
         }
         return led.read(look, () -> look.segments().baseAt(end)).thenCompose(base -> {
             edit.endsWith(base.producers(), base.epochs());

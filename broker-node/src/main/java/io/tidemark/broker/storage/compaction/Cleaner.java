@@ -213,7 +213,8 @@ public final class Cleaner {
         if (problem instanceof LogChangedException) {
             return;
         }
-        CompactionStatus.Failure failure = CompactionStatus.Failure.after(partition.status().failure(), problem.toString(), nowMs());
+        CompactionStatus.Failure failure =
+                CompactionStatus.Failure.after(partition.status().failure(), problem.toString(), nowMs());
         long pauseMs = failure.pauseMs();
         partition.status(partition.status().with(failure));
         if (problem instanceof IOException) {

@@ -43,8 +43,8 @@ public record ColdLog(
         long quietMs = terms.logEnd > terms.localStart ? 0 : wallMs - manifest.newestMs();
         Settling settling = new Settling(wallMs, settledTo, removableTo, state.left(), quietMs, obstacle);
         SealedLog.Limit limit = end < terms.localStart ? SealedLog.Limit.OPEN_TRANSACTION : SealedLog.Limit.LOCAL_START;
-        Backlog backlog = Backlog.of(
-                below, firstDirty, terms.settings.compaction(), settling, manifest.bytes(), limit, wallMs);
+        Backlog backlog =
+                Backlog.of(below, firstDirty, terms.settings.compaction(), settling, manifest.bytes(), limit, wallMs);
         return new ColdLog(below.subList(0, backlog.segments()), terms.settings, backlog, firstDirty, manifest.end());
     }
 }
