@@ -60,6 +60,16 @@ final class PooledStore implements RemoteStore, AutoCloseable {
         return pool;
     }
 
+    /** Changes the number of a lane's threads. Calls that are running go on. */
+    void resize(Lane lane, int threads) {
+        ThreadPoolExecutor pool = pools.get(lane);
+        if (threads != pool.getCorePoolSize()) {
+            pool.setMaximumPoolSize(Math.max(threads, pool.getCorePoolSize()));
+            pool.setCorePoolSize(threads);
+            pool.setMaximumPoolSize(threads);
+        }
+    }
+
     @Override
     public CompletableFuture<Void> put(String name, ByteBuffer content) {
         return call(Lane.UPLOAD, "write " + name, patienceMs + content.remaining() / BYTES_PER_MS, store -> {

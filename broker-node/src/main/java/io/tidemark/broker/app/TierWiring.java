@@ -10,7 +10,9 @@ import io.tidemark.broker.partition.tier.Tier;
 import io.tidemark.broker.storage.directory.Removal;
 import io.tidemark.broker.storage.log.SegmentLog;
 import io.tidemark.broker.storage.remote.RemoteSizes;
+import io.tidemark.broker.storage.remote.RemoteStore.Lane;
 import io.tidemark.config.TierConfig;
+import io.tidemark.model.metadata.BrokerKeys;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.node.MonoClock;
 import io.tidemark.node.Threads;
@@ -31,12 +33,14 @@ final class TierWiring implements Part {
     /** Longer intervals are cut to this, so that adding one to a time cannot overflow. */
     private static final long LONGEST_MS = Long.MAX_VALUE / 4;
 
+    private final BrokerContext broker;
     private final ScheduledExecutorService home;
     private final PooledStore store;
     private final TierLimits limits;
     private final Tier tier;
 
     TierWiring(BrokerContext broker, String url, Partitions partitions, QuorumPort quorum, ClockWatch clocks) {
+        this.broker = broker;
         TierConfig config = broker.config().tier();
         String name = "broker-" + broker.id() + "-tier";
         // Calls to the store may still end when this part has closed.
@@ -73,6 +77,10 @@ final class TierWiring implements Part {
         this.tier = new Tier(ports, limits, new RemoteSizes(objectBytes, usual.blockBytes(), usual.manifestObjects()));
     }
 
+    private void resize(Lane lane, ClusterImage image, String key, int ofFile) {
+        store.resize(lane, (int) BrokerKeys.number(image, broker.id(), key, ofFile));
+    }
+
     private static long soundTime(ClockWatch clocks) {
         long wallMs = System.currentTimeMillis();
         return clocks.isSound(wallMs, MonoClock.SYSTEM.now()) ? wallMs : SegmentLog.NO_CLOCK;
@@ -85,6 +93,10 @@ final class TierWiring implements Part {
 
     @Override
     public void onImage(ClusterImage image, Removal unknownTopics) {
+        TierConfig config = broker.config().tier();
+        resize(Lane.UPLOAD, image, TierConfig.COPIERS, config.copierThreads());
+        resize(Lane.DELETE, image, TierConfig.DELETERS, config.expirationThreads());
+        resize(Lane.READ, image, TierConfig.READERS, config.readerThreads());
         tier.onImage(image);
     }
 

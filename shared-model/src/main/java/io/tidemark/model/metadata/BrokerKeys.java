@@ -113,6 +113,13 @@ public final class BrokerKeys {
         return Optional.ofNullable(value(image, brokerId, key)).filter(value -> legal(key, value));
     }
 
+    /** Returns the {@link #legalValue} of a key for a whole number, or else the value of the broker's file. */
+    public static long number(ClusterImage image, int brokerId, String key, long ofFile) {
+        return legalValue(image, brokerId, key)
+                .map(value -> Long.parseLong(value.trim()))
+                .orElse(ofFile);
+    }
+
     private static boolean parses(String value, Function<String, ?> parser) {
         try {
             return parser.apply(value) != null;

@@ -10,7 +10,7 @@ final class Permits {
     private record Waiter(long count, CompletableFuture<Void> granted) {}
 
     private final Executor home;
-    private final long most;
+    private long most;
     private final ArrayDeque<Waiter> waiters = new ArrayDeque<>();
     private long taken;
 
@@ -40,6 +40,11 @@ final class Permits {
     /** Holds permits while a task runs. */
     <T> CompletableFuture<T> with(long count, Supplier<CompletableFuture<T>> task) {
         return take(count).thenCompose(granted -> task.get()).whenComplete((value, failure) -> release(count));
+    }
+
+    void limit(long permits) {
+        most = permits;
+        grant();
     }
 
     int waiting() {

@@ -82,13 +82,12 @@ public final class Tier {
     private void run() {
         ClusterImage image = tier.image;
         long nowMs = tier.nowMs();
-        if (image != applied) {
+        if (!image.hasTopicsOf(applied) || image.configs() != applied.configs()) {
             applied = image;
             followLeadership(image);
+            tier.configure(image);
         }
-        long rate = BrokerKeys.legalValue(image, ports.brokerId(), TierConfig.COPY_RATE)
-                .map(value -> Long.parseLong(value.trim()))
-                .orElse(tier.limits.bytesPerSecond());
+        long rate = BrokerKeys.number(image, ports.brokerId(), TierConfig.COPY_RATE, tier.limits.bytesPerSecond());
         tier.quota.elapsed(nowMs - tickedMs, rate);
         tickedMs = nowMs;
         TierStatus.Problem ofStore = storeProblem();

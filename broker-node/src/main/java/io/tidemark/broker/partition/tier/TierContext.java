@@ -6,7 +6,9 @@ import io.tidemark.broker.core.tier.TierStatus;
 import io.tidemark.broker.storage.remote.RemoteFolder;
 import io.tidemark.broker.storage.remote.RemoteSizes;
 import io.tidemark.broker.storage.remote.RemoteStore;
+import io.tidemark.config.TierConfig;
 import io.tidemark.model.PartitionId;
+import io.tidemark.model.metadata.BrokerKeys;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.store.Store;
 import java.nio.ByteBuffer;
@@ -48,6 +50,12 @@ final class TierContext {
         this.compactions = new Permits(ports.home(), 1);
         this.memory = new Permits(ports.home(), limits.memoryBytes());
         this.deletions = new Permits(ports.home(), limits.deletions());
+    }
+
+    /** Applies the limits that requests can change. */
+    void configure(ClusterImage newer) {
+        turns.limit(BrokerKeys.number(newer, ports.brokerId(), TierConfig.COPIERS, limits.rounds()));
+        deletions.limit(BrokerKeys.number(newer, ports.brokerId(), TierConfig.DELETERS, limits.deletions()));
     }
 
     long nowMs() {
