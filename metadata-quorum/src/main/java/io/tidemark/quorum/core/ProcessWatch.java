@@ -62,6 +62,7 @@ public final class ProcessWatch {
     static final long SLOW_RETRY_MS = 1_000;
 
     private static final int REFUSALS = 2;
+    private static final String UNCONNECTED = "not connected yet";
     private static final String REFUSES = "refuses connections";
 
     /** A silence that never suffices, milliseconds. */
@@ -128,7 +129,7 @@ public final class ProcessWatch {
     private static final class Watched {
         final BrokerRef broker;
         final Endpoint endpoint;
-        State state = new State.Trying("not connected yet");
+        State state = new State.Trying(UNCONNECTED);
         boolean attemptUnderWay;
         boolean mustAsk;
         /** Null until the broker is heard. */
@@ -164,6 +165,9 @@ public final class ProcessWatch {
     private final long patienceMs;
     private final long tickMs;
     private final Map<Integer, Watched> watched = new TreeMap<>();
+    /** The news since the last step of brokers that are not watched: one may die right after its unfence. */
+    private final Map<Integer, Line> earlyLines = new TreeMap<>();
+
     private MonoTime lastStep;
 
     /**
@@ -182,6 +186,7 @@ public final class ProcessWatch {
     /** This node begins a term as the active controller. Nothing is known of any process yet. */
     public void activate(MonoTime now) {
         watched.clear();
+        earlyLines.clear();
         lastStep = now;
     }
 
@@ -259,12 +264,18 @@ public final class ProcessWatch {
             return !same;
         });
         for (BrokerState broker : image.brokers().values()) {
-            if (!broker.fenced() && broker.interBrokerEndpoint() != null) {
-                watched.computeIfAbsent(
-                        broker.id(),
-                        id -> new Watched(new BrokerRef(id, broker.epoch()), broker.interBrokerEndpoint(), now));
+            if (awaitsWatch(broker)) {
+                Watched one =
+                        new Watched(new BrokerRef(broker.id(), broker.epoch()), broker.interBrokerEndpoint(), now);
+                one.line = earlyLines.get(broker.id());
+                watched.put(broker.id(), one);
             }
         }
+        earlyLines.clear();
+    }
+
+    private boolean awaitsWatch(BrokerState broker) {
+        return !broker.fenced() && broker.interBrokerEndpoint() != null && !watched.containsKey(broker.id());
     }
 
     /** Returns the latest time at which {@link #step} must be called. */
@@ -346,6 +357,7 @@ public final class ProcessWatch {
     public void line(int brokerId, Line line) {
         Watched one = watched.get(brokerId);
         if (one == null) {
+            earlyLines.put(brokerId, line);
             return;
         }
         one.line = line;
@@ -401,9 +413,12 @@ public final class ProcessWatch {
         return now.since(open.asked()) < patienceMs;
     }
 
-    /** Returns the watched brokers whose death only the session timer would notice, by id, each with the reason. */
-    public Map<Integer, String> fastPathOff() {
+    /** Returns the unfenced brokers whose death only the session timer might notice, by id, each with the reason. */
+    public Map<Integer, String> fastPathOff(ClusterImage image) {
         Map<Integer, String> off = new TreeMap<>();
+        image.brokers().values().stream()
+                .filter(this::awaitsWatch)
+                .forEach(broker -> off.put(broker.id(), UNCONNECTED));
         for (Watched one : watched.values()) {
             if (one.state instanceof State.Trying trying) {
                 off.put(one.broker.brokerId(), trying.why());

@@ -214,9 +214,9 @@ public final class CoreDecisions implements DecisionMaker {
     }
 
     @Override
-    public Map<Integer, String> fastPathOff() {
+    public Map<Integer, String> fastPathOff(ClusterImage applied) {
         synchronized (liveness) {
-            return processes.fastPathOff();
+            return processes.fastPathOff(applied);
         }
     }
 

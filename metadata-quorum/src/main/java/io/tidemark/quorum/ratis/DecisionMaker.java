@@ -78,7 +78,7 @@ public interface DecisionMaker {
     default void fullDisks(FullDisks newest) {}
 
     /** Returns the brokers whose death only the session timeout would show, each with the reason. */
-    Map<Integer, String> fastPathOff();
+    Map<Integer, String> fastPathOff(ClusterImage applied);
 
     /**
      * Called when a command from {@link #heartbeat}, {@link #expired}, {@link #duties} or {@link #watch} was answered

@@ -363,7 +363,7 @@ final class MetadataStateMachine extends BaseStateMachine {
                 voidEntries.get(),
                 state.image().digest(),
                 state.image(),
-                leaderId() == nodeId ? decisions.fastPathOff() : Map.of());
+                leaderId() == nodeId ? decisions.fastPathOff(state.image()) : Map.of());
     }
 
     // --- the division around it

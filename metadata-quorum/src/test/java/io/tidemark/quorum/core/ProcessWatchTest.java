@@ -77,7 +77,7 @@ class ProcessWatchTest {
         beat();
         pass(1_000, null);
         assertThat(orders).isEmpty();
-        assertThat(watch.fastPathOff()).isEmpty();
+        assertThat(watch.fastPathOff(c.image)).isEmpty();
     }
 
     @Test
@@ -131,7 +131,17 @@ class ProcessWatchTest {
     void refusalsProveNothingToANewController() {
         happens(Event.REFUSED);
         assertThat(pass(10_000, Event.REFUSED)).as("once a second").hasSize(10).containsOnly(connect(1));
-        assertThat(watch.fastPathOff()).containsEntry(1, "refuses connections");
+        assertThat(watch.fastPathOff(c.image)).containsEntry(1, "refuses connections");
+    }
+
+    @Test
+    void brokerThatDiesBetweenItsUnfenceAndTheNextStepIsFenced() {
+        c.fence(1);
+        watch.step(c.image, now);
+        c.unfence(1);
+        assertThat(watch.fastPathOff(c.image)).containsEntry(1, "not connected yet");
+        watch.line(1, Line.HUNG_UP);
+        assertThat(pass(2 * INTERVAL + TICK, Event.REFUSED)).contains(fence(one));
     }
 
     @Test
@@ -173,7 +183,7 @@ class ProcessWatchTest {
         happens(Event.REFUSED);
         watch.line(1, Line.OPEN);
         beat();
-        assertThat(watch.fastPathOff()).containsEntry(1, "refuses connections, although it sends heartbeats");
+        assertThat(watch.fastPathOff(c.image)).containsEntry(1, "refuses connections, although it sends heartbeats");
         pass(100, Event.REFUSED);
     }
 
@@ -211,7 +221,7 @@ class ProcessWatchTest {
         open();
         happens(Event.CLOSED);
         assertThat(pass(10_000, Event.CONNECTED)).containsExactly(connect(1));
-        assertThat(watch.fastPathOff()).isEmpty();
+        assertThat(watch.fastPathOff(c.image)).isEmpty();
     }
 
     @Test
@@ -230,10 +240,10 @@ class ProcessWatchTest {
         open();
         happens(Event.CLOSED);
         assertThat(pass(999, Event.FAILED)).containsExactly(connect(1));
-        assertThat(watch.fastPathOff()).containsOnlyKeys(1);
+        assertThat(watch.fastPathOff(c.image)).containsOnlyKeys(1);
         assertThat(pass(10_000, Event.FAILED)).as("once a second").hasSize(10).containsOnly(connect(1));
         assertThat(pass(1_000, Event.CONNECTED)).containsExactly(connect(1));
-        assertThat(watch.fastPathOff()).isEmpty();
+        assertThat(watch.fastPathOff(c.image)).isEmpty();
     }
 
     @Test
@@ -244,12 +254,12 @@ class ProcessWatchTest {
             assertThat(pass(INTERVAL - 20, Event.REFUSED)).doesNotContain(fence(one));
             beat();
         }
-        assertThat(watch.fastPathOff()).containsEntry(1, "refuses connections, although it sends heartbeats");
+        assertThat(watch.fastPathOff(c.image)).containsEntry(1, "refuses connections, although it sends heartbeats");
         assertThat(pass(10_000, Event.REFUSED))
                 .as("silent now: the session's matter")
                 .containsOnly(connect(1));
         pass(1_000, Event.CONNECTED);
-        assertThat(watch.fastPathOff()).isEmpty();
+        assertThat(watch.fastPathOff(c.image)).isEmpty();
         happens(Event.CLOSED);
         assertThat(pass(INTERVAL, Event.REFUSED)).as("on again").contains(fence(one));
     }
@@ -262,7 +272,7 @@ class ProcessWatchTest {
             assertThat(pass(INTERVAL / 3, Event.REFUSED)).doesNotContain(fence(one));
             beat();
         }
-        assertThat(watch.fastPathOff()).containsOnlyKeys(1);
+        assertThat(watch.fastPathOff(c.image)).containsOnlyKeys(1);
     }
 
     @Test
@@ -284,7 +294,7 @@ class ProcessWatchTest {
             beat();
             pass(i, Event.REFUSED);
         }
-        assertThat(watch.fastPathOff()).isEmpty();
+        assertThat(watch.fastPathOff(c.image)).isEmpty();
         assertThat(pass(2 * INTERVAL - 4, Event.REFUSED)).doesNotContain(fence(one));
         assertThat(pass(1, Event.REFUSED)).contains(fence(one));
     }
@@ -295,7 +305,7 @@ class ProcessWatchTest {
         happens(Event.CLOSED);
         pass(INTERVAL, Event.REFUSED);
         beat();
-        assertThat(watch.fastPathOff()).containsOnlyKeys(1);
+        assertThat(watch.fastPathOff(c.image)).containsOnlyKeys(1);
         assertThat(pass(5_000, Event.REFUSED)).containsOnly(connect(1));
     }
 

@@ -146,7 +146,7 @@ public class ScriptedDecisions implements DecisionMaker {
     public void connection(long term, BrokerRef broker, ProcessWatch.Event event, MonoTime now) {}
 
     @Override
-    public Map<Integer, String> fastPathOff() {
+    public Map<Integer, String> fastPathOff(ClusterImage applied) {
         return Map.of();
     }
 
