@@ -149,7 +149,7 @@ public final class MirrorHandle {
         Map<TopicPartition, MirrorProgress> rows = new LinkedHashMap<>();
         for (MirrorProgress row : status().partitions()) {
             MirrorView.Topic topic = topics.get(row.topic());
-            if (topic != null && Iterables.get(topic.leaderEpochs(), row.partition(), -1) == row.leaderEpoch()) {
+            if (topic != null && row.isFrom(topic.id(), Iterables.get(topic.leaderEpochs(), row.partition(), -1))) {
                 rows.put(partitionOf(row), row);
             }
         }

@@ -8,6 +8,7 @@ import io.tidemark.broker.security.access.AuditLog;
 import io.tidemark.broker.security.access.Authorization;
 import io.tidemark.broker.security.access.Rights;
 import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.Mirrors;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Optional;
@@ -139,6 +140,11 @@ public final class ApiDispatcher implements CallHandler {
             call.respond(request.getErrorResponse(0, new UnsupportedVersionException("unknown ApiVersions version")));
         } else if (!request.isValid()) {
             call.respond(request.getErrorResponse(0, Errors.INVALID_REQUEST.exception()));
+        } else if (mayFollowSwitch(request.data())) {
+            // Kafka's consumer throws if two brokers answer REBOOTSTRAP_REQUIRED at once, and after a switch all would.
+            // It
+            // also bootstraps again when no broker keeps its connection (M34).
+            call.closeConnection("the client expects another cluster, and must bootstrap again");
         } else if (isMeantForAnother(request.data())) {
             // Kafka's consumer would wait forever on an open connection that was meant for its coordinator.
             call.respondAndClose(request.getErrorResponse(0, Errors.REBOOTSTRAP_REQUIRED.exception()));
@@ -152,6 +158,12 @@ public final class ApiDispatcher implements CallHandler {
             }
             call.respond(request.version() < FEATURE_LEVEL_0_VERSION ? offered.older() : offered.all());
         }
+    }
+
+    private boolean mayFollowSwitch(ApiVersionsRequestData expected) {
+        return expected.clusterId() != null
+                && !expected.clusterId().equals(clusterId)
+                && Mirrors.haveBroughtTopics(image.get());
     }
 
     /** From version 5 on, a client that has metadata names the broker that it expects at this address. */

@@ -257,6 +257,7 @@ public final class MirroredPartition {
                         && mirror.phase() == Mirror.Phase.SWITCHING
                         && mirror.fence().equals(Mirror.SEALED),
                 topic == null ? 0 : topic.caughtUpMs(),
+                topic == null ? 0 : topic.caughtUpEnd(id().partition()),
                 settings.compacted() ? settings.log().compaction().deleteRetentionMs() : CopyTerms.NOT_COMPACTED,
                 topic == null ? MirroredTopic.Finding.none(id().partition()) : topic.finding(id().partition()));
     }
@@ -281,6 +282,7 @@ public final class MirroredPartition {
         }
         return new MirrorProgress(
                 name().topic(),
+                id().topicId().toString(),
                 id().partition(),
                 replica.state().leaderEpoch(),
                 replica.state().copy().mode(),

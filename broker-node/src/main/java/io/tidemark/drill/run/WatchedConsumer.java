@@ -13,7 +13,6 @@ import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.IsolationLevel;
-import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 
@@ -127,7 +126,7 @@ final class WatchedConsumer {
                     consumer.commitAsync();
                 }
             }
-        } catch (KafkaException e) {
+        } catch (RuntimeException e) {
             if (!stopping) {
                 failure = e.toString();
             }

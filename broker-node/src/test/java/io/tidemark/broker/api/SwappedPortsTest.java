@@ -8,9 +8,11 @@ import io.tidemark.broker.net.NetSettings;
 import io.tidemark.broker.net.RawClient;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
+import io.tidemark.model.metadata.CopyState;
 import io.tidemark.model.metadata.Endpoint;
 import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.PartitionState;
+import java.io.EOFException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -70,17 +72,36 @@ class SwappedPortsTest {
 
     @Test
     void connectionIsClosedAfterRebootstrapRequired() throws Exception {
-        ApiVersionsRequestData forAnother = new ApiVersionsRequestData()
-                .setClientSoftwareName("c")
-                .setClientSoftwareVersion("1")
-                .setClusterId(TestApis.CLUSTER_ID)
-                .setNodeId(2);
-        ApiVersionsRequest request = new ApiVersionsRequest(forAnother, (short) 5);
+        ApiVersionsRequest request = meantFor(TestApis.CLUSTER_ID, 2);
         try (TestBroker broker = new TestBroker();
                 RawClient client = new RawClient(broker.port)) {
             assertThat(client.call(request).errorCounts()).containsOnlyKeys(Errors.REBOOTSTRAP_REQUIRED);
             assertThat(client.closedByPeer()).isTrue();
         }
+    }
+
+    @Test
+    void clientOfAMirrorsSourceOnlyLosesItsConnection() throws Exception {
+        try (TestBroker broker = new TestBroker();
+                RawClient client = new RawClient(broker.port)) {
+            broker.quorum.apply(
+                    new MetadataRecord.TopicCreated("t", TOPIC),
+                    new MetadataRecord.PartitionCreated(
+                            PartitionState.created(new PartitionId(TOPIC, 0), List.of(1), List.of(1), 1)),
+                    new MetadataRecord.ModeSet(TOPIC, CopyState.Mode.COPIED, 1));
+            client.send(meantFor("source", 1));
+            assertThatThrownBy(client::receive).isInstanceOf(EOFException.class);
+        }
+    }
+
+    private static ApiVersionsRequest meantFor(String cluster, int broker) {
+        return new ApiVersionsRequest(
+                new ApiVersionsRequestData()
+                        .setClientSoftwareName("c")
+                        .setClientSoftwareVersion("1")
+                        .setClusterId(cluster)
+                        .setNodeId(broker),
+                (short) 5);
     }
 
     /** Acknowledges every write and records which broker received it. */

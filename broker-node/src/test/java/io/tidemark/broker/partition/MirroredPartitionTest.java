@@ -43,6 +43,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -78,6 +79,7 @@ class MirroredPartitionTest {
     private int leaderEpoch = 1_000;
     private PartitionLoop loop;
     private PartitionHost host;
+    private List<Long> caughtUpEnds = List.of();
 
     @BeforeEach
     void emptyCopy() throws IOException {
@@ -127,7 +129,13 @@ class MirroredPartitionTest {
         Mirror.Settings choices = new Mirror.Settings("source", List.of("*"), 0, 1, Map.of(), false);
         image.restoreMirrors(new MetadataRecord.MirrorSet(new Mirror("m", 1, 1, choices, phase, 0, fence, List.of())));
         image.restoreMirrors(new MetadataRecord.TopicMirrored(new MirroredTopic(
-                ID.topicId(), "m", new TopicId(3, 4), ModelSource.BEGIN_MS, List.of(), List.of(findings))));
+                ID.topicId(),
+                "m",
+                new TopicId(3, 4),
+                ModelSource.BEGIN_MS,
+                caughtUpEnds,
+                List.of(),
+                List.of(findings))));
         configs.forEach((key, value) -> image.restore(ConfigResource.topic("t"), key, value));
         source.image = image.build();
         settings = TopicSettings.of(source.image, "t", 1, settings, (key, value) -> {});
@@ -532,6 +540,18 @@ class MirroredPartitionTest {
         assertThat(host.highWatermark()).isEqualTo(end);
         assertThat(host.progress().stopped()).isEqualTo(end < source.end);
         assertThat(host.compaction().wanted()).isEqualTo(settings.compacted());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10, 30", "11, 10"})
+    void copyThatHasLostRecordsStopsWhereTheSourceHasCompactedThem(long onceReached, long end) throws IOException {
+        caughtUpEnds = Collections.nCopies(ID.partition() + 1, onceReached);
+        configure(Mirror.Phase.COPYING, Map.of("cleanup.policy", "compact"));
+        source.append(1, 10);
+        source.append(MemoryRecords.readableRecords(BatchBuilder.empty(10, 20, 1)));
+        copied(1);
+        assertThat(host.highWatermark()).isEqualTo(end);
+        assertThat(host.progress().stopped()).isEqualTo(end < source.end);
     }
 
     /** The bytes belong to the base offset, the length, the leader epoch, the format, and a record. */

@@ -96,6 +96,8 @@ final class MirrorChecks {
         MirroredRecords source = log.source;
         work.saw("switched from " + (work.source instanceof KafkaModel ? "Kafka" : "a twin"), log.toString(), fork);
         source.fencedAt = fork;
+        source.fencedInEpoch =
+                work.source instanceof KafkaModel ? -1 : source.history.state().leaderEpoch();
         if (work.source instanceof KafkaModel kafka
                 ? !kafka.fences(log.topic)
                 : !source.history.state().copy().sealed()) {

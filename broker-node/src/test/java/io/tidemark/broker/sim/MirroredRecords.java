@@ -3,6 +3,8 @@ package io.tidemark.broker.sim;
 import io.tidemark.broker.core.replica.Replica;
 import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.model.metadata.CopyState;
+import io.tidemark.model.metadata.LeaderHistory;
+import io.tidemark.model.metadata.PartitionState;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -32,7 +34,9 @@ final class MirroredRecords {
     long highestEnd;
     /** From a planned switch on, this source must expose no record from that offset on (MI3). */
     long fencedAt = Long.MAX_VALUE;
-    /** The offsets of the records that have passed a leaking fence. */
+    /** The leader epoch of a twin at that switch. */
+    int fencedInEpoch;
+    /** The offsets of the records that have passed a leaking fence, or have returned behind a seal. */
     final Set<Long> leaked = new HashSet<>();
     /** True once records may be lost for which compaction has removed others. */
     boolean mayLackValues;
@@ -138,6 +142,9 @@ final class MirroredRecords {
             return;
         }
         CopyState mode = modes.get(place.epoch);
+        if (place.offset >= fencedAt && hasReturned(place)) {
+            leaked.add(place.offset);
+        }
         if (record.marker() == null && place.offset >= fencedAt && !leaked.contains(place.offset)) {
             throw breach("MI3", "exposes " + record + " after the switch at " + fencedAt);
         } else if (record.marker() != null && mode != null && mode.firstOwnEpoch() > 0) {
@@ -149,6 +156,15 @@ final class MirroredRecords {
                 }
             }
         }
+    }
+
+    /** True if a replica with a longer log has taken the lead since the switch, and brought this record back (B26). */
+    private boolean hasReturned(Place place) {
+        PartitionState state = history.state();
+        return state != null
+                && place.epoch <= fencedInEpoch
+                && state.history().elections().stream()
+                        .anyMatch(one -> one.basis() == LeaderHistory.Basis.LONGER_LOG && one.epoch() > fencedInEpoch);
     }
 
     /** I2, I17: an acknowledged record is exposed at its offset, and only there, also if it was first sent to the source. */

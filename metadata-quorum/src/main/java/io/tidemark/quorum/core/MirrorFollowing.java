@@ -157,11 +157,11 @@ final class MirrorFollowing {
     static void note(MirrorChange change, MirrorOrder.CaughtUp order) {
         // A driver whose clock is ahead must not make a late copy look fresh.
         long timeMs = Math.min(order.timeMs(), change.context.now().ms());
-        for (String name : order.topics()) {
-            change.requireOnce(name);
-            MirroredTopic tie = change.tie(change.topic(name));
+        for (MirrorOrder.Reached reached : order.topics()) {
+            change.requireOnce(reached.topic());
+            MirroredTopic tie = change.tie(change.topic(reached.topic()));
             if (timeMs > tie.caughtUpMs()) {
-                change.set(tie.withCaughtUp(timeMs));
+                change.set(tie.withCaughtUp(timeMs, reached.ends()));
             }
         }
     }

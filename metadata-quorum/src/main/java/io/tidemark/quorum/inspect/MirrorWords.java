@@ -28,6 +28,7 @@ final class MirrorWords {
             fields.put("mirror", tie.topic().mirror());
             fields.put("sourceId", tie.topic().sourceId().toString());
             fields.put("caughtUpMs", tie.topic().caughtUpMs());
+            fields.put("caughtUpEnds", tie.topic().caughtUpEnds());
             fields.put("forks", tie.topic().forks());
             fields.put(
                     "findings",

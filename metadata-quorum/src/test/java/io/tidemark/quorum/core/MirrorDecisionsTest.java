@@ -307,8 +307,9 @@ class MirrorDecisionsTest {
     @Test
     void m20_timeOfCatchingUpNeitherFallsNorRunsAhead() {
         c.wall = new WallTime(70);
-        give(new MirrorOrder.CaughtUp(OLD, version(), List.of("a"), 99));
-        give(new MirrorOrder.CaughtUp(OLD, version(), List.of("a"), 10));
+        give(new MirrorOrder.CaughtUp(OLD, version(), List.of(new MirrorOrder.Reached("a", List.of(8L))), 99));
+        give(new MirrorOrder.CaughtUp(OLD, version(), List.of(new MirrorOrder.Reached("a", List.of(5L))), 10));
+        assertThat(c.image.mirrors().topic(a().id()).caughtUpEnds()).containsExactly(8L);
         assertThat(c.image.mirrors().topic(a().id()).caughtUpMs()).isEqualTo(70);
     }
 

@@ -98,6 +98,7 @@ final class MirrorCodec {
                     .setMirror(tie.topic().mirror())
                     .setSourceId(Protos.of(tie.topic().sourceId()))
                     .setCaughtUpMs(tie.topic().caughtUpMs())
+                    .addAllCaughtUpEnds(tie.topic().caughtUpEnds())
                     .addAllForks(tie.topic().forks())
                     .addAllFindings(of(tie.topic().findings())));
         } else if (record instanceof MetadataRecord.ModeSet set) {
@@ -132,6 +133,7 @@ final class MirrorCodec {
                         tie.getMirror(),
                         Protos.topicId(tie.getSourceId()),
                         tie.getCaughtUpMs(),
+                        tie.getCaughtUpEndsList(),
                         tie.getForksList(),
                         findings(tie.getFindingsList())));
             case MODE ->

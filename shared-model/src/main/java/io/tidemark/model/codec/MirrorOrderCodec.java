@@ -28,7 +28,9 @@ final class MirrorOrderCodec {
                             .setLeaderEpoch(topic.leaderEpoch())
                             .putAllConfigs(topic.configs()));
         } else if (order instanceof MirrorOrder.CaughtUp caughtUp) {
-            out.addAllTopics(caughtUp.topics()).setTimeMs(caughtUp.timeMs());
+            caughtUp.topics()
+                    .forEach(one -> out.addForksBuilder().setTopic(one.topic()).addAllOffsets(one.ends()));
+            out.setTimeMs(caughtUp.timeMs());
         } else if (order instanceof MirrorOrder.Found found) {
             found.topics()
                     .forEach(one -> out.addFindingsBuilder()
@@ -79,7 +81,9 @@ final class MirrorOrderCodec {
         return switch (in.getVerb()) {
             case "Start" -> new MirrorOrder.Start(name, version, MirrorCodec.settings(in.getSettings()));
             case "Follow" -> new MirrorOrder.Follow(name, version, all(in.getSourcesList(), MirrorOrderCodec::source));
-            case "CaughtUp" -> new MirrorOrder.CaughtUp(name, version, topics, in.getTimeMs());
+            case "CaughtUp" ->
+                new MirrorOrder.CaughtUp(
+                        name, version, all(in.getForksList(), MirrorOrderCodec::reached), in.getTimeMs());
             case "Found" -> new MirrorOrder.Found(name, version, all(in.getFindingsList(), MirrorOrderCodec::findings));
             case "Acls" ->
                 new MirrorOrder.Acls(
@@ -114,6 +118,10 @@ final class MirrorOrderCodec {
     private static MirrorOrder.SourceTopic source(MirrorOrderP.SourceTopic in) {
         return new MirrorOrder.SourceTopic(
                 in.getName(), in.getId(), in.getPartitions(), in.getLeaderEpoch(), in.getConfigsMap());
+    }
+
+    private static MirrorOrder.Reached reached(MirrorOrderP.Fork in) {
+        return new MirrorOrder.Reached(in.getTopic(), in.getOffsetsList());
     }
 
     private static MirrorOrder.Fork fork(MirrorOrderP.Fork in) {

@@ -51,7 +51,10 @@ public sealed interface MirrorOrder {
     }
 
     /** Notes that the topics have all records that the source had at that wall-clock time (M20). */
-    record CaughtUp(String name, long version, List<String> topics, long timeMs) implements MirrorOrder {}
+    record CaughtUp(String name, long version, List<Reached> topics, long timeMs) implements MirrorOrder {}
+
+    /** A topic that has caught up, with its {@link MirroredTopic#caughtUpEnds}. */
+    record Reached(String topic, List<Long> ends) {}
 
     /** Notes the losses that leaders have found, for the leaders after them. */
     record Found(String name, long version, List<Findings> topics) implements MirrorOrder {}

@@ -3,6 +3,7 @@ package io.tidemark.model.metadata;
 /**
  * The state of one partition of a mirror, as its leader sees it. Brokers gather these values for the mirror's status.
  *
+ * @param topicId the local id. A broker that lags may still report a former topic of this name, in the same leader epoch
  * @param fork the offset at which the copied batches end; -1 until the switch. Only an upper bound if it equals a log start
  *     offset above 0
  * @param source null unless the partition is being copied
@@ -10,6 +11,7 @@ package io.tidemark.model.metadata;
  */
 public record MirrorProgress(
         String topic,
+        String topicId,
         int partition,
         int leaderEpoch,
         CopyState.Mode mode,
@@ -62,6 +64,11 @@ public record MirrorProgress(
         SOURCE_REPLACED,
         /** The source cannot be reached, or refuses the requests. This says nothing about its log. */
         SOURCE_FAILS
+    }
+
+    /** True if the leader of that topic and leader epoch has made this report. */
+    public boolean isFrom(String id, int epoch) {
+        return topicId.equals(id) && leaderEpoch == epoch;
     }
 
     /** True if the source's log or topic has changed in a way that the copy must not follow. */

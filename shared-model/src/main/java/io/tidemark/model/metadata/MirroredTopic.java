@@ -12,11 +12,18 @@ import java.util.TreeMap;
  * is finished or the topic is deleted. Both topics have the same name.
  *
  * @param caughtUpMs the last wall-clock time at which the copy is known to have had all records, or that of its creation (M20)
+ * @param caughtUpEnds by partition, the offset that a compacted copy had reached by that time; else empty
  * @param forks by partition, the log end offset at the switch; empty until they are known
  * @param findings one for each partition that has any, in their order
  */
 public record MirroredTopic(
-        TopicId id, String mirror, TopicId sourceId, long caughtUpMs, List<Long> forks, List<Finding> findings) {
+        TopicId id,
+        String mirror,
+        TopicId sourceId,
+        long caughtUpMs,
+        List<Long> caughtUpEnds,
+        List<Long> forks,
+        List<Finding> findings) {
     /**
      * The losses that a leader has found in one partition. The next leader could not find them again once the source has
      * deleted those offsets.
@@ -31,12 +38,13 @@ public record MirroredTopic(
     }
 
     public MirroredTopic {
+        caughtUpEnds = List.copyOf(caughtUpEnds);
         forks = List.copyOf(forks);
         findings = List.copyOf(findings);
     }
 
     public MirroredTopic(TopicId id, String mirror, TopicId sourceId, long caughtUpMs, List<Long> forks) {
-        this(id, mirror, sourceId, caughtUpMs, forks, List.of());
+        this(id, mirror, sourceId, caughtUpMs, List.of(), forks, List.of());
     }
 
     public Finding finding(int partition) {
@@ -54,14 +62,18 @@ public record MirroredTopic(
             all.put(one.partition(), new Finding(one.partition(), lost, one.divergedAt()));
         }
         all.values().removeIf(one -> one.equals(Finding.none(one.partition())));
-        return new MirroredTopic(id, mirror, sourceId, caughtUpMs, forks, List.copyOf(all.values()));
+        return new MirroredTopic(id, mirror, sourceId, caughtUpMs, caughtUpEnds, forks, List.copyOf(all.values()));
     }
 
-    public MirroredTopic withCaughtUp(long timeMs) {
-        return new MirroredTopic(id, mirror, sourceId, timeMs, forks, findings);
+    public long caughtUpEnd(int partition) {
+        return partition < caughtUpEnds.size() ? caughtUpEnds.get(partition) : 0;
+    }
+
+    public MirroredTopic withCaughtUp(long timeMs, List<Long> ends) {
+        return new MirroredTopic(id, mirror, sourceId, timeMs, ends, forks, findings);
     }
 
     public MirroredTopic withForks(List<Long> offsets) {
-        return new MirroredTopic(id, mirror, sourceId, caughtUpMs, offsets, findings);
+        return new MirroredTopic(id, mirror, sourceId, caughtUpMs, caughtUpEnds, offsets, findings);
     }
 }

@@ -14,6 +14,7 @@ import io.tidemark.broker.storage.log.TopicSettings;
 import io.tidemark.model.Cut;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ErrorCode;
+import io.tidemark.model.metadata.Mirrors;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.TopicState;
 import io.tidemark.node.MetricSource;
@@ -182,9 +183,7 @@ public final class Groups implements AutoCloseable {
 
     /** True if a mirror has brought topics into this cluster, so that members may come from another one. */
     public boolean mayHaveMovedIn() {
-        return image.get().topics().values().stream()
-                .anyMatch(topic ->
-                        topic.partition(0) != null && topic.partition(0).copy().mirrored());
+        return Mirrors.haveBroughtTopics(image.get());
     }
 
     /** True if no group has been used in this cluster yet. */

@@ -24,6 +24,7 @@ import java.util.stream.Stream;
  */
 final class CatchUpNotes {
     private static final String TOMBSTONES_MS = "delete.retention.ms";
+    private static final String POLICY = "cleanup.policy";
     /** Bounds the writes to the metadata log, whatever a topic's settings are. */
     private static final long SHORTEST_MS = 2_000;
 
@@ -45,11 +46,12 @@ final class CatchUpNotes {
     void note(Round round, Reading reading, Map<PartitionId, MirrorProgress> progress) {
         ClusterImage image = round.local().image();
         Map<String, String> defaults = round.local().topicDefaults();
-        Map<Long, List<String>> reached = new TreeMap<>();
+        Map<Long, List<MirrorOrder.Reached>> reached = new TreeMap<>();
         reading.topics().forEach((name, topic) -> {
             TopicState copy = round.copyOf(name, topic);
             MirroredTopic tie = copy == null ? null : image.mirrors().topic(copy.id());
-            long everyMs = intervalMs(image.configs(ConfigResource.topic(name)), defaults);
+            Map<String, String> own = image.configs(ConfigResource.topic(name));
+            long everyMs = intervalMs(own, defaults);
             // Whole intervals of the clock make all topics due in the same round, so that they share a command.
             if (tie == null
                     || reading.wallMs() / everyMs <= tie.caughtUpMs() / everyMs
@@ -62,14 +64,23 @@ final class CatchUpNotes {
                     .filter(goal -> isReached(goal, copy.id(), progress))
                     .findFirst()
                     .ifPresent(goal -> {
+                        List<Long> ends = isCompacted(own, defaults)
+                                ? goal.ends().stream()
+                                        .map(EpochAndOffset::offset)
+                                        .toList()
+                                : List.of();
                         reached.computeIfAbsent(goal.wallMs(), first -> new ArrayList<>())
-                                .add(name);
+                                .add(new MirrorOrder.Reached(name, ends));
                         goals.remove(copy.id());
                     });
         });
         Mirror mirror = round.mirror();
-        reached.forEach((wallMs, names) ->
-                round.order(names, some -> new MirrorOrder.CaughtUp(mirror.name(), mirror.version(), some, wallMs)));
+        reached.forEach((wallMs, topics) ->
+                round.order(topics, some -> new MirrorOrder.CaughtUp(mirror.name(), mirror.version(), some, wallMs)));
+    }
+
+    private static boolean isCompacted(Map<String, String> own, Map<String, String> defaults) {
+        return own.getOrDefault(POLICY, defaults.getOrDefault(POLICY, "")).contains("compact");
     }
 
     /** A topic that keeps its tombstones only briefly is noted more often, or it would stop although it keeps up. */

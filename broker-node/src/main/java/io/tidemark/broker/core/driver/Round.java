@@ -64,7 +64,7 @@ record Round(LocalCluster local, Mirror mirror) {
         for (MirrorProgress row : rows) {
             TopicState topic = local.image().topic(row.topic());
             PartitionState state = topic == null ? null : topic.partition(row.partition());
-            if (state != null && state.leaderEpoch() == row.leaderEpoch()) {
+            if (state != null && row.isFrom(topic.id().toString(), state.leaderEpoch())) {
                 current.put(state.id(), row);
             }
         }

@@ -248,11 +248,9 @@ public final class MirrorCopy {
                 awaitedUntilMs = nowMs + limits.retryMs();
                 break;
             }
-            if (terms.late(wallMs) && (batch.thinned() || batch.from() > Math.max(end, offset))) {
-                String reason =
-                        "the copy has been behind for longer than delete.retention.ms, and the source has compacted"
-                                + " the records from offset " + end + " on, so deleted keys could stay for ever";
-                stop(new Stop(Cause.LATE, reason, -1, true), nowMs);
+            if ((terms.late(wallMs) || terms.hasLost(end))
+                    && (batch.thinned() || batch.from() > Math.max(end, offset))) {
+                stopAsLate(end, nowMs);
                 break;
             }
             if (batch.from() > end) {
@@ -361,6 +359,14 @@ public final class MirrorCopy {
     }
 
     // ---- stops ----
+
+    private void stopAsLate(long end, long nowMs) {
+        String reason = "the copy has "
+                + (terms.hasLost(end) ? "lost records" : "been behind for longer than delete.retention.ms")
+                + ", and the source has compacted the records from offset " + end
+                + " on, so deleted keys could stay for ever";
+        stop(new Stop(Cause.LATE, reason, -1, true), nowMs);
+    }
 
     private void divergesAt(long offset, long nowMs) {
         // The source's answer rises with its log start offset.

@@ -342,6 +342,20 @@ class DriverTest {
     }
 
     @Test
+    void compactedTopicNotesItsEndsButNotFromAFormerTopicOfItsName() {
+        TopicId id = copy.image().topic("out").id();
+        source.settings = new SourceCluster.Settings(Map.of("cleanup.policy", "compact"), Set.of("cleanup.policy"));
+        source.ends("out", 10);
+        copy.ends.put("out", 10L);
+        copy.formerIds.put("out", new TopicId(7, 7));
+        roundAfter(TIMES.caughtUpMs());
+        assertThat(copy.image().mirrors().topic(id).caughtUpEnds()).isEmpty();
+        copy.formerIds.clear();
+        round();
+        assertThat(copy.image().mirrors().topic(id).caughtUpEnds()).containsOnly(10L);
+    }
+
+    @Test
     void divergenceIsNotedUntilTheSourceContinuesTheLog() {
         TopicId id = copy.image().topic("in").id();
         copy.stops.put("in", new MirrorProgress.Stop(MirrorProgress.Cause.DIVERGED, "lacks", 40, false));

@@ -2,6 +2,7 @@ package io.tidemark.broker.core.driver;
 
 import io.tidemark.broker.core.driver.GroupCommit.Outcome;
 import io.tidemark.model.MonoTime;
+import io.tidemark.model.TopicId;
 import io.tidemark.model.WallTime;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ConfigResource;
@@ -32,6 +33,7 @@ final class ScriptedCopy implements LocalCluster {
     private static final ControllerSettings SETTINGS = new ControllerSettings("copy", 1, 1);
 
     final Map<String, Long> ends = new HashMap<>();
+    final Map<String, TopicId> formerIds = new HashMap<>();
     final Map<String, Long> openAt = new HashMap<>();
     final Map<String, MirrorProgress.Stop> stops = new HashMap<>();
     final Map<String, Long> offsets = new HashMap<>();
@@ -110,6 +112,7 @@ final class ScriptedCopy implements LocalCluster {
         long end = ends.getOrDefault(topic, 0L);
         return new MirrorProgress(
                 topic,
+                formerIds.getOrDefault(topic, state.id().topicId()).toString(),
                 state.id().partition(),
                 state.leaderEpoch(),
                 state.copy().mode(),
