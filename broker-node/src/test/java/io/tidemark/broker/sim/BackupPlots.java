@@ -5,7 +5,7 @@ import io.tidemark.model.metadata.QuorumCommand;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** Plays the sequences of faults that matter to backups and restores, and that are very unlikely by chance. */
+/** Plays the sequences of faults that matter to backups, restores and the tier, and that are very unlikely by chance. */
 record BackupPlots(Simulation sim, Chance chance, QuorumClient quorum) {
     private static final long SECOND = 1_000_000;
 
@@ -15,7 +15,9 @@ record BackupPlots(Simulation sim, Chance chance, QuorumClient quorum) {
         if (state.isr().size() < 3 || state.reassigning() || sim.restoresSnapshots()) {
             return;
         }
-        sim.backups().saw("leader deposed before a cut", state.leader());
+        if (sim.backups() != null) {
+            sim.backups().saw("leader deposed before a cut", state.leader());
+        }
         IntStream.range(Controllers.FIRST_ID, Controllers.FIRST_ID + Controllers.COUNT)
                 .forEach(controller -> {
                     sim.network().cut(controller, state.leader());

@@ -30,6 +30,7 @@ final class Checks implements Controllers.Observer {
             boolean leads,
             boolean paused,
             long logStart,
+            long localStart,
             long firstDirty,
             Settlement settlement,
             long stableOffset,
@@ -162,6 +163,7 @@ final class Checks implements Controllers.Observer {
                 replica.leads(),
                 host.paused(),
                 replica.logStart(),
+                LogContent.localStart(host),
                 host.log().cleaned().firstDirty(),
                 host.log().cleaned().settlement(),
                 host.stableOffset(),
@@ -203,6 +205,9 @@ final class Checks implements Controllers.Observer {
                 }
                 if (sim.backups() != null) {
                     sim.backups().copies.applied(imageBefore, after);
+                }
+                if (sim.tier() != null) {
+                    sim.tier().checks.applied(imageBefore, after);
                 }
                 if (effective) {
                     care.applied(imageBefore, after, entry);

@@ -128,7 +128,7 @@ final class Convergence {
         }
         long start = 0;
         for (int id : state.replicas()) {
-            start = Math.max(start, host(id, state).replica().logStart());
+            start = Math.max(start, LogContent.localStart(host(id, state)));
         }
         List<PartitionHistory.Batch> first = null;
         for (int id : state.replicas()) {

@@ -2,6 +2,7 @@ package io.tidemark.broker.sim;
 
 import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.storage.log.BatchHeader;
+import io.tidemark.broker.storage.log.LogBase;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -15,9 +16,12 @@ final class LogContent {
 
     private final Machine machine;
     final PartitionHost host;
+    /** The offset at which the reading has begun. */
+    final long start;
+
     private final PartitionHistory history;
 
-    /** True if backups will be compared with the records. */
+    /** True if backups or the cold tier will be compared with the records. */
     private final boolean keepsRecords;
 
     /** Null unless the log is compacted. */
@@ -39,10 +43,18 @@ final class LogContent {
                 : sim.transactions().checks().scan(host);
         this.machine = machine;
         this.host = host;
-        this.keepsRecords = sim.backups() != null
+        this.keepsRecords = (sim.backups() != null || sim.tier() != null)
                 && history.mirrored == null
                 && !Topic.isInternal(host.name().topic());
-        this.end = Math.max(host.replica().logStart(), history.copiedTo());
+        this.start = Math.max(localStart(host), history.copiedTo());
+        this.end = start;
+    }
+
+    /** Returns the first offset of a replica that is neither deleted nor left to the cold tier. */
+    static long localStart(PartitionHost host) {
+        return Math.max(
+                host.replica().logStart(),
+                host.log().base().map(LogBase::offset).orElse(0L));
     }
 
     long end() {

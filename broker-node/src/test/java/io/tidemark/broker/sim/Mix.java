@@ -31,6 +31,8 @@ record Mix(boolean slow, boolean transactions, boolean compacted, boolean snapsh
 
     /** From this seed on, a cluster of these ranges mirrors the model of Kafka, or a second cluster ({@link MirrorWork}). */
     static final long MIRRORS_FROM = 13_000_000_000L;
+    /** From this seed on, a cluster of these ranges has a cold tier ({@link TierWork}); some have backups or mirrors too. */
+    static final long TIER_FROM = 14_000_000_000L;
 
     /** The seeds with backups or mirrors take turns in these ranges. Only those with a caretaker restore topics. */
     private static final List<Long> UNDER_BACKUPS =
@@ -39,6 +41,15 @@ record Mix(boolean slow, boolean transactions, boolean compacted, boolean snapsh
     /** Returns the seed itself or, for one with backups or mirrors, the first seed of the range whose features it draws. */
     static long range(long seed) {
         return seed < BACKUPS_FROM ? seed : UNDER_BACKUPS.get((int) ((seed - BACKUPS_FROM) % UNDER_BACKUPS.size()));
+    }
+
+    /** The divisors here and below have no common factor with each other, or with the number of ranges. */
+    static boolean hasMirrors(long seed) {
+        return seed >= MIRRORS_FROM && (seed < TIER_FROM || seed % 9 == 0);
+    }
+
+    static boolean hasBackups(long seed) {
+        return hasMirrors(seed) ? seed % 11 == 0 : seed >= BACKUPS_FROM && (seed < TIER_FROM || seed % 5 == 0);
     }
 
     /** Returns null for the seeds below {@link #FIRST_SEED}. */

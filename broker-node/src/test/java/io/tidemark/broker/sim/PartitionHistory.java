@@ -36,6 +36,10 @@ final class PartitionHistory {
     final CompactionChecks compaction = new CompactionChecks();
     /** Null unless the topic is one that mirrors copy. Each of its offsets then counts as one batch. */
     MirroredRecords mirrored;
+    /** The highest remote end of the cold tier so far. */
+    long uploadedTo;
+    /** Below this offset, a replica of a seed with a cold tier may have compacted its segments. */
+    long compactedLocallyTo;
 
     private final PartitionId id;
     private final Map<Place, Long> written = new HashMap<>();
@@ -61,8 +65,10 @@ final class PartitionHistory {
     /** Producers that send a batch only after the one before was exposed. */
     private final Set<Long> lossless = new HashSet<>();
 
-    /** The records of each batch as it was written; empty unless the seed has backups. */
+    /** The records of each batch as it was written; empty unless the seed has backups or a cold tier. */
     private final Map<Batch, List<StoredRecord>> records = new HashMap<>();
+    /** The sizes of the same batches. */
+    private final Map<Batch, Integer> sizes = new HashMap<>();
 
     /** The records of the backup with which the log begins; null unless a restore has created the partition. */
     private List<StoredRecord> copied;
@@ -107,14 +113,38 @@ final class PartitionHistory {
 
     /** Receives each batch of each replica. The first to have a batch is its leader, so compaction has not seen it. */
     void stored(Batch batch, ByteBuffer bytes) {
+        sizes.putIfAbsent(batch, bytes.remaining());
         records.computeIfAbsent(batch, first -> StoredRecord.of(bytes));
+    }
+
+    /** Returns the size of all batches that any replica has had from that offset on. */
+    long bytesWrittenFrom(long offset) {
+        return sizes.entrySet().stream()
+                .filter(size -> size.getKey().next() > offset)
+                .mapToLong(Map.Entry::getValue)
+                .sum();
+    }
+
+    /** Returns the offset below which a log may differ from {@link #records}: deleted records are not reconciled after a loss. */
+    long comparableFrom() {
+        return mirrored != null ? mirrored.floor() : losses > 0 ? deletedBelow : 0;
+    }
+
+    /** True if records may be lost for which compaction of the segments has removed others. */
+    boolean mayLackValues() {
+        return (losses > 0 && compactedLocallyTo > 0)
+                || compaction.hadIncompleteLeader()
+                || (mirrored != null && mirrored.mayLackValues);
     }
 
     /** Returns the copied and the exposed records in [from, to), as they were written. */
     List<StoredRecord> records(long from, long to) {
+        if (mirrored != null) {
+            return mirrored.records(from, to);
+        }
         List<StoredRecord> all = new ArrayList<>(isCopy() ? copied : List.of());
         // An unclean leader whose empty log starts inside a batch writes the rest of its offsets anew.
-        exposed.headMap(to)
+        exposed.subMap(Math.min(to, Objects.requireNonNullElse(exposed.floorKey(from), from)), to)
                 .forEach((base, batch) -> all.addAll(StoredRecord.within(
                         records.get(batch), from, Objects.requireNonNullElse(exposed.higherKey(base), to))));
         return StoredRecord.within(all, from, to);

@@ -53,6 +53,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
@@ -92,6 +93,8 @@ public final class Process {
     private SimCuts cuts;
     /** Null unless the seed has mirrors. */
     private SimMirrors mirrors;
+    /** Null unless the seed has a cold tier. */
+    private SimTier tier;
 
     private long connections;
     private List<OpenedLog> recovered;
@@ -391,6 +394,9 @@ public final class Process {
         if (sim.mirrors() != null) {
             mirrors = new SimMirrors(sim, this, loops, quorum, chance.fork());
         }
+        if (sim.tier() != null) {
+            tier = new SimTier(sim, this, partitions, quorum, chance.fork());
+        }
         if (drives != null) {
             drives.keep(quorum, partitions, chance);
         }
@@ -464,6 +470,9 @@ public final class Process {
                         : () -> drives.write(one -> one.files().checkpointRecoveryPoints()));
         every(Controllers.HEARTBEAT_MS, this::checkLease);
         every(RETENTION_MS, this::applyRetention);
+        if (tier != null) {
+            every(SimTier.TICK_MS, tier::tick);
+        }
         if (sim.compacts() || coordinators != null) {
             Cleaner cleaner = new Cleaner(new SimCleanerHost(sim, this, chance, 20_000), new DiskRoom(0), chance::bits);
             every(
@@ -523,6 +532,9 @@ public final class Process {
                 drives.keeper.onImage(image);
             }
             publishToCoordinators();
+            if (tier != null) {
+                tier.published(image);
+            }
             if (mirrors != null) {
                 mirrors.published(image);
             }
@@ -643,10 +655,13 @@ public final class Process {
     private void applyRetention() {
         for (PartitionLoop loop : loops()) {
             loop.post(() -> List.copyOf(loop.hosts()).forEach(host -> {
-                if (sim.profile().log().retention().bytes() >= 0) {
+                // With a cold tier, the checks judge each deletion.
+                boolean judged =
+                        sim.tier() != null && !Topic.isInternal(host.name().topic());
+                if (!judged && sim.profile().log().retention().bytes() >= 0) {
                     sim.checks().history(host.id()).mayDelete(host.highWatermark());
                 }
-                host.upkeep().applyRetention(SegmentLog.NO_CLOCK);
+                host.upkeep().applyRetention(judged ? sim.wallMs() : SegmentLog.NO_CLOCK);
             }));
         }
     }

@@ -8,6 +8,7 @@ import io.tidemark.model.EpochAndOffset;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.PartitionState;
+import io.tidemark.model.metadata.TierPointer;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import org.apache.kafka.common.internals.Topic;
 
 /** Checks every replica after every turn of its loop: R1.4, I1, I3, I4, I6 to I10, I13, I14, R2.41. */
 final class ReplicaChecks {
@@ -94,6 +96,9 @@ final class ReplicaChecks {
                 && state.partitionEpoch() < before.state().partitionEpoch()) {
             throw new Violation("I6", describe(process, host) + " after " + before.state());
         }
+        if (sim.tier() != null && !Topic.isInternal(host.name().topic())) {
+            sim.tier().replicas.seen(process.id(), host, history);
+        }
         if (history.isCopy() && !sim.backups().copies.isFilled(process.machine(), host, history)) {
             known.remove(new Place(process.id(), host.id()));
             history.compaction.settles(process.id(), host, history);
@@ -171,7 +176,19 @@ final class ReplicaChecks {
         boolean goesOn = earlier != null
                 && earlier.process == process
                 && replica.logEnd() >= earlier.content.end()
-                && replica.logStart() <= earlier.content.end();
+                && LogContent.localStart(host) <= earlier.content.end()
+                && !startedOver(earlier, host);
+        if (sim.tier() != null
+                && earlier != null
+                && LogContent.localStart(host) > Math.max(replica.logStart(), earlier.content.end())) {
+            boolean elected = replica.state() != null && replica.state().leader() == process.id();
+            sim.tier()
+                    .saw(
+                            elected ? "leader starts over" : "follower starts over",
+                            process.id(),
+                            host.id(),
+                            replica.logEnd());
+        }
         if (earlier != null && replica.logEnd() < earlier.content.end()) {
             checks.restores().truncated(process.id(), host);
         }
@@ -193,6 +210,13 @@ final class ReplicaChecks {
         return one;
     }
 
+    /** True if the log has a new base at its former end: it may have replaced its records by those of the store. */
+    private static boolean startedOver(Known earlier, PartitionHost host) {
+        return host.log().base().isPresent()
+                && earlier.content.start < earlier.content.end()
+                && LogContent.localStart(host) == earlier.content.end();
+    }
+
     private Known anew(Process process, PartitionHost host, Replica replica, Known earlier) {
         Known one = new Known(process, new LogContent(sim, process.machine(), host));
         if (earlier != null && earlier.process == process) {
@@ -206,7 +230,7 @@ final class ReplicaChecks {
     /** R5.34: after a recovery or truncation, every batch that the producer state names is in the log. */
     private void remembered(long producer, ProducerState.Batch batch, PartitionHost host, Known one) {
         long first =
-                Math.max(host.replica().logStart(), checks.history(host.id()).copiedTo());
+                Math.max(LogContent.localStart(host), checks.history(host.id()).copiedTo());
         if (batch.firstOffset() < first || batch.lastOffset() >= one.content.end()) {
             return;
         }
@@ -280,7 +304,7 @@ final class ReplicaChecks {
             throw new Violation("I7", describe(process, host) + ": broker " + other + " has led in that epoch");
         }
         if (replica.state().recovering() && epoch > history.leaderEpoch()) {
-            long common = common(one, replica.logStart(), history);
+            long common = common(one, LogContent.localStart(one.content.host), history);
             // Do this even if nothing is missing so far: a former leader may not know of the election yet, and expose
             // more.
             sim.trace().note("records given up", host.id().partition(), common, history.end());
@@ -297,6 +321,12 @@ final class ReplicaChecks {
             one.exposedTo = Math.min(one.exposedTo, history.end());
         }
         if (epoch > history.leaderEpoch()) {
+            TierPointer pointer = host.pointer();
+            long common = pointer.isEmpty() ? Long.MAX_VALUE : common(one, LogContent.localStart(host), history);
+            if (common < pointer.remoteEnd()) {
+                throw new Violation(
+                        "H8", describe(process, host) + " has the records only up to " + common + " of " + pointer);
+            }
             history.led(process, epoch, LeaderProbe.storedLogStart(replica));
             hasAll(describe(process, host), one, replica, history);
         }
@@ -341,7 +371,7 @@ final class ReplicaChecks {
             return;
         }
         if (checks.restores().mayLack(one.process.id(), history.id())) {
-            long common = common(one, replica.logStart(), history);
+            long common = common(one, LogContent.localStart(one.content.host), history);
             if (common < history.end()) {
                 checks.restores()
                         .shortLeader(new MissingRecords(history, one.process.id(), common), history, complete(history));

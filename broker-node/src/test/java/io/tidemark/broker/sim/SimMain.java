@@ -63,6 +63,7 @@ public final class SimMain {
         Multiset<String> care = TreeMultiset.create();
         Multiset<String> backups = TreeMultiset.create();
         Multiset<String> mirrors = TreeMultiset.create();
+        Multiset<String> tier = TreeMultiset.create();
         List<Long> failed = new ArrayList<>();
         for (long seed = first; minutes > 0 ? minutes(start) < minutes : done < count; seed++) {
             Simulation simulation = errors.watch(seed);
@@ -74,6 +75,9 @@ public final class SimMain {
             }
             if (simulation.mirrors() != null) {
                 mirrors.addAll(simulation.mirrors().seen.elementSet());
+            }
+            if (simulation.tier() != null) {
+                tier.addAll(simulation.tier().seen);
             }
             done++;
             restored += simulation.checks().restores().restored;
@@ -117,6 +121,9 @@ public final class SimMain {
         }
         if (!mirrors.isEmpty()) {
             System.out.println("seeds with mirrors: " + mirrors);
+        }
+        if (!tier.isEmpty()) {
+            System.out.println("seeds with a cold tier: " + tier);
         }
         if (restored > 0) {
             System.out.printf(

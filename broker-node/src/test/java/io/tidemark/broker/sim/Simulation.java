@@ -35,9 +35,6 @@ final class Simulation {
     /** A consumer may first have to find the leader and the log start. */
     private static final long SERVED_WITHIN = 10 * SECOND;
 
-    /** One of this many seeds with mirrors has backups too. */
-    private static final int BACKUPS_UNDER_MIRRORS = 11;
-
     private static final int FIRST_CLIENT = 201;
     /** Ids of the clients of topics that are created later; the operator uses the numbers between. */
     private static final int FIRST_LATER_CLIENT = 301;
@@ -136,6 +133,8 @@ final class Simulation {
     private final BackupWork backups;
     /** Null unless the seed has mirrors. Twins share it. */
     private final MirrorWork mirrors;
+    /** Null unless the seed has a cold tier. */
+    private final TierWork tier;
     /** This cluster, and the twin that it runs. */
     private final List<Simulation> clusters = new ArrayList<>(List.of(this));
 
@@ -171,9 +170,10 @@ final class Simulation {
         this.queue = first == null ? new EventQueue() : first.queue;
         this.trace = first == null ? new Trace(queue) : first.trace.of("twin: ");
         this.clusterId = first == null ? "sim" : "twin";
-        boolean mirrored = seed >= Mix.MIRRORS_FROM;
+        boolean mirrored = Mix.hasMirrors(seed);
+        boolean tiered = first == null ? seed >= Mix.TIER_FROM : first.tier != null;
         boolean copies = seed >= Mix.BACKUPS_FROM;
-        boolean backsUp = mirrored ? first == null && seed % BACKUPS_UNDER_MIRRORS == 0 : copies;
+        boolean backsUp = first == null && Mix.hasBackups(seed);
         this.mix = mirrored ? Mix.of(seed).underMirrors() : Mix.of(seed);
         this.trial = trial;
         this.chance = new Chance(seed * 0x9E3779B97F4A7C15L + 1);
@@ -191,10 +191,10 @@ final class Simulation {
         Chance removal = new Chance(seed * 0xA24BAED4963EE407L).fork();
         this.settlesFrom = seed < Mix.SETTLED_FROM && removal.oneIn(3) ? removal.delay(1, 2 * healAt) : 0;
         long deleteRetentionMs = removal.oneIn(3) ? 0 : removal.between(1, 3_000);
-        Profile drawn = Profile.of(chance.fork(), compacts() || decays(), deleteRetentionMs);
+        Profile drawn = Profile.of(chance.fork(), compacts() || decays() || tiered, deleteRetentionMs);
         if (mix != null) {
             drawn = mix.adapt(tended() ? drawn.withSpareBroker() : drawn, chance.fork());
-            drawn = mirrored ? drawn.underMirrors() : backsUp ? drawn.withTwoPartitions() : drawn;
+            drawn = mirrored ? drawn.underMirrors() : copies ? drawn.withTwoPartitions() : drawn;
         } else {
             drawn = slows() ? drawn.calmer(seed % 2 == 1) : brief() ? drawn.smaller() : drawn;
         }
@@ -209,6 +209,7 @@ final class Simulation {
         this.operator = new Operator(this, chance.fork());
         this.backups = backsUp ? new BackupWork(this, chance.fork()) : null;
         this.mirrors = first != null ? first.mirrors : mirrored ? new MirrorWork(this, chance.fork()) : null;
+        this.tier = tiered ? new TierWork(this, chance.fork()) : null;
         if (mirrored && first == null && seed % 2 == 1) {
             clusters.add(new Simulation(twinSeed(), null, change, this));
         }
@@ -231,6 +232,11 @@ final class Simulation {
     /** Returns null unless the seed has mirrors. */
     MirrorWork mirrors() {
         return mirrors;
+    }
+
+    /** Returns null unless the seed has a cold tier. */
+    TierWork tier() {
+        return tier;
     }
 
     /** True if topics may change their names. */
@@ -491,6 +497,9 @@ final class Simulation {
         if (backups != null) {
             backups.begin();
         }
+        if (tier != null) {
+            tier.begin();
+        }
     }
 
     private void stopClients() {
@@ -502,6 +511,7 @@ final class Simulation {
     private void checkAtRest() {
         if (checks.breach() == null) {
             List<Process> atRest = processes();
+            checkTier();
             checkReaders();
             checkTransactions();
             if (!processes().equals(atRest)) {
@@ -575,6 +585,7 @@ final class Simulation {
             } else {
                 missing = convergence.missing();
             }
+            missing = missing == null && tier != null ? tier.unfinished() : missing;
             hanging = missing == null && transactions != null ? transactions.hanging() : null;
             if (missing == null && hanging == null) {
                 restMicros = queue.now() - healAt;
@@ -584,6 +595,21 @@ final class Simulation {
         if (checks.breach() == null) {
             checks.breached(
                     missing == null ? new Violation("none hangs", hanging) : new Violation("comes to rest", missing));
+        }
+    }
+
+    /** Every replica serves all records within retention, from whichever tier has them. */
+    private void checkTier() {
+        if (tier == null) {
+            return;
+        }
+        tier.checkAtRest();
+        long by = queue.now() + SERVED_WITHIN;
+        while (checks.breach() == null && !tier.reading().isEmpty()) {
+            if (queue.now() >= by) {
+                throw new Violation("readable", tier.reading() + " cannot read to the end");
+            }
+            until(queue.now() + LOOK_EVERY);
         }
     }
 

@@ -2,6 +2,7 @@ package io.tidemark.broker.sim;
 
 import com.google.common.collect.Lists;
 import io.tidemark.broker.partition.PartitionHost;
+import io.tidemark.model.metadata.TierPointer;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -47,8 +48,20 @@ record StoredRecord(
         return records;
     }
 
-    /** Reads the files of a replica. */
+    /** Reads the files of a replica, and the records of the cold tier below them. */
     static List<StoredRecord> of(Machine machine, PartitionHost host) {
+        TierPointer pointer = host.pointer();
+        if (pointer.isEmpty()) {
+            return ofSegments(machine, host);
+        }
+        long localStart = Math.max(LogContent.localStart(host), pointer.localStart());
+        List<StoredRecord> both = new ArrayList<>(
+                machine.sim().tier().checks.content(host.id(), pointer).records(0, localStart));
+        both.addAll(within(ofSegments(machine, host), localStart, Long.MAX_VALUE));
+        return both;
+    }
+
+    private static List<StoredRecord> ofSegments(Machine machine, PartitionHost host) {
         Path folder = machine.folder(host);
         return machine.names(folder).stream()
                 .filter(name -> name.endsWith(".log"))
