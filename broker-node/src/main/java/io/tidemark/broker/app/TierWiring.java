@@ -6,6 +6,8 @@ import io.tidemark.broker.core.tier.TierFigures;
 import io.tidemark.broker.core.tier.TierLimits;
 import io.tidemark.broker.health.ClockWatch;
 import io.tidemark.broker.partition.loop.Partitions;
+import io.tidemark.broker.partition.remote.ReadLimits;
+import io.tidemark.broker.partition.remote.RemoteCache;
 import io.tidemark.broker.partition.tier.Tier;
 import io.tidemark.broker.storage.directory.Removal;
 import io.tidemark.broker.storage.log.SegmentLog;
@@ -38,6 +40,7 @@ final class TierWiring implements Part {
     private final PooledStore store;
     private final TierLimits limits;
     private final Tier tier;
+    private final RemoteCache cache;
 
     TierWiring(BrokerContext broker, String url, Partitions partitions, QuorumPort quorum, ClockWatch clocks) {
         this.broker = broker;
@@ -75,6 +78,10 @@ final class TierWiring implements Part {
                 new SecureRandom()::nextLong,
                 new TopicConfigs(broker.id(), broker.config().shown().given())::defaults);
         this.tier = new Tier(ports, limits, new RemoteSizes(objectBytes, usual.blockBytes(), usual.manifestObjects()));
+        ReadLimits reads = ReadLimits.standard(config.cacheBytes(), heapBytes, config.readerMaxPendingTasks());
+        this.cache = new RemoteCache(
+                store, ports.clusterId(), reads, () -> MonoClock.SYSTEM.now().ms());
+        partitions.loops().forEach(loop -> loop.cache(cache));
     }
 
     private void resize(Lane lane, ClusterImage image, String key, int ofFile) {
@@ -89,6 +96,7 @@ final class TierWiring implements Part {
     @Override
     public void start() {
         home.scheduleWithFixedDelay(tier::tick, 0, limits.tickMs(), TimeUnit.MILLISECONDS);
+        home.scheduleWithFixedDelay(cache::expire, TICK_MS, TICK_MS, TimeUnit.MILLISECONDS);
     }
 
     @Override
@@ -98,6 +106,13 @@ final class TierWiring implements Part {
         resize(Lane.DELETE, image, TierConfig.DELETERS, config.expirationThreads());
         resize(Lane.READ, image, TierConfig.READERS, config.readerThreads());
         tier.onImage(image);
+        cache.configure(
+                BrokerKeys.number(image, broker.id(), TierConfig.FETCH_RATE, config.fetchBytesPerSecond()),
+                BrokerKeys.number(image, broker.id(), TierConfig.LIST_OFFSETS_TIMEOUT, config.listOffsetsTimeoutMs()));
+    }
+
+    RemoteCache.Figures readFigures() {
+        return cache.figures();
     }
 
     TierFigures figures() {

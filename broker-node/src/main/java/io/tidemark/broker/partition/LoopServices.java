@@ -5,7 +5,6 @@ import io.tidemark.broker.partition.remote.RemoteCache;
 import io.tidemark.broker.partition.traffic.Tally;
 import io.tidemark.broker.storage.directory.LogDirectory;
 import io.tidemark.broker.storage.log.LogName;
-import io.tidemark.broker.storage.remote.RemoteStore;
 import io.tidemark.model.MonoTime;
 import io.tidemark.model.PartitionId;
 import java.util.concurrent.Executor;
@@ -68,9 +67,6 @@ public interface LoopServices {
 
     /** Returns null if this loop cannot copy from other clusters. */
     Sources sources();
-
-    /** Returns the store of the tier; null if this broker has none. */
-    RemoteStore store();
 
     /** Returns the cache for cold reads; null if this broker has no store. */
     RemoteCache cache();

@@ -11,7 +11,17 @@ public final class ReadAhead {
     private static final int MOST_RUNS = 32;
 
     /** The {@code bytes} behind a block are loaded, in calls of about {@code getBytes}. */
-    public record Window(long bytes, long getBytes) {}
+    public record Window(long bytes, long getBytes) {
+        /** True if a call may begin that many bytes ahead of the reader. */
+        public boolean allowsCallAt(long distance) {
+            return distance + getBytes <= bytes;
+        }
+
+        /** True if a call of that size takes no more blocks. A short rest of an object is not worth a call of its own. */
+        public boolean endsCall(long size, long rest) {
+            return size >= getBytes && rest > getBytes / 2;
+        }
+    }
 
     private final Window largest;
 

@@ -18,7 +18,6 @@ import io.tidemark.broker.storage.directory.Removal;
 import io.tidemark.broker.storage.log.LogName;
 import io.tidemark.broker.storage.log.OpenedLog;
 import io.tidemark.broker.storage.log.TopicSettings;
-import io.tidemark.broker.storage.remote.RemoteStore;
 import io.tidemark.model.MonoTime;
 import io.tidemark.model.PartitionId;
 import io.tidemark.node.MonoClock;
@@ -138,7 +137,6 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
     private LoopWatch stalls = LoopWatch.none();
     private volatile TransactionLinks transactions;
     private volatile Sources sources;
-    private volatile RemoteStore store;
     private volatile RemoteCache cache;
     private volatile Waker waker = new ByHand();
     private volatile Thread thread;
@@ -193,16 +191,6 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
     @Override
     public Sources sources() {
         return sources;
-    }
-
-    /** Must be called before a tiered partition receives metadata. May be called on any thread. */
-    public void store(RemoteStore ofTier) {
-        this.store = ofTier;
-    }
-
-    @Override
-    public RemoteStore store() {
-        return store;
     }
 
     /** Must be called before the first cold read. May be called on any thread. */

@@ -165,20 +165,31 @@ public final class RemoteCache {
                 moves ? Math.max(1, limits.retryMs() / POLLS) : limits.retryMs());
     }
 
+    /** Returns a footer that no reader needs yet; null if it is missing, and then loads it unless that could delay a reader. */
+    @SuppressWarnings("unchecked")
+    synchronized <T> T getAhead(Piece<T> footer) {
+        T value = (T) indexes.use(footer.key(), clockMs.getAsLong());
+        if (value == null && !loads.containsKey(footer.key())) {
+            loadAhead(List.of(footer));
+        }
+        return value;
+    }
+
     /** True if the block is in memory, or a reader has asked for it. */
     synchronized boolean has(Piece<?> block) {
         return blocks.has(block.key()) || loads.containsKey(block.key());
     }
 
-    /** Loads neighbouring blocks that it does not have with one call. Returns false if that could delay a waiting reader. */
+    /** Loads neighbouring pieces that it does not have with one call. Returns false if that could delay a waiting reader. */
     synchronized boolean loadAhead(List<? extends Piece<?>> run) {
         long nowMs = clockMs.getAsLong();
+        Shelf shelf = shelfOf(run.get(0));
         if (underWay > limits.mostGets() / 2
                 || !quota.open(nowMs)
-                || !blocks.shrinkTo(blocks.capacity * 3 / 4 - roomFor(run), nowMs)) {
+                || !shelf.shrinkTo(shelf.capacity * 3 / 4 - roomFor(run), nowMs)) {
             return false;
         }
-        run.forEach(block -> loadOf(block, true, nowMs));
+        run.forEach(piece -> loadOf(piece, piece.isBlock(), nowMs));
         start(List.copyOf(run), nowMs);
         return true;
     }

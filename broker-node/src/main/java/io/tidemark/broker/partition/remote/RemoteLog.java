@@ -29,6 +29,7 @@ import java.util.stream.Stream;
 public final class RemoteLog {
     private static final long ANY_TIME = Long.MIN_VALUE;
     private static final long UNREADABLE_RETRY_MS = 1_000;
+    private static final int MOST_OBJECTS_AHEAD = 32;
 
     /** A block with the object that holds it. */
     public record Place(RemoteObject object, Footer footer, Footer.Block block) {}
@@ -68,7 +69,7 @@ public final class RemoteLog {
         Footer.Block block = place.block;
         ReadResult result;
         try {
-            result = cache.get(pieceOf(place), query.forClient, wake)
+            result = cache.get(pieceOf(place.object, place.block), query.forClient, wake)
                     .read(query.offset, query.bound, query.maxBytes, query.atLeastOne, query.skipEmpty);
         } catch (IOException e) {
             throw problemIn(place, e);
@@ -83,48 +84,72 @@ public final class RemoteLog {
         if (!query.forClient || next == block.end() && result instanceof ReadResult.Slice) {
             finished(place);
         }
-        if (query.forClient && next == block.end()) {
-            readAhead(next, localStart, ahead.finished(block.first(), next, block.bytes()));
+        if (query.forClient && next == block.end() && next < localStart) {
+            readAhead(place, localStart, ahead.finished(block.first(), next, block.bytes()));
         }
         return new Batches(result, place.footer.aborted(query.offset, next));
     }
 
-    /** Starts a call for each run of missing blocks that fits into the window. */
-    private void readAhead(long from, long to, ReadAhead.Window window) {
-        List<Piece<CachedBlock>> run = new ArrayList<>();
-        long passed = 0;
-        long runBytes = 0;
-        try {
-            for (long offset = from; offset < to && passed + window.getBytes() <= window.bytes(); ) {
-                Place place = holding(offset);
-                Piece<CachedBlock> piece = pieceOf(place);
-                offset = place.block.end();
-                runBytes += piece.bytes();
-                boolean missing = !cache.has(piece);
-                if (missing) {
-                    run.add(piece);
-                }
-                if (!missing || runBytes >= window.getBytes() || offset >= Math.min(to, place.object.end())) {
-                    if (!run.isEmpty() && !cache.loadAhead(run)) {
-                        return;
-                    }
-                    run.clear();
-                    passed += runBytes;
-                    runBytes = 0;
-                }
+    /** Loads the blocks in the window. Footers are loaded twice as far, so that the blocks need not wait for them. */
+    private void readAhead(Place behind, long to, ReadAhead.Window window) {
+        RemoteObject object = behind.object;
+        long start = -(long) (behind.block.position() + behind.block.bytes());
+        for (int i = 0; object != null && i < MOST_OBJECTS_AHEAD; i++) {
+            Footer footer = cache.getAhead(footerPiece(object));
+            if (footer != null && !loadBlocks(object, within(footer.blocks(), behind.block.end(), to), start, window)) {
+                return;
             }
+            start += object.bytes();
+            object = start < 2 * window.bytes() && object.end() < to ? objectAt(object.end()) : null;
+        }
+    }
+
+    /**
+     * Starts a call for each run of missing blocks that fits into the window. Returns false if the cache refuses one.
+     *
+     * @param start the bytes from the reader to the start of the object
+     */
+    private boolean loadBlocks(RemoteObject object, List<Footer.Block> blocks, long start, ReadAhead.Window window) {
+        List<Piece<CachedBlock>> run = new ArrayList<>();
+        for (Footer.Block block : blocks) {
+            Piece<CachedBlock> piece = pieceOf(object, block);
+            boolean missing = !cache.has(piece);
+            if (!run.isEmpty()
+                    && (!missing
+                            || window.endsCall(
+                                    block.position() - run.get(0).key().position(),
+                                    object.bytes() - block.position()))) {
+                if (!cache.loadAhead(run)) {
+                    return false;
+                }
+                run.clear();
+            }
+            if (run.isEmpty() && !window.allowsCallAt(start + block.position())) {
+                return true;
+            } else if (missing) {
+                run.add(piece);
+            }
+        }
+        return run.isEmpty() || cache.loadAhead(run);
+    }
+
+    /** Returns null while the object's page is loaded. */
+    private RemoteObject objectAt(long offset) {
+        try {
+            Span span = Span.holding(root(offset + 1), offset);
+            return (RemoteObject) (span instanceof Page.Ref ? Span.holding(partsOf(span), offset) : span);
         } catch (NotLoaded e) {
-            // The next footer is on its way, and the next read goes on from there.
+            return null;
         }
     }
 
     /** Returns the block for a search. The caller then calls {@link #finished}. */
     public CachedBlock load(Place place) throws NotLoaded {
-        return cache.get(pieceOf(place), false, wake);
+        return cache.get(pieceOf(place.object, place.block), false, wake);
     }
 
     public void finished(Place place) {
-        cache.finished(pieceOf(place));
+        cache.finished(pieceOf(place.object, place.block));
     }
 
     /** Explains why a block could not be read from memory: the cache has just dropped it, or it was uploaded damaged. */
@@ -202,7 +227,7 @@ public final class RemoteLog {
         } else if (name == null || current.remoteEnd() < to) {
             throw unreadable("the metadata does not lead to it; if this lasts, run 'tidemark tier status'");
         }
-        return index(name, 0, Piece.WHOLE, bytes -> {
+        return whole(name, bytes -> {
             Manifest manifest = Manifest.read(name, bytes);
             return Stream.<Span>concat(manifest.pages().stream(), manifest.objects().stream())
                     .toList();
@@ -215,22 +240,28 @@ public final class RemoteLog {
 
     private List<? extends Span> partsOf(Span span) throws NotLoaded {
         return span instanceof Page.Ref page
-                ? index(page.name(), 0, Piece.WHOLE, bytes -> Page.read(page, bytes))
-                        .objects()
+                ? whole(page.name(), bytes -> Page.read(page, bytes)).objects()
                 : footerOf((RemoteObject) span).blocks();
     }
 
     private Footer footerOf(RemoteObject object) throws NotLoaded {
-        return index(object.name(), object.bytes(), object.footerBytes(), bytes -> Footer.read(object, bytes));
+        return cache.get(footerPiece(object), false, wake);
     }
 
-    private <T> T index(RemoteName file, int position, int bytes, Piece.Decoder<T> decoder) throws NotLoaded {
-        return cache.get(new Piece<>(new Piece.Key(id, file, position), bytes, false, decoder), false, wake);
+    private Piece<Footer> footerPiece(RemoteObject object) {
+        return new Piece<>(
+                new Piece.Key(id, object.name(), object.bytes()),
+                object.footerBytes(),
+                false,
+                bytes -> Footer.read(object, bytes));
     }
 
-    private Piece<CachedBlock> pieceOf(Place place) {
-        Footer.Block block = place.block;
-        RemoteName file = place.object.name();
+    private <T> T whole(RemoteName file, Piece.Decoder<T> decoder) throws NotLoaded {
+        return cache.get(new Piece<>(new Piece.Key(id, file, 0), Piece.WHOLE, false, decoder), false, wake);
+    }
+
+    private Piece<CachedBlock> pieceOf(RemoteObject object, Footer.Block block) {
+        RemoteName file = object.name();
         return new Piece<>(new Piece.Key(id, file, block.position()), block.bytes(), true, bytes -> {
             block.check(file, bytes);
             return new CachedBlock(block.first(), block.end(), bytes);

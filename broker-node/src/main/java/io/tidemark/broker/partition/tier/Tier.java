@@ -62,7 +62,6 @@ public final class Tier {
         this.tier = new TierContext(ports, limits, sizes);
         this.leftovers = new Leftovers(tier);
         this.tickedMs = tier.nowMs();
-        ports.partitions().loops().forEach(loop -> loop.store(ports.store()));
     }
 
     /** Receives each image, after the partitions. The next tick acts on it. */
