@@ -1,0 +1,75 @@
+package io.tidemark.broker.app;
+
+import io.tidemark.config.TierConfig;
+import io.tidemark.store.MemoryStore;
+import io.tidemark.store.Store;
+import io.tidemark.store.StoreException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tidemark.broker.storage.remote.RemoteStore.Lane;
+
+@Timeout(60)
+class PooledStoreTest {
+    private static final TierConfig ONE_THREAD = new TierConfig(Optional.empty(), 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1);
+
+    private final MemoryStore files = new MemoryStore();
+    private final CompletableFuture<Void> answers = new CompletableFuture<>();
+
+    private void hang(MemoryStore.Call hanging) {
+        files.before((call, name) -> {
+            if (call == hanging) {
+                answers.join();
+            }
+        });
+    }
+
+    @AfterEach
+    void release() {
+        answers.complete(null);
+    }
+
+    /** An upload of Aiven's plug-in hung for ever, without an error (its issue 820). */
+    @Test
+    void uploadThatHangsFailsAtItsDeadlineAndDelaysNoOtherLane() throws Exception {
+        hang(MemoryStore.Call.PUT);
+        try (PooledStore store = new PooledStore("test-", ONE_THREAD, 1_000, () -> files)) {
+            for (CompletableFuture<Void> put : List.of(store.put("hung", ByteBuffer.allocate(1)), store.put("queued", ByteBuffer.allocate(1)))) {
+                assertThatThrownBy(put::join).hasCauseInstanceOf(StoreException.class).hasMessageContaining("has not answered");
+            }
+            assertThat(store.list(Lane.READ, "").get()).isEmpty();
+            release();
+            assertThat(store.list(Lane.UPLOAD, "").get()).extracting(Store.Entry::name).containsExactly("hung");
+        }
+    }
+
+    @Test
+    void readBeyondTheQueueFailsAtOnce() {
+        hang(MemoryStore.Call.GET);
+        try (PooledStore store = new PooledStore("test-", ONE_THREAD, 60_000, () -> files)) {
+            assertThat(store.get(Lane.READ, "running")).isNotDone();
+            assertThat(store.get(Lane.READ, "queued")).isNotDone();
+            assertThat(store.get(Lane.READ, "surplus")).isCompletedExceptionally();
+        }
+    }
+
+    @Test
+    void storeThatIsAbsentAtFirstIsOpenedLater(@TempDir Path root) throws Exception {
+        Path late = root.resolve("late");
+        try (PooledStore store = new PooledStore("test-", ONE_THREAD, 60_000, () -> Store.openForBroker(late.toString()))) {
+            assertThatThrownBy(store.list(Lane.READ, "")::join).hasCauseInstanceOf(StoreException.class);
+            Files.createDirectory(late);
+            assertThat(store.list(Lane.READ, "").get()).isEmpty();
+        }
+    }
+}

@@ -1,0 +1,85 @@
+package io.tidemark.broker.app;
+
+import io.tidemark.broker.storage.remote.RemoteFolder;
+import io.tidemark.broker.storage.remote.RemoteName;
+import io.tidemark.model.TopicId;
+import io.tidemark.model.metadata.Deletion;
+import io.tidemark.model.metadata.ErrorCode;
+import io.tidemark.model.metadata.QuorumCommand;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import static io.tidemark.broker.app.StoredPartition.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Sweeps and erased topics, on a broker whose week lasts five seconds. */
+@Tag("long")
+class TierSweepsTest {
+    private static TieredCluster cluster;
+
+    @BeforeAll
+    static void start(@TempDir Path root) throws IOException {
+        cluster = new TieredCluster(root, 1, Map.of("remote.log.sweep.interval.ms", "5000"));
+    }
+
+    @AfterAll
+    static void stop() {
+        cluster.close();
+    }
+
+    @Test
+    void sweepDeletesGarbageReportsMissingFilesAndSparesForeignOnes() throws Exception {
+        StoredPartition log = StoredPartition.create(cluster, "swept", Map.of(), 1);
+        cluster.awaitCold(log.name(), log.upload(40));
+        Path dead = Files.createFile(log.path(RemoteName.object(1, 1)));
+        Path undecided = Files.createFile(log.path(RemoteName.object(log.pointer().number() + 1, 1)));
+        Path foreign = Files.createFile(dead.resolveSibling("notes.txt"));
+        RemoteName lost = log.manifest().objects().get(0).name();
+        Files.delete(log.path(lost));
+
+        assertThat(log.awaitStatus(status -> !status.missing().isEmpty()).missing()).containsExactly(lost.toString());
+        eventually(() -> assertThat(List.of(dead, undecided)).noneMatch(Files::exists));
+        assertThat(foreign).exists();
+    }
+
+    @Test
+    void deletedTopicKeepsItsObjectsAndRoundsUntilItIsErased() throws Exception {
+        StoredPartition log = StoredPartition.create(cluster, "deleted", Map.of(), 1);
+        log.upload(20);
+        cluster.storeDown();
+        cluster.produce(log.name(), 20);
+        Deletion.Ref first = delete(log);
+        cluster.storeUp();
+        log.awaitUploaded(40);
+        assertThat(log.manifest().topic().name()).isEqualTo("deleted");
+        order(new QuorumCommand.RestoreTopic(first, "deleted", false, 0, "test"));
+        cluster.assertReads(log.name(), 0, 40);
+
+        Path unknown = cluster.store().resolve(RemoteFolder.topicPath(log.folder().clusterId(), new TopicId(1, 2)));
+        Files.createFile(Files.createDirectories(unknown).resolve("file"));
+        order(new QuorumCommand.PurgeTopics(List.of(delete(log)), "", "test"));
+        eventually(() -> assertThat(log.files()).isEmpty());
+        Files.createFile(log.path(RemoteName.object(99, 1)));
+        assertThat(cluster.brokers().image().tier().erased()).containsKey(log.id().topicId());
+        eventually(() -> assertThat(cluster.brokers().image().tier().erased()).isEmpty());
+        assertThat(log.files()).isEmpty();
+        assertThat(unknown).isNotEmptyDirectory();
+    }
+
+    private static Deletion.Ref delete(StoredPartition log) throws Exception {
+        cluster.admin().deleteTopics(List.of(log.name().topic())).all().get();
+        return cluster.brokers().image().undo().deletion(log.id().topicId()).ref();
+    }
+
+    private static void order(QuorumCommand command) {
+        assertThat(cluster.brokers().quorum().order(command).error()).isEqualTo(ErrorCode.NONE);
+        cluster.brokers().awaitSameMetadata();
+    }
+}

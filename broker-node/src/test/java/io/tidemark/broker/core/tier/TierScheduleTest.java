@@ -1,0 +1,75 @@
+package io.tidemark.broker.core.tier;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import static io.tidemark.broker.core.tier.InventoryTest.listing;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.broker.core.tier.TierSchedule.Step;
+
+class TierScheduleTest {
+    private final LeaderViewTest.Log log = new LeaderViewTest.Log();
+    private final TierSchedule schedule = new TierSchedule(LeaderViewTest.LIMITS);
+
+    private Step at(long nowMs) {
+        return schedule.next(log.view(), false, nowMs);
+    }
+
+    private void swept(String... files) {
+        schedule.listed(listing(files));
+        schedule.swept(0);
+    }
+
+    @Test
+    void nothingIsCommittedUntilAListingAgreesWithThePointer() {
+        log.local = new Horizon(0, 0);
+        assertThat(at(0)).isEqualTo(Step.SWEEP);
+        schedule.listed(listing("m7", "m8", "m9"));
+        schedule.failed(Step.SWEEP, 0);
+        assertThat(at(59)).isEqualTo(Step.NONE);
+        assertThat(at(60)).isEqualTo(Step.SWEEP);
+    }
+
+    @Test
+    void gapStopsAllSteps() {
+        swept("m7");
+        log.localStart = 50;
+        assertThat(at(5_000)).isEqualTo(Step.NONE);
+    }
+
+    @Test
+    void failedRoundIsRepeatedAndThenSwept() {
+        swept("m7");
+        schedule.failed(Step.ROUND, 0);
+        assertThat(schedule.nextLookMs(1)).isEqualTo(5);
+        assertThat(List.of(at(4), at(5), at(40))).containsExactly(Step.NONE, Step.ROUND, Step.SWEEP);
+    }
+
+    @Test
+    void sweepThatFailsAfterItsListingStopsNoUpload() {
+        schedule.listed(listing("m7"));
+        schedule.failed(Step.SWEEP, 0);
+        assertThat(at(5)).isEqualTo(Step.ROUND);
+    }
+
+    @Test
+    void localStartDoesNotWaitForAStoreThatFailsOrIsBusy() {
+        swept("m7");
+        log.local = new Horizon(0, 0);
+        assertThat(at(0)).isEqualTo(Step.ROUND);
+        assertThat(schedule.next(log.view(), true, 0)).isEqualTo(Step.COMMIT);
+        schedule.failed(Step.ROUND, 0);
+        assertThat(at(5)).isEqualTo(Step.COMMIT);
+    }
+
+    @Test
+    void emptyCommitMakesTheGarbageOfAnIdlePartitionDead() {
+        log.uploads = false;
+        swept("m7", "o8");
+        assertThat(at(0)).isEqualTo(Step.COMMIT);
+        schedule.committed(true);
+        assertThat(at(0)).isEqualTo(Step.SWEEP);
+        swept("m7");
+        assertThat(List.of(at(999), at(1_000))).containsExactly(Step.NONE, Step.SWEEP);
+    }
+}

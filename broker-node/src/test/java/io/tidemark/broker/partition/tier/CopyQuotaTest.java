@@ -1,0 +1,21 @@
+package io.tidemark.broker.partition.tier;
+
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.assertThat;
+
+class CopyQuotaTest {
+
+    @Test
+    void uploadWaitsUntilEarlierOnesArePaidForAndIdleTimeSavesOneSecond() {
+        CopyQuota quota = new CopyQuota();
+        quota.elapsed(3_600_000, 100);
+        assertThat(quota.admit(500)).isDone();
+        CompletableFuture<Void> second = quota.admit(500);
+        quota.elapsed(3_000, 100);
+        assertThat(second).isNotDone();
+        quota.elapsed(1_000, 100);
+        assertThat(second).isDone();
+        assertThat(quota.throttledMs()).isEqualTo(4_000);
+    }
+}
