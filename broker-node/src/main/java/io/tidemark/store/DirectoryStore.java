@@ -18,6 +18,8 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -157,10 +159,31 @@ final class DirectoryStore implements Store {
     @Override
     public void discardUnfinished() throws StoreException {
         for (Entry file : filesBelow("")) {
-            if (file.name().startsWith(UNFINISHED, file.name().lastIndexOf('/') + 1)) {
+            if (isUnfinished(file)) {
                 remove(file.name());
             }
         }
+    }
+
+    @Override
+    public void discardAbandoned(String folder) throws StoreException {
+        Instant yesterday = Instant.now().minus(Duration.ofDays(1));
+        for (Entry file : filesBelow(Names.folder(folder))) {
+            try {
+                if (isUnfinished(file)
+                        && Files.getLastModifiedTime(root.resolve(file.name()))
+                                .toInstant()
+                                .isBefore(yesterday)) {
+                    remove(file.name());
+                }
+            } catch (IOException e) {
+                // Its put has finished meanwhile, or this process may only read.
+            }
+        }
+    }
+
+    private static boolean isUnfinished(Entry file) {
+        return file.name().startsWith(UNFINISHED, file.name().lastIndexOf('/') + 1);
     }
 
     /** Syncs each deletion, so that a power loss cannot undo one and keep a later one. */

@@ -79,6 +79,12 @@ public interface Store extends AutoCloseable {
      */
     default void discardUnfinished() throws StoreException {}
 
+    /**
+     * Like {@link #discardUnfinished}, below one folder of a store with several writers. It spares the files of the last
+     * day, so only a wrong clock makes a put fail. Files that cannot be deleted stay.
+     */
+    default void discardAbandoned(String folder) throws StoreException {}
+
     @Override
     default void close() {}
 }

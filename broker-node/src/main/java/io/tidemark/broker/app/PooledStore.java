@@ -17,6 +17,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
@@ -35,12 +36,18 @@ final class PooledStore implements RemoteStore, AutoCloseable {
 
     private final Callable<Store> opener;
     private final long patienceMs;
+    private final long memoryBytes;
+    private final AtomicLong writingBytes = new AtomicLong();
     private final Map<Lane, ThreadPoolExecutor> pools = new EnumMap<>(Lane.class);
     private final AtomicReference<Store> opened = new AtomicReference<>();
 
-    /** @param patienceMs the deadline of a small call, including its wait for a thread */
-    PooledStore(String threadPrefix, TierConfig config, long patienceMs, Callable<Store> opener) {
+    /**
+     * @param patienceMs the deadline of a small call, including its wait for a thread
+     * @param memoryBytes no put begins while others hold more: one that hangs keeps its content beyond its deadline
+     */
+    PooledStore(String threadPrefix, TierConfig config, long patienceMs, long memoryBytes, Callable<Store> opener) {
         this.opener = opener;
+        this.memoryBytes = memoryBytes;
         this.patienceMs = patienceMs;
         // The tier starts no more uploads and deletions than there are threads.
         pools.put(Lane.UPLOAD, pool(threadPrefix + "upload", config.copierThreads(), Integer.MAX_VALUE));
@@ -73,8 +80,16 @@ final class PooledStore implements RemoteStore, AutoCloseable {
     @Override
     public CompletableFuture<Void> put(String name, ByteBuffer content) {
         return call(Lane.UPLOAD, "write " + name, patienceMs + content.remaining() / BYTES_PER_MS, store -> {
-            store.put(name, content);
-            return null;
+            long others = writingBytes.getAndAdd(content.remaining());
+            try {
+                if (others > memoryBytes) {
+                    throw unavailable("write " + name, "earlier writes still hang", null);
+                }
+                store.put(name, content);
+                return null;
+            } finally {
+                writingBytes.addAndGet(-content.remaining());
+            }
         });
     }
 
@@ -86,7 +101,11 @@ final class PooledStore implements RemoteStore, AutoCloseable {
 
     @Override
     public CompletableFuture<List<Store.Entry>> list(Lane lane, String folder) {
-        return call(lane, "list " + folder, LISTING_FACTOR * patienceMs, store -> store.list(folder));
+        return call(lane, "list " + folder, LISTING_FACTOR * patienceMs, store -> {
+            // A broker lists only to find garbage, and no listing shows that of a killed put.
+            store.discardAbandoned(folder);
+            return store.list(folder);
+        });
     }
 
     @Override

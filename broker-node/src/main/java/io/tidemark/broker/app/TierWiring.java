@@ -48,8 +48,9 @@ final class TierWiring implements Part {
         String name = "broker-" + broker.id() + "-tier";
         // Calls to the store may still end when this part has closed.
         this.home = new ScheduledThreadPoolExecutor(1, Threads.daemon(name), new ThreadPoolExecutor.DiscardPolicy());
-        this.store = new PooledStore(name + "-", config, PATIENCE_MS, () -> Store.openForBroker(url));
         long heapBytes = Runtime.getRuntime().maxMemory();
+        // Objects take up to a seventh of the heap. A sixth leaves room for their manifests.
+        this.store = new PooledStore(name + "-", config, PATIENCE_MS, heapBytes / 6, () -> Store.openForBroker(url));
         long lookMs = Math.min(config.taskIntervalMs(), LONGEST_MS);
         this.limits = new TierLimits(
                 Math.min(TICK_MS, lookMs),

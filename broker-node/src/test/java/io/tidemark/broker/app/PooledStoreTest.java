@@ -1,5 +1,9 @@
 package io.tidemark.broker.app;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tidemark.broker.storage.remote.RemoteStore.Lane;
 import io.tidemark.config.TierConfig;
 import io.tidemark.store.MemoryStore;
 import io.tidemark.store.Store;
@@ -7,6 +11,7 @@ import io.tidemark.store.StoreException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -14,14 +19,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
-import io.tidemark.broker.storage.remote.RemoteStore.Lane;
 
 @Timeout(60)
 class PooledStoreTest {
-    private static final TierConfig ONE_THREAD = new TierConfig(Optional.empty(), 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1);
+    private static final TierConfig ONE_THREAD =
+            new TierConfig(Optional.empty(), 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1);
 
     private final MemoryStore files = new MemoryStore();
     private final CompletableFuture<Void> answers = new CompletableFuture<>();
@@ -43,20 +45,52 @@ class PooledStoreTest {
     @Test
     void uploadThatHangsFailsAtItsDeadlineAndDelaysNoOtherLane() throws Exception {
         hang(MemoryStore.Call.PUT);
-        try (PooledStore store = new PooledStore("test-", ONE_THREAD, 1_000, () -> files)) {
-            for (CompletableFuture<Void> put : List.of(store.put("hung", ByteBuffer.allocate(1)), store.put("queued", ByteBuffer.allocate(1)))) {
-                assertThatThrownBy(put::join).hasCauseInstanceOf(StoreException.class).hasMessageContaining("has not answered");
+        try (PooledStore store = new PooledStore("test-", ONE_THREAD, 1_000, 10, () -> files)) {
+            for (CompletableFuture<Void> put :
+                    List.of(store.put("hung", ByteBuffer.allocate(1)), store.put("queued", ByteBuffer.allocate(1)))) {
+                assertThatThrownBy(put::join)
+                        .hasCauseInstanceOf(StoreException.class)
+                        .hasMessageContaining("has not answered");
             }
             assertThat(store.list(Lane.READ, "").get()).isEmpty();
             release();
-            assertThat(store.list(Lane.UPLOAD, "").get()).extracting(Store.Entry::name).containsExactly("hung");
+            assertThat(store.list(Lane.UPLOAD, "").get())
+                    .extracting(Store.Entry::name)
+                    .containsExactly("hung");
         }
+    }
+
+    @Test
+    void uploadsThatHangCannotFillTheHeap() {
+        hang(MemoryStore.Call.PUT);
+        TierConfig twoThreads = new TierConfig(Optional.empty(), 1, 1, 1, 2, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1);
+        try (PooledStore store = new PooledStore("test-", twoThreads, 60_000, 10, () -> files)) {
+            CompletableFuture<?> first = CompletableFuture.anyOf(
+                    store.put("one", ByteBuffer.allocate(11)), store.put("other", ByteBuffer.allocate(11)));
+            assertThatThrownBy(first::join).hasMessageContaining("earlier writes still hang");
+        }
+    }
+
+    @Test
+    void listingDiscardsOldFilesOfKilledUploads(@TempDir Path root) throws Exception {
+        Path running = Files.createFile(root.resolve("~tidemark-running"));
+        Path killed =
+                Files.setLastModifiedTime(Files.createFile(root.resolve("~tidemark-killed")), FileTime.fromMillis(0));
+        Files.setLastModifiedTime(Files.createFile(root.resolve("old")), FileTime.fromMillis(0));
+        try (PooledStore store =
+                new PooledStore("test-", ONE_THREAD, 60_000, 10, () -> Store.openForBroker(root.toString()))) {
+            assertThat(store.list(Lane.UPLOAD, "").get())
+                    .extracting(Store.Entry::name)
+                    .containsExactly("old");
+        }
+        assertThat(killed).doesNotExist();
+        assertThat(running).exists();
     }
 
     @Test
     void readBeyondTheQueueFailsAtOnce() {
         hang(MemoryStore.Call.GET);
-        try (PooledStore store = new PooledStore("test-", ONE_THREAD, 60_000, () -> files)) {
+        try (PooledStore store = new PooledStore("test-", ONE_THREAD, 60_000, 10, () -> files)) {
             assertThat(store.get(Lane.READ, "running")).isNotDone();
             assertThat(store.get(Lane.READ, "queued")).isNotDone();
             assertThat(store.get(Lane.READ, "surplus")).isCompletedExceptionally();
@@ -66,7 +100,8 @@ class PooledStoreTest {
     @Test
     void storeThatIsAbsentAtFirstIsOpenedLater(@TempDir Path root) throws Exception {
         Path late = root.resolve("late");
-        try (PooledStore store = new PooledStore("test-", ONE_THREAD, 60_000, () -> Store.openForBroker(late.toString()))) {
+        try (PooledStore store =
+                new PooledStore("test-", ONE_THREAD, 60_000, 10, () -> Store.openForBroker(late.toString()))) {
             assertThatThrownBy(store.list(Lane.READ, "")::join).hasCauseInstanceOf(StoreException.class);
             Files.createDirectory(late);
             assertThat(store.list(Lane.READ, "").get()).isEmpty();

@@ -1,5 +1,7 @@
 package io.tidemark.broker.app;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.google.common.util.concurrent.Futures;
 import io.tidemark.broker.core.tier.TierStatus;
 import io.tidemark.broker.partition.PartitionHost;
@@ -8,7 +10,6 @@ import io.tidemark.broker.storage.remote.RemoteFiles;
 import io.tidemark.broker.storage.remote.RemoteFolder;
 import io.tidemark.broker.storage.remote.RemoteName;
 import io.tidemark.model.PartitionId;
-import org.apache.kafka.common.config.ConfigResource;
 import io.tidemark.model.metadata.TierPointer;
 import io.tidemark.store.Store;
 import java.io.IOException;
@@ -22,19 +23,26 @@ import java.util.function.Predicate;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** Looks at a tiered partition from the side of its store and its pointer. */
 record StoredPartition(TieredCluster cluster, TopicPartition name, PartitionId id) {
 
-    static StoredPartition create(TieredCluster cluster, String topic, Map<String, String> settings, Integer... replicas) {
-        return new StoredPartition(cluster, cluster.create(topic, settings, replicas), cluster.brokers().partition(topic, 0).id());
+    static StoredPartition create(
+            TieredCluster cluster, String topic, Map<String, String> settings, Integer... replicas) {
+        return new StoredPartition(
+                cluster,
+                cluster.create(topic, settings, replicas),
+                cluster.brokers().partition(topic, 0).id());
     }
 
     static void eventually(ThrowingRunnable assertion) {
-        Awaitility.await().atMost(BrokerCluster.PATIENCE).ignoreExceptionsInstanceOf(IOException.class).untilAsserted(assertion);
+        Awaitility.await()
+                .atMost(BrokerCluster.PATIENCE)
+                .ignoreExceptionsInstanceOf(IOException.class)
+                .untilAsserted(assertion);
     }
 
     TierPointer pointer() {
@@ -56,22 +64,33 @@ record StoredPartition(TieredCluster cluster, TopicPartition name, PartitionId i
         List<AlterConfigOp> changes = settings.entrySet().stream()
                 .map(one -> new AlterConfigOp(new ConfigEntry(one.getKey(), one.getValue()), AlterConfigOp.OpType.SET))
                 .toList();
-        Futures.getUnchecked(cluster.admin().incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.TOPIC, name.topic()), changes)).all());
+        Futures.getUnchecked(cluster.admin()
+                .incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.TOPIC, name.topic()), changes))
+                .all());
     }
 
     <T> T at(int broker, Function<PartitionHost, T> question) {
         CompletableFuture<T> answer = new CompletableFuture<>();
-        cluster.brokers().onLoop(broker, name.topic(), 0, host -> answer.completeAsync(() -> question.apply(host), Runnable::run));
+        cluster.brokers()
+                .onLoop(
+                        broker,
+                        name.topic(),
+                        0,
+                        host -> answer.completeAsync(() -> question.apply(host), Runnable::run));
         return answer.join();
     }
 
     TierStatus awaitStatus(Predicate<TierStatus> wanted) {
-        return Awaitility.await().atMost(BrokerCluster.PATIENCE)
-                .until(() -> at(cluster.brokers().image().partition(id).leader(), PartitionHost::tierStatus), status -> status != null && wanted.test(status));
+        return Awaitility.await()
+                .atMost(BrokerCluster.PATIENCE)
+                .until(
+                        () -> at(cluster.brokers().image().partition(id).leader(), PartitionHost::tierStatus),
+                        status -> status != null && wanted.test(status));
     }
 
     TierStatus awaitProblem(TierStatus.Reason reason) {
-        return awaitStatus(status -> status.problem() != null && status.problem().reason() == reason);
+        return awaitStatus(
+                status -> status.problem() != null && status.problem().reason() == reason);
     }
 
     RemoteFolder folder() {
@@ -83,7 +102,9 @@ record StoredPartition(TieredCluster cluster, TopicPartition name, PartitionId i
     }
 
     List<RemoteName> files() throws IOException {
-        return cluster.files().stream().flatMap(path -> folder().nameOf(path).stream()).toList();
+        return cluster.files().stream()
+                .flatMap(path -> folder().nameOf(path).stream())
+                .toList();
     }
 
     RemoteFiles reader() throws IOException {

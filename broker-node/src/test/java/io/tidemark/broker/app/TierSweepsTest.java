@@ -1,5 +1,8 @@
 package io.tidemark.broker.app;
 
+import static io.tidemark.broker.app.StoredPartition.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.tidemark.broker.storage.remote.RemoteFolder;
 import io.tidemark.broker.storage.remote.RemoteName;
 import io.tidemark.model.TopicId;
@@ -16,8 +19,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import static io.tidemark.broker.app.StoredPartition.eventually;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** Sweeps and erased topics, on a broker whose week lasts five seconds. */
 @Tag("long")
@@ -39,12 +40,14 @@ class TierSweepsTest {
         StoredPartition log = StoredPartition.create(cluster, "swept", Map.of(), 1);
         cluster.awaitCold(log.name(), log.upload(40));
         Path dead = Files.createFile(log.path(RemoteName.object(1, 1)));
-        Path undecided = Files.createFile(log.path(RemoteName.object(log.pointer().number() + 1, 1)));
+        Path undecided =
+                Files.createFile(log.path(RemoteName.object(log.pointer().number() + 1, 1)));
         Path foreign = Files.createFile(dead.resolveSibling("notes.txt"));
         RemoteName lost = log.manifest().objects().get(0).name();
         Files.delete(log.path(lost));
 
-        assertThat(log.awaitStatus(status -> !status.missing().isEmpty()).missing()).containsExactly(lost.toString());
+        assertThat(log.awaitStatus(status -> !status.missing().isEmpty()).missing())
+                .containsExactly(lost.toString());
         eventually(() -> assertThat(List.of(dead, undecided)).noneMatch(Files::exists));
         assertThat(foreign).exists();
     }
@@ -62,12 +65,14 @@ class TierSweepsTest {
         order(new QuorumCommand.RestoreTopic(first, "deleted", false, 0, "test"));
         cluster.assertReads(log.name(), 0, 40);
 
-        Path unknown = cluster.store().resolve(RemoteFolder.topicPath(log.folder().clusterId(), new TopicId(1, 2)));
+        Path unknown =
+                cluster.store().resolve(RemoteFolder.topicPath(log.folder().clusterId(), new TopicId(1, 2)));
         Files.createFile(Files.createDirectories(unknown).resolve("file"));
         order(new QuorumCommand.PurgeTopics(List.of(delete(log)), "", "test"));
         eventually(() -> assertThat(log.files()).isEmpty());
         Files.createFile(log.path(RemoteName.object(99, 1)));
-        assertThat(cluster.brokers().image().tier().erased()).containsKey(log.id().topicId());
+        assertThat(cluster.brokers().image().tier().erased())
+                .containsKey(log.id().topicId());
         eventually(() -> assertThat(cluster.brokers().image().tier().erased()).isEmpty());
         assertThat(log.files()).isEmpty();
         assertThat(unknown).isNotEmptyDirectory();

@@ -1,9 +1,12 @@
 package io.tidemark.broker.app;
 
+import static io.tidemark.broker.app.StoredPartition.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.broker.core.tier.TierStatus.Reason;
 import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.storage.remote.RemoteName;
 import io.tidemark.config.TierConfig;
-import org.apache.kafka.common.config.ConfigResource;
 import io.tidemark.model.metadata.TierPointer;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,16 +23,13 @@ import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.ElectionType;
+import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import static io.tidemark.broker.app.StoredPartition.eventually;
-import static org.assertj.core.api.Assertions.assertThat;
-
-import io.tidemark.broker.core.tier.TierStatus.Reason;
 
 /** The leader's work for the tier, with real brokers and a directory store. No weekly sweep falls into these tests. */
 @Tag("long")
@@ -41,7 +41,16 @@ class TierUploadsTest {
 
     @BeforeAll
     static void start(@TempDir Path root) throws IOException {
-        cluster = new TieredCluster(root, 2, Map.of("transaction.state.log.replication.factor", "1", "transaction.state.log.min.isr", "1", "transaction.state.log.num.partitions", "1"));
+        cluster = new TieredCluster(
+                root,
+                2,
+                Map.of(
+                        "transaction.state.log.replication.factor",
+                        "1",
+                        "transaction.state.log.min.isr",
+                        "1",
+                        "transaction.state.log.num.partitions",
+                        "1"));
     }
 
     @AfterEach
@@ -60,17 +69,31 @@ class TierUploadsTest {
     }
 
     private static void awaitEmptyDisks(StoredPartition log) {
-        eventually(() -> assertThat(List.of(log.at(1, PartitionHost::sizeInBytes), log.at(2, PartitionHost::sizeInBytes))).containsOnly(0L));
+        eventually(() -> assertThat(
+                        List.of(log.at(1, PartitionHost::sizeInBytes), log.at(2, PartitionHost::sizeInBytes)))
+                .containsOnly(0L));
     }
 
     private static void lead(StoredPartition log, int leader) throws Exception {
-        cluster.admin().alterPartitionReassignments(Map.of(log.name(), Optional.of(new NewPartitionReassignment(List.of(leader, 3 - leader))))).all().get();
-        cluster.admin().electLeaders(ElectionType.PREFERRED, Set.of(log.name())).partitions().get();
-        eventually(() -> assertThat(cluster.brokers().image().partition(log.id()).leader()).isEqualTo(leader));
+        cluster.admin()
+                .alterPartitionReassignments(
+                        Map.of(log.name(), Optional.of(new NewPartitionReassignment(List.of(leader, 3 - leader)))))
+                .all()
+                .get();
+        cluster.admin()
+                .electLeaders(ElectionType.PREFERRED, Set.of(log.name()))
+                .partitions()
+                .get();
+        eventually(
+                () -> assertThat(cluster.brokers().image().partition(log.id()).leader())
+                        .isEqualTo(leader));
     }
 
     private static void deleteBefore(StoredPartition log, long offset) throws Exception {
-        cluster.admin().deleteRecords(Map.of(log.name(), RecordsToDelete.beforeOffset(offset))).all().get();
+        cluster.admin()
+                .deleteRecords(Map.of(log.name(), RecordsToDelete.beforeOffset(offset)))
+                .all()
+                .get();
     }
 
     /** With Aiven's plug-in, one leader stopped deleting local segments until its restart (its issue 596). */
@@ -82,7 +105,9 @@ class TierUploadsTest {
             cluster.storeDown();
             end = cluster.produce(log.name(), 50);
             lead(log, leader);
-            assertThat(log.awaitStatus(status -> status.problem() != null && status.waitingBytes() > 50_000).waitingOffset()).isEqualTo(end - 50);
+            assertThat(log.awaitStatus(status -> status.problem() != null && status.waitingBytes() > 50_000)
+                            .waitingOffset())
+                    .isEqualTo(end - 50);
             cluster.storeUp();
             awaitEmptyDisks(log);
         }
@@ -126,7 +151,8 @@ class TierUploadsTest {
 
         log.set(Map.of("retention.ms", "-1"));
         cluster.storeUp();
-        eventually(() -> assertThat(log.files()).extracting(RemoteName::kind).containsExactly(RemoteName.Kind.MANIFEST));
+        eventually(
+                () -> assertThat(log.files()).extracting(RemoteName::kind).containsExactly(RemoteName.Kind.MANIFEST));
         cluster.awaitCold(log.name(), log.upload(20));
         cluster.assertReads(log.name(), 80, 100);
     }
@@ -204,15 +230,19 @@ class TierUploadsTest {
             producer.initTransactions();
             producer.beginTransaction();
             for (int i = 0; i < 40; i++) {
-                producer.send(new ProducerRecord<>("aborted", TieredCluster.value(i))).get();
+                producer.send(new ProducerRecord<>("aborted", TieredCluster.value(i)))
+                        .get();
             }
-            assertThat(log.awaitProblem(Reason.OPEN_TRANSACTION).waitingOffset()).isZero();
+            assertThat(log.awaitProblem(Reason.OPEN_TRANSACTION).waitingOffset())
+                    .isZero();
             assertThat(log.files()).isEmpty();
             producer.abortTransaction();
         }
         log.awaitUploaded(41);
-        assertThat(log.manifest().objects()).hasSizeGreaterThan(2)
-                .allSatisfy(object -> assertThat(log.reader().footer(object).aborted()).hasSize(1));
+        assertThat(log.manifest().objects())
+                .hasSizeGreaterThan(2)
+                .allSatisfy(object ->
+                        assertThat(log.reader().footer(object).aborted()).hasSize(1));
     }
 
     @Test
@@ -233,7 +263,9 @@ class TierUploadsTest {
         try {
             cluster.produce(log.name(), 100);
             log.awaitStatus(status -> status.waitingBytes() + log.pointer().sizeBytes() > 100_000);
-            assertThat(log.files()).filteredOn(file -> file.kind() == RemoteName.Kind.OBJECT).hasSizeLessThan(2);
+            assertThat(log.files())
+                    .filteredOn(file -> file.kind() == RemoteName.Kind.OBJECT)
+                    .hasSizeLessThan(2);
         } finally {
             copyRate(Long.MAX_VALUE);
         }
@@ -241,8 +273,12 @@ class TierUploadsTest {
     }
 
     private static void copyRate(long bytesPerSecond) throws Exception {
-        AlterConfigOp change = new AlterConfigOp(new ConfigEntry(TierConfig.COPY_RATE, "" + bytesPerSecond), AlterConfigOp.OpType.SET);
-        cluster.admin().incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.BROKER, ""), List.of(change))).all().get();
+        AlterConfigOp change =
+                new AlterConfigOp(new ConfigEntry(TierConfig.COPY_RATE, "" + bytesPerSecond), AlterConfigOp.OpType.SET);
+        cluster.admin()
+                .incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.BROKER, ""), List.of(change)))
+                .all()
+                .get();
         cluster.brokers().awaitSameMetadata();
     }
 }

@@ -1,10 +1,11 @@
 package io.tidemark.broker.core.tier;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
 
 class InventoryTest {
 
@@ -12,7 +13,10 @@ class InventoryTest {
     static Inventory listing(String... names) {
         return new Inventory(
                 new LeaderViewTest.Log().view().pointer(),
-                Stream.of(names).map(name -> new Inventory.File(name, Long.parseLong(name.substring(1)), name.startsWith("m"), 1)).toList());
+                Stream.of(names)
+                        .map(name ->
+                                new Inventory.File(name, Long.parseLong(name.substring(1)), name.startsWith("m"), 1))
+                        .toList());
     }
 
     @Test
@@ -31,6 +35,7 @@ class InventoryTest {
 
     @Test
     void fileWithAnotherSizeCountsAsMissing() {
-        assertThat(listing("o1", "o2").missing(Map.of("o1", 1L, "o2", 2L, "o3", 1L))).containsExactly("o2", "o3");
+        assertThat(listing("o1", "o2").missing(Map.of("o1", 1L, "o2", 2L, "o3", 1L)))
+                .containsExactly("o2", "o3");
     }
 }

@@ -1,5 +1,7 @@
 package io.tidemark.broker.core.tier;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.tidemark.model.Settlement;
 import io.tidemark.model.metadata.TierPointer;
 import java.util.List;
@@ -7,7 +9,6 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** Each offset has one byte, and the age of a stretch counts from its end offset. The time is 100. */
 class LeaderViewTest {
@@ -35,14 +36,18 @@ class LeaderViewTest {
                     new TierPointer(7, "m7", 0, remoteEnd, 20, 0, remoteEnd, 10, remoteEnd, Settlement.NONE, 0),
                     new LeaderView.Policy(uploads, lag, local, retention),
                     new LeaderView.Offsets(logStart, localStart, decided, undamaged, lostTo, retentionLimit),
-                    segments, 65, nowMs);
+                    segments,
+                    65,
+                    nowMs);
         }
     }
 
     private final Log log = new Log();
 
     private static List<Stretch> tens(long from, long to) {
-        return LongStream.range(from / 10, to / 10).mapToObj(i -> new Stretch(10 * i, 10 * i + 10, 10, 10 * i + 10)).toList();
+        return LongStream.range(from / 10, to / 10)
+                .mapToObj(i -> new Stretch(10 * i, 10 * i + 10, 10, 10 * i + 10))
+                .toList();
     }
 
     @ParameterizedTest
@@ -56,7 +61,16 @@ class LeaderViewTest {
             a lag by size that ends first | 40 | 0  | 85 | 99 | 45 | 25 | 40 | 60
             an endless lag                | 40 | 0  | 85 | 99 | -1 | -1 | 0  | 0
             """)
-    void roundTakesTheSegmentsThatAreDue(String name, long remoteEnd, long logStart, long decided, long undamaged, long lagMs, long lagBytes, long from, long to) {
+    void roundTakesTheSegmentsThatAreDue(
+            String name,
+            long remoteEnd,
+            long logStart,
+            long decided,
+            long undamaged,
+            long lagMs,
+            long lagBytes,
+            long from,
+            long to) {
         log.remoteEnd = remoteEnd;
         log.logStart = logStart;
         log.decided = decided;
@@ -75,7 +89,8 @@ class LeaderViewTest {
             the leader has started over  | -1 | -1 | 100 | 40 | 0  | 40
             no replica has a whole copy  | -1 | -1 | 100 | 20 | 30 | 30
             """)
-    void localStartFollowsLocalRetention(String name, long ms, long bytes, long nowMs, long onDisk, long lostTo, long expected) {
+    void localStartFollowsLocalRetention(
+            String name, long ms, long bytes, long nowMs, long onDisk, long lostTo, long expected) {
         log.local = new Horizon(ms, bytes);
         log.nowMs = nowMs;
         log.localStart = onDisk;
@@ -101,7 +116,8 @@ class LeaderViewTest {
             a wrong clock                     | 0  | -1 | 40 | -1  | 85 | 0
             retention rests                   | 0  | 0  | 40 | 100 | 0  | 0
             """)
-    void retentionCountsBothTiers(String name, long ms, long bytes, long knownTo, long nowMs, long limit, long expected) {
+    void retentionCountsBothTiers(
+            String name, long ms, long bytes, long knownTo, long nowMs, long limit, long expected) {
         log.retention = new Horizon(ms, bytes);
         log.nowMs = nowMs;
         log.retentionLimit = limit;
@@ -115,7 +131,8 @@ class LeaderViewTest {
                 log.segments = tens(20, closedTo);
                 for (int bytes = 0; bytes <= 85; bytes++) {
                     log.retention = new Horizon(-1, bytes);
-                    assertThat(85 - log.view().expiredTo(tens(0, log.remoteEnd))).isGreaterThanOrEqualTo(bytes);
+                    assertThat(85 - log.view().expiredTo(tens(0, log.remoteEnd)))
+                            .isGreaterThanOrEqualTo(bytes);
                 }
             }
         }

@@ -1,11 +1,11 @@
 package io.tidemark.broker.core.tier;
 
-import java.util.List;
-import org.junit.jupiter.api.Test;
 import static io.tidemark.broker.core.tier.InventoryTest.listing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.broker.core.tier.TierSchedule.Step;
+import java.util.List;
+import org.junit.jupiter.api.Test;
 
 class TierScheduleTest {
     private final LeaderViewTest.Log log = new LeaderViewTest.Log();

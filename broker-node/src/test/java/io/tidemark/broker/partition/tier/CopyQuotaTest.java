@@ -1,8 +1,9 @@
 package io.tidemark.broker.partition.tier;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
 
 class CopyQuotaTest {
 

@@ -1,9 +1,10 @@
 package io.tidemark.broker.partition.tier;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
 
 class PermitsTest {
     private final Permits permits = new Permits(Runnable::run, 10);
@@ -23,7 +24,8 @@ class PermitsTest {
 
     @Test
     void failedTaskReturnsItsPermits() {
-        assertThat(permits.with(10, () -> CompletableFuture.failedFuture(new IOException()))).isCompletedExceptionally();
+        assertThat(permits.with(10, () -> CompletableFuture.failedFuture(new IOException())))
+                .isCompletedExceptionally();
         assertThat(permits.exhausted()).isFalse();
     }
 }
