@@ -1,5 +1,7 @@
 package io.tidemark.backup.format;
 
+import java.util.Collection;
+import java.util.Set;
 import io.tidemark.model.PartitionId;
 import io.tidemark.store.Store;
 import io.tidemark.store.StoreException;
@@ -22,7 +24,7 @@ import java.util.stream.Collectors;
  * The backups in one store. It lists them, loads and writes their catalogs, and opens readers for their batches. All
  * calls block. Only {@link #read} may be called by several threads.
  */
-public final class Backups {
+public final class Backups implements Archive {
     private final Store store;
     /** Keeps the small heads by file name. Files never change, and a repeated backup would read thousands each time. */
     private final Map<String, Head> heads = new HashMap<>();
@@ -150,7 +152,15 @@ public final class Backups {
         return files.get(id);
     }
 
-    /** Opens a reader for the batches of a partition, from the one that has this offset on. */
+    @Override
+    public void requireFiles(Collection<Catalog> catalogs, Set<PartitionId> wanted) throws IOException {
+        Listing files = files();
+        for (Catalog catalog : catalogs) {
+            files.requirePacks(catalog, wanted::contains);
+        }
+    }
+
+    @Override
     public BlockReader read(Catalog catalog, PartitionId partition, long from) {
         return new BlockReader(store, catalog, partition, catalog.piecesOf(partition), from);
     }

@@ -14,7 +14,7 @@ import java.util.List;
  * Reads the batches of one partition of a backup in order, a block at a time, and checks each block. It keeps at most
  * 64 KiB between two calls. Not thread-safe.
  */
-public final class BlockReader {
+public final class BlockReader implements Archive.Reader {
     /** The bytes that are read before the size of a block is known. Most pieces of frequent backups are smaller. */
     private static final int FIRST_READ = 64 * 1024;
 
@@ -40,7 +40,7 @@ public final class BlockReader {
         this.pieces = pieces.from(from).iterator();
     }
 
-    /** Returns the next block, or null at the end. The first one begins with the batch that has the wanted offset. */
+    @Override
     public Block next() throws IOException {
         while (true) {
             if (piece == null || offset >= piece.end()) {

@@ -1,5 +1,6 @@
 package io.tidemark.backup.restore;
 
+import io.tidemark.backup.format.Archive;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
@@ -32,7 +33,7 @@ import org.apache.kafka.common.protocol.Errors;
  * @param replace true if topics that have the names are deleted
  */
 public record Restore(
-        Backups backups, Destination cluster, String key, List<RestoredTopic> topics, boolean replace, Meter meter) {
+        Archive archive, Destination cluster, String key, List<RestoredTopic> topics, boolean replace, Meter meter) {
     /** The characters of one row of an order, without its texts. This also keeps an order below 10,000 rows. */
     private static final int ROW_LENGTH = 200;
     /** JSON needs up to this many characters for one. */
@@ -40,7 +41,6 @@ public record Restore(
 
     /** Changes nothing. Fails if a pack is missing, or the controllers refuse a name, a factor or a setting (W10). */
     public void check() throws IOException {
-        Listing files = backups.files();
         Set<PartitionId> wanted = new HashSet<>();
         Set<Catalog> catalogs = Sets.newIdentityHashSet();
         for (RestoredTopic topic : topics) {
@@ -49,9 +49,7 @@ public record Restore(
                     .mapToObj(topic.source.topic()::partition)
                     .forEach(wanted::add);
         }
-        for (Catalog catalog : catalogs) {
-            files.requirePacks(catalog, wanted::contains);
-        }
+        archive.requireFiles(catalogs, wanted);
         begin(true);
     }
 
@@ -61,7 +59,7 @@ public record Restore(
         begin(false);
         describe();
         meter.begin("restoring", 0);
-        new Upload(backups, cluster, this::describe, meter).run(hidden(), false);
+        new Upload(archive, cluster, this::describe, meter).run(hidden(), false);
         meter.begin("saving the offsets of groups", 0);
         for (RestoredTopic topic : hidden()) {
             List<SavedOffset> offsets = topic.offsets.stream()
@@ -82,7 +80,7 @@ public record Restore(
             describe();
             List<RestoredTopic> hidden = hidden();
             Map<RestoredTopic, Target> before = Maps.toMap(hidden, topic -> topic.target);
-            new Upload(backups, cluster, this::describe, meter).run(hidden, true);
+            new Upload(archive, cluster, this::describe, meter).run(hidden, true);
             before.forEach((topic, target) -> topic.confirmed = target);
             for (List<Target> some : inOrders(List.copyOf(before.values()), target -> 0)) {
                 cluster.orders()

@@ -1,5 +1,6 @@
 package io.tidemark.backup.restore;
 
+import io.tidemark.backup.format.Archive;
 import com.google.common.base.Throwables;
 import com.google.common.collect.Iterables;
 import io.tidemark.backup.client.Meter;
@@ -56,7 +57,7 @@ final class Upload {
         final PartitionId source;
         final Log log;
         final PartitionProgress progress;
-        BlockReader reader;
+        Archive.Reader reader;
         /** The blocks of the next row; null unless they are being read. */
         CompletableFuture<List<Block>> reading;
 
@@ -86,7 +87,7 @@ final class Upload {
         CompletableFuture<AbstractResponse> answer;
     }
 
-    private final Backups backups;
+    private final Archive archive;
     private final Destination cluster;
     private final Destination.Step findLeaders;
     private final Meter meter;
@@ -102,8 +103,8 @@ final class Upload {
     /** When a further failure ends the restore, unless a row is accepted before. */
     private long deadlineMs = Long.MAX_VALUE;
 
-    Upload(Backups backups, Destination cluster, Destination.Step findLeaders, Meter meter) {
-        this.backups = backups;
+    Upload(Archive archive, Destination cluster, Destination.Step findLeaders, Meter meter) {
+        this.archive = archive;
         this.cluster = cluster;
         this.findLeaders = findLeaders;
         this.meter = meter;
@@ -169,7 +170,7 @@ final class Upload {
     }
 
     /** Reads the blocks of one row. Frequent backups leave many small ones. */
-    private List<Block> read(BlockReader reader) {
+    private List<Block> read(Archive.Reader reader) {
         List<Block> blocks = new ArrayList<>();
         try {
             int bytes = 0;
@@ -275,7 +276,7 @@ final class Upload {
             partition.progress.failed();
             retryLater(partition, reason);
         } else if (partition.progress.endsAt(row.span, logEnd)) {
-            partition.reader = backups.read(
+            partition.reader = archive.read(
                     partition.topic.source.catalog(), partition.source, Math.max(logEnd, partition.log.start()));
             expect(partition, partition.bytesFrom(logEnd));
         } else {

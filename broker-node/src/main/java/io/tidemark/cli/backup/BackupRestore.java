@@ -1,5 +1,8 @@
 package io.tidemark.cli.backup;
 
+import io.tidemark.backup.tier.TierArchive;
+import java.util.function.Predicate;
+import io.tidemark.backup.format.Archive;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Sets;
@@ -75,6 +78,9 @@ final class BackupRestore extends ClientCommand {
     @Mixin
     private RestorePoint point;
 
+    @Option(names = "--tier-of", paramLabel = "CLUSTER-ID", description = "reads this cluster's cold tier; needed only if the location has several, or backups too")
+    private String tierOf;
+
     @Option(
             names = {"-t", "--topic"},
             paramLabel = "TOPIC",
@@ -128,6 +134,9 @@ final class BackupRestore extends ClientCommand {
     private Cluster cluster;
     private RestoreCalls calls;
     private Destination destination;
+
+    /** The records that the options have chosen, in a backup or in a cold tier. */
+    private record Origin(Archive archive, String key, RestorePoint.Choice choice, Catalog catalog, List<Source> sources) {}
 
     /** @param replaced the names of the topics that the restore deletes */
     private record Plan(
@@ -190,17 +199,43 @@ final class BackupRestore extends ClientCommand {
         }
     }
 
-    private Plan plan(Backups backups, Progress progress) throws IOException {
+    private Origin inBackups(Backups backups, List<Target> unfinished, Progress progress) throws IOException {
         List<Summary> all = backups.list(damage -> progress.note("warning: " + damage));
-        List<Target> unfinished = calls.targets();
-        String key = key(backups, all, unfinished);
+        Optional<String> begun = begunKey(all, unfinished);
+        String key = begun.isPresent() ? begun.get() : newKey(all, point.choose(backups, all));
         RestorePoint.Choice choice = choiceIn(key, all);
+        Catalog catalog = backups.load(choice.backup().id());
+        return new Origin(backups, key, choice, catalog, choice.sources(backups, catalog, wanted(), warnings::add));
+    }
+
+    private Origin inTier(TierArchive tier, List<Target> unfinished) {
+        Catalog catalog = tier.catalog(wanted());
+        List<Summary> all = List.of(catalog.summary());
+        String key = begunKey(all, unfinished).orElseGet(() -> newKey(all, point.chooseTier(catalog.summary())));
+        warnings.add("a cold tier lacks groups, users, ACLs and the records that were not uploaded;"
+                + " its partitions end at different times, which can tear transactions");
+        warnings.addAll(catalog.summary().problems());
+        return new Origin(tier, key, choiceIn(key, all), catalog, Source.of(catalog, wanted()));
+    }
+
+    private Predicate<String> wanted() {
+        return chosen.isEmpty() ? excluded.names().negate() : chosen::contains;
+    }
+
+    private Plan plan(Backups backups, Progress progress) throws IOException {
+        List<Target> unfinished = calls.targets();
+        Optional<TierArchive> tier = tierOf == null && !backups.catalogs().isEmpty()
+                ? Optional.empty()
+                : TierArchive.find(backups.store(), tierOf, Set.copyOf(Lists.transform(unfinished, Target::id)));
+        Origin origin = tier.isPresent() ? inTier(tier.get(), unfinished) : inBackups(backups, unfinished, progress);
+        String key = origin.key;
+        RestorePoint.Choice choice = origin.choice;
         List<Target> begun =
                 unfinished.stream().filter(target -> target.key().equals(key)).toList();
         progress.note("backup " + choice.backup().id() + " of " + BackupList.time(choice.backup())
                 + (begun.isEmpty() ? "" : "; its unfinished restore continues"));
-        Catalog catalog = backups.load(choice.backup().id());
-        Map<String, Source> sources = sources(backups, choice, catalog);
+        Catalog catalog = origin.catalog;
+        Map<String, Source> sources = byName(origin.sources, catalog);
         Contents contents = chosen.isEmpty() ? catalog.contents() : Contents.EMPTY;
 
         Set<String> existing = cluster.topicNames(false);
@@ -245,16 +280,23 @@ final class BackupRestore extends ClientCommand {
         makeWay(unfinished.stream()
                 .filter(target -> !target.key().equals(key) && sources.containsKey(target.name()))
                 .toList());
-        Restore restore = new Restore(backups, destination, key, topics, replace, meter);
+        Restore restore = new Restore(origin.archive, destination, key, topics, replace, meter);
         restore.check();
         return new Plan(choice, restore, settings, access, groups, replaced);
     }
 
-    /**
-     * Returns the key of this command's unfinished restore, or a new key. It has three words: a hash of the options that
-     * shape the topics, a random one, and the chosen backup.
-     */
-    private String key(Backups backups, List<Summary> all, List<Target> unfinished) throws IOException {
+    /** A key has three words: a hash of the options that shape the topics, a random one, and the chosen backup. */
+    private String newKey(List<Summary> all, RestorePoint.Choice choice) {
+        return hash(all) + Uuid.randomUuid() + " " + choice.text();
+    }
+
+    /** Returns the key of this command's unfinished restore. */
+    private Optional<String> begunKey(List<Summary> all, List<Target> unfinished) {
+        String hash = hash(all);
+        return unfinished.stream().map(Target::key).filter(key -> !startOver && key.startsWith(hash)).findFirst();
+    }
+
+    private String hash(List<Summary> all) {
         String options = Arrays.asList(
                         all.get(0).historyId(),
                         point.typed(),
@@ -264,14 +306,7 @@ final class BackupRestore extends ClientCommand {
                         replicationFactor,
                         new TreeMap<>(configs))
                 .toString();
-        String hash = Hashing.farmHashFingerprint64().hashString(options, StandardCharsets.UTF_8) + " ";
-        Optional<String> begun = unfinished.stream()
-                .map(Target::key)
-                .filter(key -> !startOver && key.startsWith(hash))
-                .findFirst();
-        return begun.isPresent()
-                ? begun.get()
-                : hash + Uuid.randomUuid() + " " + point.choose(backups, all).text();
+        return Hashing.farmHashFingerprint64().hashString(options, StandardCharsets.UTF_8) + " ";
     }
 
     private RestorePoint.Choice choiceIn(String key, List<Summary> all) {
@@ -284,11 +319,10 @@ final class BackupRestore extends ClientCommand {
     }
 
     /** Returns the topics by the names that they get. */
-    private Map<String, Source> sources(Backups backups, RestorePoint.Choice choice, Catalog catalog)
-            throws IOException {
+    private Map<String, Source> byName(List<Source> found, Catalog catalog) {
         Map<String, Source> sources = new TreeMap<>();
         warnings.addAll(excluded.warnings(Lists.transform(catalog.contents().topics(), Contents.Topic::name)));
-        choice.sources(backups, catalog, chosen.isEmpty() ? excluded.names().negate() : chosen::contains, warnings::add)
+        found
                 .forEach(source -> sources.put(source.topic().name(), source));
         if (!sources.keySet().containsAll(chosen)) {
             throw new Failure("this backup lacks " + some(Sets.difference(chosen, sources.keySet())) + ", and has "

@@ -128,6 +128,17 @@ final class RestorePoint {
         return exact ? new Choice(backup, next, timeMs) : new Choice(backup, null, backup.timeMs());
     }
 
+    /** A cold tier is a single backup, whose number is "tier" (W12). */
+    Choice chooseTier(Summary tier) {
+        if (at != null || (id != null && !List.of("tier", tier.id()).contains(id))) {
+            throw new Failure("a cold tier has only its newest state; leave out --at and --id");
+        } else if (id == null && !tier.complete()) {
+            throw new Failure("the cold tier is incomplete, as in " + tier.problems().get(0)
+                    + ". To restore it anyway, add --id tier; with --dry-run that lists all flaws");
+        }
+        return new Choice(tier, null, tier.timeMs());
+    }
+
     private static String flaws(Summary backup) {
         return "the backup " + backup.id() + " is " + BackupList.state(backup) + ": "
                 + String.join("; ", backup.problems());

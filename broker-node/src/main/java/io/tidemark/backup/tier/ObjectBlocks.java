@@ -1,0 +1,58 @@
+package io.tidemark.backup.tier;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import io.tidemark.broker.storage.log.BatchHeader;
+import io.tidemark.broker.storage.remote.RemoteObject;
+import io.tidemark.broker.storage.remote.Footer;
+import java.util.List;
+import io.tidemark.backup.format.Archive;
+import io.tidemark.backup.format.BackupException;
+import io.tidemark.broker.storage.remote.DamagedFileException;
+import io.tidemark.broker.storage.remote.RemoteFiles;
+import io.tidemark.backup.format.Block;
+import io.tidemark.broker.storage.remote.Span;
+
+/** Reads the objects of one partition for a restore, a checked block at a time. */
+final class ObjectBlocks implements Archive.Reader {
+    private final RemoteFiles files;
+    private final List<RemoteObject> objects;
+    private long offset;
+    private RemoteObject object;
+    private Footer footer;
+
+    ObjectBlocks(RemoteFiles files, List<RemoteObject> objects, long from) {
+        this.files = files;
+        this.objects = objects;
+        this.offset = from;
+    }
+
+    @Override
+    public Block next() throws IOException {
+        try {
+            if (object == null || offset >= object.end()) {
+                object = Span.holding(objects, offset);
+                if (object == null) {
+                    return null;
+                }
+                footer = files.footer(object);
+            }
+            return read(Span.holding(footer.blocks(), offset));
+        } catch (DamagedFileException e) {
+            throw new BackupException(files.folder().path() + ": " + e.getMessage()
+                    + "; to restore the records behind that file, move it away and add --start-over");
+        }
+    }
+
+    private Block read(Footer.Block block) throws IOException {
+        ByteBuffer batches = files.block(object, block).slice();
+        long first = block.first();
+        BatchHeader header;
+        while (batches.hasRemaining() && (header = BatchHeader.read(batches, 0)).nextOffset() <= offset) {
+            first = header.nextOffset();
+            batches = batches.position(header.sizeInBytes()).slice();
+        }
+        offset = block.end();
+        return new Block(files.folder().partition(), first, block.end(), block.maxTimestamp(), batches);
+    }
+}
