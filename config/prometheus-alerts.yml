@@ -188,6 +188,16 @@ groups:
           summary: "The mirror {{ $labels.mirror }} of {{ $labels.job }} does not keep up with its source."
           description: "tidemark mirror status names the cause."
 
+      - alert: TidemarkTierStuck
+        expr: >-
+          tidemark_server_tier_storefailingseconds + tidemark_server_tier_delayedpartitions
+          + tidemark_server_tier_faultypartitions > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot upload to the cold tier, or cannot read from it."
+          description: "tidemark tier status names the cause. Watch the disks: they fill while uploads wait."
+
       - alert: TidemarkMetadataError
         expr: max by (job) (kafka_controller_kafkacontroller_metadataerrorcount) > 0
         labels: {severity: warning}

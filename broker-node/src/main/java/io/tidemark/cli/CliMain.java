@@ -14,6 +14,7 @@ import io.tidemark.cli.latency.Latency;
 import io.tidemark.cli.mirror.MirrorCommands;
 import io.tidemark.cli.record.Consume;
 import io.tidemark.cli.record.Produce;
+import io.tidemark.cli.tier.TierCommands;
 import io.tidemark.cli.topic.TopicCommands;
 import io.tidemark.node.Moment;
 import io.tidemark.node.Position;
@@ -48,6 +49,7 @@ public final class CliMain implements Terminal.Owner {
             Map.entry("latency", Latency.class),
             Map.entry("retire", Retire.class),
             Map.entry("disk", DiskCommands.class),
+            Map.entry("tier", TierCommands.class),
             Map.entry("backup", BackupCommands.class),
             Map.entry("certificates", ControllerCertificates.class),
             Map.entry("mirror", MirrorCommands.class));

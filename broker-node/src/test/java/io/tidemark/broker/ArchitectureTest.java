@@ -297,6 +297,8 @@ class ArchitectureTest {
         uses("net.quota", "net").check(MAIN);
         uses("net.relay", "net", "net.peer", "security.login").check(MAIN);
         uses("health.charts", with(PARTITIONS, "net", "net.relay")).check(MAIN);
+        uses("health.tier", with(PARTITIONS, "core.tier", "partition.remote", "net.relay"))
+                .check(MAIN);
         uses("latency", "storage.log").check(MAIN);
         uses("health.latency", "latency", "api", "net.relay", "security.access").check(MAIN);
         uses("health.lag", with(PARTITIONS, "health", "net.relay", "coordinator.group", "api", "security.access"))
@@ -327,6 +329,7 @@ class ArchitectureTest {
                                 "api.share",
                                 "disks",
                                 "health.charts",
+                                "health.tier",
                                 "net.relay",
                                 "coordinator.share",
                                 "coordinator.transaction",

@@ -21,7 +21,7 @@ public final class MetricsPage {
         List<MetricName> metrics = new ArrayList<>();
         String group = null;
         String type = null;
-        for (String line : Stream.of("metrics.md", "controller-metrics.md")
+        for (String line : Stream.of("metrics.md", "controller-metrics.md", "tier-metrics.md")
                 .flatMap(page -> Tree.read(Tree.SOURCES.root().resolve("docs/reference/" + page))
                         .lines())
                 .toList()) {

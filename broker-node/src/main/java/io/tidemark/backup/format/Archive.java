@@ -1,9 +1,10 @@
 package io.tidemark.backup.format;
 
-import java.io.IOException;
 import io.tidemark.model.PartitionId;
+import java.io.IOException;
 import java.util.Collection;
 import java.util.Set;
+
 /** The files from which a restore reads its batches: the packs of backups, or the objects of a cold tier. Calls block. */
 public interface Archive {
     /** Reads and checks the batches of one partition, in order. Not thread-safe. */

@@ -1,7 +1,5 @@
 package io.tidemark.backup.format;
 
-import java.util.Collection;
-import java.util.Set;
 import io.tidemark.model.PartitionId;
 import io.tidemark.store.Store;
 import io.tidemark.store.StoreException;
@@ -9,12 +7,14 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;

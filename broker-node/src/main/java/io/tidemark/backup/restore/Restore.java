@@ -1,13 +1,11 @@
 package io.tidemark.backup.restore;
 
-import io.tidemark.backup.format.Archive;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.tidemark.backup.client.Meter;
-import io.tidemark.backup.format.Backups;
+import io.tidemark.backup.format.Archive;
 import io.tidemark.backup.format.Catalog;
-import io.tidemark.backup.format.Listing;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.BackupOrder;
 import io.tidemark.model.metadata.BackupOrder.NewCopy;

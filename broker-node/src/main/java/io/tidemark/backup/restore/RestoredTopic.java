@@ -1,11 +1,16 @@
 package io.tidemark.backup.restore;
 
+import com.google.common.math.LongMath;
+import com.google.common.primitives.Longs;
 import io.tidemark.backup.format.Contents.GroupOffset;
 import io.tidemark.model.metadata.BackupOrder.NewCopy;
 import io.tidemark.model.metadata.BackupOrder.Target;
+import io.tidemark.model.metadata.Tiering;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.function.ToLongFunction;
 import org.apache.kafka.common.Uuid;
 
 /** One topic of a {@link Restore}: its source, the topic that it becomes, and what the restore has learned of both. */
@@ -51,10 +56,31 @@ public final class RestoredTopic {
                         .equals(target.leaderEpochs().get(partition));
     }
 
-    /** True if the topic has records that its retention does not keep at that time (W10). */
-    public boolean exceedsRetention(long timeMs) {
+    private Map<String, String> settings() {
         Map<String, String> settings = new HashMap<>(source.catalog().contents().topicDefaults());
         settings.putAll(copy.configs());
+        return settings;
+    }
+
+    /**
+     * Returns the least room that one replica of each partition needs. A tiered topic uploads while it fills, so with a
+     * local retention it needs only that size and a segment. The records that a limit in time keeps are unknown.
+     */
+    public long localBytes() {
+        Map<String, String> settings = settings();
+        ToLongFunction<String> number = key -> Objects.requireNonNullElse(
+                Longs.tryParse(settings.getOrDefault(key, "").strip()), -1L);
+        long keptBytes = number.applyAsLong("local.retention.bytes");
+        if (!Tiering.isIn(settings) || Math.max(keptBytes, number.applyAsLong("local.retention.ms")) < 0) {
+            return source.bytes();
+        }
+        long most = LongMath.saturatedAdd(Math.max(0, keptBytes), Math.max(0, number.applyAsLong("segment.bytes")));
+        return source.sizes().map(size -> Math.min(size, most)).sum();
+    }
+
+    /** True if the topic has records that its retention does not keep at that time (W10). */
+    public boolean exceedsRetention(long timeMs) {
+        Map<String, String> settings = settings();
         long keptMs = Long.parseLong(settings.getOrDefault("retention.ms", "-1").strip());
         long keptBytes =
                 Long.parseLong(settings.getOrDefault("retention.bytes", "-1").strip());

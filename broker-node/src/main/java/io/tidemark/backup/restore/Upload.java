@@ -1,13 +1,11 @@
 package io.tidemark.backup.restore;
 
-import io.tidemark.backup.format.Archive;
 import com.google.common.base.Throwables;
 import com.google.common.collect.Iterables;
 import io.tidemark.backup.client.Meter;
+import io.tidemark.backup.format.Archive;
 import io.tidemark.backup.format.BackupException;
-import io.tidemark.backup.format.Backups;
 import io.tidemark.backup.format.Block;
-import io.tidemark.backup.format.BlockReader;
 import io.tidemark.backup.format.Contents.Log;
 import io.tidemark.broker.partition.traffic.CopyRequest;
 import io.tidemark.broker.partition.traffic.CopyRequest.Span;

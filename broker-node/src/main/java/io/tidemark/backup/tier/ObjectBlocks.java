@@ -1,17 +1,17 @@
 package io.tidemark.backup.tier;
 
-import java.io.IOException;
-import java.nio.ByteBuffer;
-import io.tidemark.broker.storage.log.BatchHeader;
-import io.tidemark.broker.storage.remote.RemoteObject;
-import io.tidemark.broker.storage.remote.Footer;
-import java.util.List;
 import io.tidemark.backup.format.Archive;
 import io.tidemark.backup.format.BackupException;
-import io.tidemark.broker.storage.remote.DamagedFileException;
-import io.tidemark.broker.storage.remote.RemoteFiles;
 import io.tidemark.backup.format.Block;
+import io.tidemark.broker.storage.log.BatchHeader;
+import io.tidemark.broker.storage.remote.DamagedFileException;
+import io.tidemark.broker.storage.remote.Footer;
+import io.tidemark.broker.storage.remote.RemoteFiles;
+import io.tidemark.broker.storage.remote.RemoteObject;
 import io.tidemark.broker.storage.remote.Span;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
 
 /** Reads the objects of one partition for a restore, a checked block at a time. */
 final class ObjectBlocks implements Archive.Reader {

@@ -1,19 +1,20 @@
 package io.tidemark.backup.tier;
 
-import java.util.ArrayList;
-import io.tidemark.broker.storage.remote.RemoteName;
-import io.tidemark.store.Store;
-import io.tidemark.broker.storage.remote.RemoteObject;
-import java.util.List;
-import io.tidemark.model.metadata.TierPointer;
-import java.io.IOException;
 import io.tidemark.broker.storage.remote.Footer;
-import io.tidemark.model.PartitionId;
 import io.tidemark.broker.storage.remote.RemoteFiles;
-import java.util.Set;
+import io.tidemark.broker.storage.remote.RemoteName;
+import io.tidemark.broker.storage.remote.RemoteObject;
+import io.tidemark.model.PartitionId;
+import io.tidemark.model.metadata.TierPointer;
+import io.tidemark.store.Store;
+import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.function.LongConsumer;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.LongConsumer;
+
 /**
  * Verifies all files to which one partition's pointer leads. The leader may commit and delete meanwhile, so a problem
  * counts only if several passes, each under the newest pointer, all find one. No sound object is read twice.
@@ -57,7 +58,11 @@ public final class PartitionCheck {
     private Verdict pass(TierPointer pointer) throws IOException {
         StoredPartition stored = StoredPartition.list(store, clusterId, id);
         if (stored.isAheadOf(pointer)) {
-            return new Verdict(0, 0, 0, List.of("the store has newer manifests than the metadata; see 'tidemark tier adopt --help'"));
+            return new Verdict(
+                    0,
+                    0,
+                    0,
+                    List.of("the store has newer manifests than the metadata; see 'tidemark tier adopt --help'"));
         }
         Set<RemoteName> live = new HashSet<>();
         List<RemoteObject> objects = List.of();
@@ -69,7 +74,8 @@ public final class PartitionCheck {
                 objects = version.objects();
                 live.add(name.get());
                 version.manifest().pages().forEach(page -> live.add(page.name()));
-                if (version.manifest().start() > pointer.remoteStart() || version.manifest().end() != pointer.remoteEnd()) {
+                if (version.manifest().start() > pointer.remoteStart()
+                        || version.manifest().end() != pointer.remoteEnd()) {
                     problems.add(name.get() + " has other offsets than the metadata");
                 }
             } catch (IOException e) {
@@ -84,7 +90,9 @@ public final class PartitionCheck {
                 read(stored.files, object, problems);
             }
         }
-        long dead = stored.names().stream().filter(file -> file.commit() <= pointer.number() && !live.contains(file)).count();
+        long dead = stored.names().stream()
+                .filter(file -> file.commit() <= pointer.number() && !live.contains(file))
+                .count();
         return new Verdict(objects.size(), pointer.sizeBytes(), dead, problems);
     }
 

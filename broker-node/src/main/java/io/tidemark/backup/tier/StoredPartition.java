@@ -1,30 +1,32 @@
 package io.tidemark.backup.tier;
 
-import java.util.HashMap;
-import io.tidemark.store.StoreException;
-import java.util.ArrayList;
-import io.tidemark.broker.storage.remote.Manifest;
-import io.tidemark.broker.storage.remote.RemoteName;
-import io.tidemark.store.Store;
-import io.tidemark.broker.storage.remote.RemoteObject;
-import java.util.List;
-import io.tidemark.model.metadata.TierPointer;
-import java.util.function.Consumer;
-import java.util.function.BiConsumer;
-import java.io.IOException;
-import java.util.Map;
-import java.util.Comparator;
-import io.tidemark.broker.storage.remote.RemoteFolder;
-import io.tidemark.model.PartitionId;
-import java.util.stream.Stream;
 import io.tidemark.broker.storage.remote.DamagedFileException;
-import java.util.Set;
+import io.tidemark.broker.storage.remote.Manifest;
 import io.tidemark.broker.storage.remote.RemoteFiles;
+import io.tidemark.broker.storage.remote.RemoteFolder;
+import io.tidemark.broker.storage.remote.RemoteName;
+import io.tidemark.broker.storage.remote.RemoteObject;
+import io.tidemark.model.PartitionId;
+import io.tidemark.model.metadata.TierPointer;
+import io.tidemark.store.Store;
+import io.tidemark.store.StoreException;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
 /** One listing of a partition's files in the store. It finds the manifests that are complete. Calls block. */
 public final class StoredPartition {
     /** Of two manifests with one number, at most the later one was committed. */
-    private static final Comparator<Manifest> AGE = Comparator.<Manifest>comparingLong(manifest -> manifest.name().commit())
+    private static final Comparator<Manifest> AGE = Comparator.<Manifest>comparingLong(
+                    manifest -> manifest.name().commit())
             .thenComparingInt(Manifest::leaderEpoch)
             .thenComparingLong(Manifest::end)
             .thenComparingLong(Manifest::writtenMs);
@@ -56,8 +58,10 @@ public final class StoredPartition {
                 .map(entry -> entry.name().substring(folder.length()))
                 .filter(id -> known.isEmpty() || id.equals(known))
                 .findFirst()
-                .orElseThrow(() -> new IOException(store.location() + " lacks the file " + folder + known
-                        + ", so it is not the store of this cluster; mount it, or name its place on this machine with --store"));
+                .orElseThrow(
+                        () -> new IOException(
+                                store.location() + " lacks the file " + folder + known
+                                        + ", so it is not the store of this cluster; mount it, or name its place on this machine with --store"));
     }
 
     Set<RemoteName> names() {
@@ -79,7 +83,9 @@ public final class StoredPartition {
 
     /** True if the store has seen commits that the pointer has not. A round in flight alone never makes it so (H15). */
     public boolean isAheadOf(TierPointer pointer) {
-        boolean replaced = RemoteName.parse(pointer.manifest()).filter(name -> !sizes.containsKey(name)).isPresent();
+        boolean replaced = RemoteName.parse(pointer.manifest())
+                .filter(name -> !sizes.containsKey(name))
+                .isPresent();
         return highestManifest() > pointer.number() + (replaced ? 0 : 1);
     }
 
@@ -111,8 +117,10 @@ public final class StoredPartition {
     public Optional<TierPointer> adoptable(TierPointer current, Consumer<String> passedOver) throws IOException {
         for (Version version : versions((name, damage) -> passedOver.accept(damage))) {
             Manifest manifest = version.manifest;
-            Optional<RemoteObject> lost = version.objects.stream().filter(this::lacks).findFirst();
-            if (manifest.name().commit() <= current.number() && !manifest.name().toString().equals(current.manifest())) {
+            Optional<RemoteObject> lost =
+                    version.objects.stream().filter(this::lacks).findFirst();
+            if (manifest.name().commit() <= current.number()
+                    && !manifest.name().toString().equals(current.manifest())) {
                 continue; // It is dead, and a sweep may be deleting its objects.
             } else if (lost.isPresent()) {
                 passedOver.accept(loss(lost.get()));
@@ -126,7 +134,18 @@ public final class StoredPartition {
     }
 
     private static TierPointer renumbered(TierPointer pointer, long number) {
-        return new TierPointer(number, pointer.manifest(), pointer.remoteStart(), pointer.remoteEnd(), pointer.localStart(), pointer.lastEpoch(), pointer.sizeBytes(), pointer.oldestMs(), pointer.newestMs(), pointer.settlement(), pointer.compactedTo());
+        return new TierPointer(
+                number,
+                pointer.manifest(),
+                pointer.remoteStart(),
+                pointer.remoteEnd(),
+                pointer.localStart(),
+                pointer.lastEpoch(),
+                pointer.sizeBytes(),
+                pointer.oldestMs(),
+                pointer.newestMs(),
+                pointer.settlement(),
+                pointer.compactedTo());
     }
 
     String loss(RemoteObject object) {

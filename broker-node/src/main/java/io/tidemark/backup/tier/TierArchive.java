@@ -1,40 +1,41 @@
 package io.tidemark.backup.tier;
 
-import java.util.HashMap;
-import java.util.ArrayList;
-import io.tidemark.broker.storage.remote.Manifest;
-import io.tidemark.store.Store;
-import io.tidemark.backup.format.Pieces;
-import java.util.TreeMap;
-import java.util.NavigableMap;
-import java.io.IOException;
-import java.util.function.Predicate;
-import java.util.Map;
-import java.util.stream.IntStream;
-import java.util.Comparator;
-import java.util.Collection;
-import io.tidemark.model.PartitionId;
-import java.util.Set;
-import java.util.function.BinaryOperator;
-import java.util.Optional;
-import io.tidemark.model.TopicId;
+import com.google.common.base.Ascii;
+import com.google.common.collect.BiMap;
+import com.google.common.collect.HashBiMap;
 import com.google.common.collect.Iterables;
-import io.tidemark.broker.storage.remote.RemoteObject;
-import java.util.List;
-import io.tidemark.backup.format.Catalog;
-import com.google.common.hash.Hashing;
-import io.tidemark.broker.storage.remote.RemoteFolder;
-import io.tidemark.backup.format.Archive;
-import io.tidemark.backup.format.BackupException;
-import io.tidemark.backup.format.Contents;
 import com.google.common.collect.Lists;
 import com.google.common.hash.Hasher;
-import com.google.common.base.Ascii;
-import io.tidemark.broker.storage.remote.RemoteFiles;
+import com.google.common.hash.Hashing;
+import io.tidemark.backup.format.Archive;
+import io.tidemark.backup.format.BackupException;
+import io.tidemark.backup.format.Catalog;
+import io.tidemark.backup.format.Contents;
 import io.tidemark.backup.format.Piece;
-import io.tidemark.backup.format.Block;
+import io.tidemark.backup.format.Pieces;
 import io.tidemark.backup.format.Summary;
 import io.tidemark.backup.tier.StoredPartition.Version;
+import io.tidemark.broker.storage.remote.Manifest;
+import io.tidemark.broker.storage.remote.RemoteFiles;
+import io.tidemark.broker.storage.remote.RemoteFolder;
+import io.tidemark.broker.storage.remote.RemoteObject;
+import io.tidemark.model.PartitionId;
+import io.tidemark.model.TopicId;
+import io.tidemark.store.Store;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BinaryOperator;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /**
  * Presents the newest manifests of a cold tier as a backup without groups, users and local records (W12). Each object is
@@ -46,7 +47,9 @@ public final class TierArchive implements Archive {
     /** @param objects those behind the last one that the store has lost */
     private record Found(StoredPartition stored, Manifest manifest, List<RemoteObject> objects) {
         long start() {
-            return objects.isEmpty() ? manifest.end() : Math.max(manifest.start(), objects.get(0).first());
+            return objects.isEmpty()
+                    ? manifest.end()
+                    : Math.max(manifest.start(), objects.get(0).first());
         }
     }
 
@@ -68,14 +71,22 @@ public final class TierArchive implements Archive {
         Map<RemoteFolder, List<Store.Entry>> folders = new HashMap<>();
         for (Store.Entry entry : store.list(clusterId == null ? "" : RemoteFolder.clusterPath(clusterId))) {
             RemoteFolder.of(entry.name())
-                    .filter(folder -> !ignored.contains(folder.partition().topicId().toString()))
-                    .ifPresent(folder -> folders.computeIfAbsent(folder, any -> new ArrayList<>()).add(entry));
+                    .filter(folder ->
+                            !ignored.contains(folder.partition().topicId().toString()))
+                    .ifPresent(folder -> folders.computeIfAbsent(folder, any -> new ArrayList<>())
+                            .add(entry));
         }
-        List<String> clusters = folders.keySet().stream().map(RemoteFolder::clusterId).distinct().sorted().toList();
+        List<String> clusters = folders.keySet().stream()
+                .map(RemoteFolder::clusterId)
+                .distinct()
+                .sorted()
+                .toList();
         if (clusters.size() > 1) {
-            throw new BackupException(store.location() + " has the cold tiers of the clusters " + String.join(", ", clusters) + "; choose one with --tier-of");
+            throw new BackupException(store.location() + " has the cold tiers of the clusters "
+                    + String.join(", ", clusters) + "; choose one with --tier-of");
         } else if (clusters.isEmpty() && clusterId != null) {
-            throw new BackupException(store.location() + " has no cold tier of the cluster " + clusterId + "; its top folders are named after the clusters");
+            throw new BackupException(store.location() + " has no cold tier of the cluster " + clusterId
+                    + "; its top folders are named after the clusters");
         } else if (clusters.isEmpty()) {
             return Optional.empty();
         }
@@ -96,11 +107,14 @@ public final class TierArchive implements Archive {
         }
         long newest = versions.get(0).manifest().name().commit();
         Version version = versions.stream()
-                .filter(one -> one.manifest().name().commit() == newest && one.objects().stream().noneMatch(stored::lacks))
+                .filter(one -> one.manifest().name().commit() == newest
+                        && one.objects().stream().noneMatch(stored::lacks))
                 .findFirst()
                 .orElse(versions.get(0));
         List<RemoteObject> all = version.objects();
-        int kept = (int) Lists.reverse(all).stream().takeWhile(object -> !stored.lacks(object)).count();
+        int kept = (int) Lists.reverse(all).stream()
+                .takeWhile(object -> !stored.lacks(object))
+                .count();
         partitions.put(id, new Found(stored, version.manifest(), all.subList(all.size() - kept, all.size())));
         if (kept < all.size()) {
             flaws.put(id, stored.loss(all.get(all.size() - kept - 1)) + ", so it begins behind them");
@@ -135,25 +149,54 @@ public final class TierArchive implements Archive {
         });
         BiMap<TopicId, String> names = HashBiMap.create();
         List<Contents.Topic> topics = new ArrayList<>();
-        for (TopicId topic : newest.keySet().stream().sorted(Comparator.comparing(newest::get, age.reversed())).toList()) {
+        for (TopicId topic : newest.keySet().stream()
+                .sorted(Comparator.comparing(newest::get, age.reversed()))
+                .toList()) {
             Manifest.Topic facts = newest.get(topic).topic();
             String suffix = names.containsValue(facts.name()) ? "-" + topic : "";
             names.put(topic, Ascii.truncate(facts.name(), LONGEST_TOPIC - suffix.length(), "") + suffix);
-            List<Contents.Log> logs = IntStream.range(0, counts.get(topic)).mapToObj(number -> log(partitions.get(new PartitionId(topic, number)))).toList();
-            topics.add(new Contents.Topic(names.get(topic), topic.toString(), facts.foreign(), facts.replicationFactor(), facts.settings(), logs, List.of()));
+            List<Contents.Log> logs = IntStream.range(0, counts.get(topic))
+                    .mapToObj(number -> log(partitions.get(new PartitionId(topic, number))))
+                    .toList();
+            topics.add(new Contents.Topic(
+                    names.get(topic),
+                    topic.toString(),
+                    facts.foreign(),
+                    facts.replicationFactor(),
+                    facts.settings(),
+                    logs,
+                    List.of()));
         }
         List<String> problems = new ArrayList<>();
         flaws.forEach((partition, flaw) -> {
-            String name = names.getOrDefault(partition.topicId(), partition.topicId().toString());
+            String name =
+                    names.getOrDefault(partition.topicId(), partition.topicId().toString());
             if (wanted.test(name)) {
                 problems.add(name + "-" + partition.partition() + ": " + flaw);
             }
         });
-        long timeMs = newest.values().stream().mapToLong(Manifest::writtenMs).max().orElse(0);
+        long timeMs =
+                newest.values().stream().mapToLong(Manifest::writtenMs).max().orElse(0);
         long bytes = pieces.values().stream().mapToLong(Pieces::bytes).sum();
         return new Catalog(
-                new Summary("tier-" + id.hash(), clusterId, 0, timeMs, false, false, problems.isEmpty(), 0, topics.size(), partitions.size(), bytes, 0, problems),
-                new Contents(Map.of(), topics, List.of(), List.of(), List.of(), List.of()), pieces, new TreeMap<>(), 0);
+                new Summary(
+                        "tier-" + id.hash(),
+                        clusterId,
+                        0,
+                        timeMs,
+                        false,
+                        false,
+                        problems.isEmpty(),
+                        0,
+                        topics.size(),
+                        partitions.size(),
+                        bytes,
+                        0,
+                        problems),
+                new Contents(Map.of(), topics, List.of(), List.of(), List.of(), List.of()),
+                pieces,
+                new TreeMap<>(),
+                0);
     }
 
     private static Contents.Log log(Found found) {
@@ -161,9 +204,17 @@ public final class TierArchive implements Archive {
             return Contents.Log.UNREAD;
         }
         Manifest manifest = found.manifest;
-        return new Contents.Log(found.start(), manifest.end(), Math.max(manifest.leaderEpoch(), manifest.lastEpoch()),
-                manifest.epochs().entries().stream().map(one -> new Contents.Epoch(one.epoch(), one.offset())).toList(),
-                manifest.compacted().completeFrom(), manifest.compacted().settledTo(), manifest.compacted().purgedTo(), "");
+        return new Contents.Log(
+                found.start(),
+                manifest.end(),
+                Math.max(manifest.leaderEpoch(), manifest.lastEpoch()),
+                manifest.epochs().entries().stream()
+                        .map(one -> new Contents.Epoch(one.epoch(), one.offset()))
+                        .toList(),
+                manifest.compacted().completeFrom(),
+                manifest.compacted().settlement().settledTo(),
+                manifest.compacted().settlement().purgedTo(),
+                "");
     }
 
     @Override

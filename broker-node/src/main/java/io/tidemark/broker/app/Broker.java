@@ -140,9 +140,10 @@ public final class Broker {
         MirrorWiring mirrors = parts.add(new MirrorWiring(broker, partitions, network));
         parts.add(new DriverWiring(
                 broker, new AuditedCommands(policed, access.audit()), loops, coordinators.groups(), network, mirrors));
-        config.tier()
+        Optional<TierWiring> tier = config.tier()
                 .url()
-                .ifPresent(url -> parts.add(new TierWiring(broker, url, partitions, quorum.link(), health.clocks())));
+                .map(url -> parts.add(new TierWiring(broker, url, partitions, quorum.link(), health.clocks())));
+        parts.add(new TierReports(broker, partitions, network, tier));
         parts.add(new TelemetryWiring(broker));
         LatencyWiring latency = parts.add(new LatencyWiring(broker, network, partitions));
         FigureWiring figures = parts.add(new FigureWiring(broker, partitions, coordinators, network));

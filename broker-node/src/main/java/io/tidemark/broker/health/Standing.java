@@ -2,6 +2,7 @@ package io.tidemark.broker.health;
 
 import io.tidemark.broker.core.replica.Explanation;
 import io.tidemark.broker.core.replica.SettledBound;
+import io.tidemark.broker.health.tier.TieredReplica;
 import io.tidemark.broker.partition.LogScrub;
 import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.storage.compaction.CompactionStatus;
@@ -19,6 +20,7 @@ import io.tidemark.model.metadata.MirrorProgress;
  * @param heldBy the record from the future because of which retention.ms deletes nothing; null if there is none
  * @param compaction null unless the log is compacted
  * @param mirror null unless the replica leads
+ * @param tier null unless the log is tiered
  */
 record Standing(
         Explanation explanation,
@@ -30,7 +32,8 @@ record Standing(
         SettledBound bound,
         LogScrub.Status scrub,
         StableOffsetHold unstable,
-        MirrorProgress mirror) {
+        MirrorProgress mirror,
+        TieredReplica tier) {
     /** Called on the partition loop only. */
     static Standing of(PartitionHost host, MonoTime now) {
         return new Standing(
@@ -45,7 +48,8 @@ record Standing(
                         : host.compaction().bound(),
                 host.scrub().status(),
                 StableOffsetHold.of(host),
-                host.progress());
+                host.progress(),
+                TieredReplica.of(host));
     }
 
     /** The state in one word. */

@@ -167,6 +167,9 @@ public final class WhyPage implements Page {
                         state,
                         standing,
                         wanted.ofBrokers() ? departures.in(cluster) : new Absences(cluster, Map.of(), ZoneOffset.UTC));
+        if (standing != null && standing.tier() != null) {
+            text += indented(standing.tier().words(wanted.ofBrokers()));
+        }
         if (wanted.ofBrokers()) {
             text += indented(disk.map(known -> where(known, cluster)).stream().toList())
                     + indented(standing == null ? List.of() : machine.warnings())
@@ -210,6 +213,9 @@ public final class WhyPage implements Page {
         }
         Map<String, Object> facts = ExplanationJson.of(topic, partition, brokerId, standing, absences);
         facts.put("slowBy", machine.warnings());
+        if (standing.tier() != null) {
+            facts.put("tier", standing.tier().json());
+        }
         facts.put("mirror", MirrorText.json(standing.mirror()));
         return facts;
     }

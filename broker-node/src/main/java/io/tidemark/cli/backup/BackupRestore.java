@@ -1,14 +1,12 @@
 package io.tidemark.cli.backup;
 
-import io.tidemark.backup.tier.TierArchive;
-import java.util.function.Predicate;
-import io.tidemark.backup.format.Archive;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Sets;
 import com.google.common.hash.Hashing;
 import io.tidemark.backup.client.Meter;
 import io.tidemark.backup.client.NetworkBrokers;
+import io.tidemark.backup.format.Archive;
 import io.tidemark.backup.format.BackupException;
 import io.tidemark.backup.format.Backups;
 import io.tidemark.backup.format.Catalog;
@@ -18,6 +16,7 @@ import io.tidemark.backup.restore.Destination;
 import io.tidemark.backup.restore.Restore;
 import io.tidemark.backup.restore.RestoredTopic;
 import io.tidemark.backup.restore.Source;
+import io.tidemark.backup.tier.TierArchive;
 import io.tidemark.cli.common.ClientCommand;
 import io.tidemark.cli.common.Cluster;
 import io.tidemark.cli.common.Confirmation;
@@ -46,6 +45,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Uuid;
@@ -78,7 +78,10 @@ final class BackupRestore extends ClientCommand {
     @Mixin
     private RestorePoint point;
 
-    @Option(names = "--tier-of", paramLabel = "CLUSTER-ID", description = "reads this cluster's cold tier; needed only if the location has several, or backups too")
+    @Option(
+            names = "--tier-of",
+            paramLabel = "CLUSTER-ID",
+            description = "reads this cluster's cold tier; needed only if the location has several, or backups too")
     private String tierOf;
 
     @Option(
@@ -136,7 +139,8 @@ final class BackupRestore extends ClientCommand {
     private Destination destination;
 
     /** The records that the options have chosen, in a backup or in a cold tier. */
-    private record Origin(Archive archive, String key, RestorePoint.Choice choice, Catalog catalog, List<Source> sources) {}
+    private record Origin(
+            Archive archive, String key, RestorePoint.Choice choice, Catalog catalog, List<Source> sources) {}
 
     /** @param replaced the names of the topics that the restore deletes */
     private record Plan(
@@ -293,7 +297,10 @@ final class BackupRestore extends ClientCommand {
     /** Returns the key of this command's unfinished restore. */
     private Optional<String> begunKey(List<Summary> all, List<Target> unfinished) {
         String hash = hash(all);
-        return unfinished.stream().map(Target::key).filter(key -> !startOver && key.startsWith(hash)).findFirst();
+        return unfinished.stream()
+                .map(Target::key)
+                .filter(key -> !startOver && key.startsWith(hash))
+                .findFirst();
     }
 
     private String hash(List<Summary> all) {
@@ -322,8 +329,7 @@ final class BackupRestore extends ClientCommand {
     private Map<String, Source> byName(List<Source> found, Catalog catalog) {
         Map<String, Source> sources = new TreeMap<>();
         warnings.addAll(excluded.warnings(Lists.transform(catalog.contents().topics(), Contents.Topic::name)));
-        found
-                .forEach(source -> sources.put(source.topic().name(), source));
+        found.forEach(source -> sources.put(source.topic().name(), source));
         if (!sources.keySet().containsAll(chosen)) {
             throw new Failure("this backup lacks " + some(Sets.difference(chosen, sources.keySet())) + ", and has "
                     + some(Lists.transform(catalog.contents().topics(), Contents.Topic::name))

@@ -51,7 +51,7 @@ record RestoreCalls(Cluster cluster, Brokers brokers) implements Destination.Ord
                         "the topic " + topic.copy.name() + " needs " + replicas + " brokers, and this cluster has "
                                 + live.size() + "; start more, or give --replication-factor " + live.size());
             }
-            needed += replicas * topic.source.bytes();
+            needed += replicas * topic.localBytes();
         }
         long free = cluster.await(cluster.admin.describeLogDirs(live).allDescriptions()).values().stream()
                 .flatMap(directories -> directories.values().stream())

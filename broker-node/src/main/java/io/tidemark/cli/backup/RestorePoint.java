@@ -133,8 +133,9 @@ final class RestorePoint {
         if (at != null || (id != null && !List.of("tier", tier.id()).contains(id))) {
             throw new Failure("a cold tier has only its newest state; leave out --at and --id");
         } else if (id == null && !tier.complete()) {
-            throw new Failure("the cold tier is incomplete, as in " + tier.problems().get(0)
-                    + ". To restore it anyway, add --id tier; with --dry-run that lists all flaws");
+            throw new Failure(
+                    "the cold tier is incomplete, as in " + tier.problems().get(0)
+                            + ". To restore it anyway, add --id tier; with --dry-run that lists all flaws");
         }
         return new Choice(tier, null, tier.timeMs());
     }

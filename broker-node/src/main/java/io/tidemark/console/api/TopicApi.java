@@ -8,8 +8,10 @@ import io.tidemark.console.cluster.Survey;
 import io.tidemark.console.cluster.User;
 import io.tidemark.console.http.Request;
 import io.tidemark.model.metadata.ClientImpact;
+import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.ReplicaDisk;
+import io.tidemark.model.metadata.Tiering;
 import io.tidemark.model.metadata.TopicState;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -27,13 +29,17 @@ import org.apache.kafka.common.resource.ResourceType;
  * explanation of one partition's state. It joins this broker's metadata with sizes, rates and offsets from all brokers.
  */
 record TopicApi(Sources sources) {
-    /** @param bytes of one replica of each partition; null if a leader has not reported */
+    /**
+     * @param bytes of one replica of each partition; null if a leader has not reported
+     * @param remoteBytes in the store of the cold tier; null unless the topic is tiered
+     */
     record Row(
             String name,
             boolean internal,
             int replicas,
             Placement.Counts partitions,
             Long bytes,
+            Long remoteBytes,
             TrafficMeter.Traffic traffic) {}
 
     record Detail(Row topic, boolean mayWrite, boolean mayDelete, boolean mayConfigure, boolean mayGrow) {}
@@ -62,7 +68,7 @@ record TopicApi(Sources sources) {
         return Rows.matching(
                 request,
                 user.topicsOf(user.image()).stream()
-                        .map(topic -> row(topic, reports))
+                        .map(topic -> row(user.image(), topic, reports))
                         .sorted(Comparator.comparingDouble(weight).reversed()),
                 Row::name);
     }
@@ -70,14 +76,14 @@ record TopicApi(Sources sources) {
     Detail one(User user, Request request) {
         TopicState topic = named(user, request);
         return new Detail(
-                row(topic, sources.reports().take().answers()),
+                row(user.image(), topic, sources.reports().take().answers()),
                 user.couldUse(AclOperation.WRITE, topic.name()),
                 user.couldUse(AclOperation.DELETE, topic.name()),
                 user.couldUse(AclOperation.ALTER_CONFIGS, topic.name()),
                 user.couldUse(AclOperation.ALTER, topic.name()));
     }
 
-    private static Row row(TopicState topic, Map<Integer, BrokerReport> reports) {
+    private static Row row(ClusterImage image, TopicState topic, Map<Integer, BrokerReport> reports) {
         long bytes = 0;
         TrafficMeter.Traffic traffic = TrafficMeter.Traffic.NONE;
         for (BrokerReport report : reports.values()) {
@@ -91,6 +97,12 @@ record TopicApi(Sources sources) {
                 topic.partitions().isEmpty() ? 0 : topic.partition(0).targetReplicas(),
                 Placement.Counts.of(List.of(topic)),
                 reported ? bytes : null,
+                Tiering.covers(image, topic.name())
+                        ? topic.partitions().stream()
+                                .mapToLong(state ->
+                                        image.tier().pointer(state.id()).sizeBytes())
+                                .sum()
+                        : null,
                 traffic);
     }
 

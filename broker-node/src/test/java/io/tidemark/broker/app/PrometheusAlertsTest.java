@@ -82,7 +82,11 @@ class PrometheusAlertsTest {
                 root,
                 QuorumHarness.withCoreAndClock(root, 3, clock),
                 3,
-                Map.of("num.network.threads", "1"),
+                Map.of(
+                        "num.network.threads",
+                        "1",
+                        "remote.log.storage.url",
+                        root.resolve("unmounted").toUri().toString()),
                 id -> Map.of(
                         "health.port",
                         ports.get(id - 1).toString(),
@@ -163,6 +167,7 @@ class PrometheusAlertsTest {
         everyPanelOfTheDashboardHasData();
         backupsFail();
         aMirrorLacksItsFile();
+        theStoreIsNotMounted();
         aDiskFails();
         aReplicaFails();
         aBrokerIsBusy();
@@ -276,6 +281,16 @@ class PrometheusAlertsTest {
                     new QuorumCommand.OrderMirror(new MirrorOrder.Start("old", Mirror.NO_VERSION, settings), "test"));
         }
         expect("TidemarkMirrorBehind");
+    }
+
+    private void theStoreIsNotMounted() throws Exception {
+        try (Admin admin = GroupClients.admin(cluster)) {
+            admin.createTopics(List.of(new NewTopic("tiered", Map.of(0, List.of(1))).configs(TieredCluster.TOPIC)))
+                    .all()
+                    .get();
+        }
+        write("tiered", "all", 3, "x".repeat(10_000));
+        expect("TidemarkTierStuck");
     }
 
     private void aDiskFails() throws IOException {

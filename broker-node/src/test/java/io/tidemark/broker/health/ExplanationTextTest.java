@@ -91,6 +91,7 @@ class ExplanationTextTest {
                 SettledBound.UNKNOWN,
                 new LogScrub.Status(null, List.of(), 0, 0),
                 null,
+                null,
                 null);
         PartitionWarnings warnings = new PartitionWarnings(30_000);
 

@@ -29,6 +29,9 @@ public final class OwnResource {
     /** Takes a {@link MirrorOrder}, and describes as a {@link MirrorView}. */
     public static final String MIRROR = "~mirror";
 
+    /** Takes a {@link TierView.Order}, and describes as a {@link TierView}. */
+    public static final String TIER = "~tier";
+
     /** Describes as a {@link BalanceReport}. */
     public static final String BALANCE = "~balance";
     /** These take the id of a broker. */

@@ -12,7 +12,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Reads the orders of the backup tool and the mirror tool: records in JSON, under the name of their class as the verb. */
+/** Reads the orders of the tools for backups, mirrors and the tier: records in JSON, under the name of their class as the verb. */
 final class JsonOrders {
     /** Every field must be present, and no value null. */
     private static final ObjectMapper JSON = JsonMapper.builder()

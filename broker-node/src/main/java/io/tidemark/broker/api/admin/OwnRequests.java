@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.UnaryOperator;
@@ -186,6 +187,13 @@ record OwnRequests(OwnHandlers handlers, QuorumRequest quorum, Executor blocking
                         "the controllers did not answer in time: the change may or may not have been made");
             } else if (answer.error() == ErrorCode.UNFINISHED) {
                 submit(call, asked, command, visible);
+            } else if (command instanceof QuorumCommand.AdoptPointers
+                    && answer.reply() instanceof QuorumReply.Rows rows) {
+                Optional<String> refusal = rows.rows().stream()
+                        .filter(row -> row.error() != ErrorCode.NONE)
+                        .map(QuorumReply.Rows.Row::message)
+                        .findFirst();
+                respond(call, asked, refusal.isEmpty() ? Errors.NONE : Errors.INVALID_REQUEST, refusal.orElse(null));
             } else if (answer.error() == ErrorCode.INVALID_REQUEST
                     && answer.reply() instanceof QuorumReply.Refused refused) {
                 respond(call, asked, Errors.INVALID_REQUEST, visible.apply(refused.message()));

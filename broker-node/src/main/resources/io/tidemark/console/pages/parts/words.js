@@ -66,3 +66,5 @@ export const quoted = (word) => (/^[\w.:=@/+-]+$/.test(word) ? word : `'${word.r
 
 /** Quotes the last word of a command, which must not pass for an option. */
 export const named = (name) => (name.startsWith("-") ? "-- " : "") + quoted(name);
+
+export const cold = (topic) => (topic?.remoteBytes ? `, ${bytes(topic.remoteBytes)} cold` : "");

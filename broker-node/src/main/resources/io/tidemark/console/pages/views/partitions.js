@@ -6,7 +6,7 @@ import { Badge, Card, Command, Figures, Filter, Notice, Title, loaded } from "..
 import { RoleLegend, health, partitionLink, replicas } from "../parts/health.js";
 import { go, link } from "../parts/route.js";
 import { Table, paging } from "../parts/table.js";
-import { bytes, count, named, number, quoted, rate } from "../parts/words.js";
+import { bytes, cold, count, named, number, quoted, rate } from "../parts/words.js";
 import { Events, useEvents } from "./events.js";
 
 const leader = (placement) => (placement.leader == null ? "none" : `broker ${placement.leader}`);
@@ -30,7 +30,7 @@ export function Partitions({ topic, row }) {
     h(Figures, {
       items: [
         ["Partitions", number(row?.partitions.all), `with ${count(row?.replicas, "replica")}`],
-        ["Size", bytes(row?.bytes), "of one replica"],
+        ["Size", bytes(row?.bytes), `of one replica${cold(row)}`],
         ["Written", rate(row?.traffic.in), "by producers"],
         ["Read", rate(row?.traffic.out), "by consumers"],
       ],

@@ -6,7 +6,7 @@ import { Card, Command, Empty, Field, Filter, Title, loaded } from "../parts/fra
 import { healthOfMany } from "../parts/health.js";
 import { go, link } from "../parts/route.js";
 import { Table, paging } from "../parts/table.js";
-import { bytes, number, rate } from "../parts/words.js";
+import { bytes, cold, number, rate } from "../parts/words.js";
 import { Deleted } from "./deleted.js";
 
 async function create({ name, partitions, replicas: copies, settings }) {
@@ -61,7 +61,7 @@ const COLUMNS = [
   ["Health", (topic) => healthOfMany(topic.partitions)],
   ["Partitions", (topic) => number(topic.partitions.all), "number", "partitions"],
   ["Replicas", (topic) => topic.replicas, "number"],
-  ["Size", (topic) => bytes(topic.bytes), "number", "bytes"],
+  ["Size", (topic) => bytes(topic.bytes) + cold(topic), "number", "bytes"],
   ["Written", (topic) => rate(topic.traffic.in), "number", "in"],
   ["Read", (topic) => rate(topic.traffic.out), "number", "out"],
 ];

@@ -1,0 +1,54 @@
+package io.tidemark.broker.app;
+
+import io.tidemark.broker.api.admin.TierHandler;
+import io.tidemark.broker.health.tier.TierSurvey;
+import io.tidemark.broker.health.tier.TierWatch;
+import io.tidemark.broker.partition.loop.Partitions;
+import io.tidemark.config.TierConfig;
+import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.OwnResource;
+import io.tidemark.model.metadata.Tiering;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The {@link Part} that shows the cold tier to operators. Every broker has it, since a tool may ask any of them.
+ *
+ * @param tier empty if this broker has no store
+ */
+record TierReports(BrokerContext broker, Partitions partitions, NetworkWiring network, Optional<TierWiring> tier)
+        implements Part {
+    @Override
+    public void register(Registry registry) {
+        TierSurvey survey = new TierSurvey(
+                broker.config().tier().url().orElse(""),
+                broker.node().clusterId(),
+                broker.image(),
+                network.relay("tier", partitions),
+                network.server().workers());
+        registry.resources().register(OwnResource.TIER, new TierHandler(broker.image(), survey::view));
+        if (tier.isEmpty()) {
+            registry.health().warnsOf(this::missingStore);
+            registry.questions()
+                    .answer(
+                            TierSurvey.QUESTION,
+                            any -> CompletableFuture.completedFuture(new TierSurvey.Answer(List.of(), missingStore())));
+            return;
+        }
+        TierWatch watch = new TierWatch(
+                partitions, tier.get()::figures, partitions.loop(0).cache()::figures);
+        registry.health().add(watch);
+        registry.health().warnsOf(watch::warnings);
+        registry.health().problems(watch::problems);
+        registry.questions().answer(TierSurvey.QUESTION, any -> CompletableFuture.completedFuture(watch.answer()));
+    }
+
+    private List<String> missingStore() {
+        ClusterImage image = broker.image().get();
+        return image.topics().values().stream().anyMatch(topic -> Tiering.covers(image, topic.name()))
+                ? List.of("the cluster has tiered topics, and this broker can neither upload nor read them; set "
+                        + TierConfig.URL + " in its file, and restart it")
+                : List.of();
+    }
+}

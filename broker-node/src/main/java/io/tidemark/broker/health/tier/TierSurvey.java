@@ -1,0 +1,96 @@
+package io.tidemark.broker.health.tier;
+
+import com.google.common.collect.HashBasedTable;
+import com.google.common.collect.Maps;
+import io.tidemark.broker.net.relay.Question;
+import io.tidemark.broker.net.relay.Relay;
+import io.tidemark.model.PartitionId;
+import io.tidemark.model.metadata.BrokerState;
+import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.MetadataLevel;
+import io.tidemark.model.metadata.PartitionState;
+import io.tidemark.model.metadata.TierView;
+import io.tidemark.model.metadata.Tiering;
+import io.tidemark.model.metadata.TopicState;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+
+/**
+ * Joins the pointers in the metadata with the reports of all brokers. It never calls the store, and no method blocks.
+ *
+ * @param store this broker's location of the store; empty if it has none
+ */
+public record TierSurvey(String store, String clusterId, Supplier<ClusterImage> image, Relay relay, Executor workers) {
+    /** Takes an empty text. */
+    public static final Question<String, Answer> QUESTION = new Question<>(-11, String.class, Answer.class);
+
+    private static final long PATIENCE_MS = 3_000;
+
+    /** @param replicas those that the broker leads, or whose cold reads fail */
+    public record Answer(List<Row> replicas, List<String> problems) {}
+
+    /** One replica in an {@link Answer}. */
+    public record Row(PartitionId id, TierView.Local local) {}
+
+    /** @param parameters {@code topic} and {@code partition} select, and {@code leaders=false} asks no broker */
+    public CompletableFuture<TierView> view(Map<String, String> parameters) {
+        Map<Integer, CompletableFuture<Answer>> answers = new TreeMap<>();
+        for (BrokerState broker : image.get().brokers().values()) {
+            if (!broker.fenced()
+                    && !"false".equals(parameters.get("leaders"))
+                    && image.get().level() >= MetadataLevel.TIER) {
+                answers.put(
+                        broker.id(),
+                        relay.ask(broker.id(), QUESTION, "")
+                                .within(PATIENCE_MS, workers)
+                                .thenApply(
+                                        answer -> answer.orElse(new Answer(List.of(), List.of("it does not answer")))));
+            }
+        }
+        return CompletableFuture.allOf(answers.values().toArray(CompletableFuture[]::new))
+                .thenApplyAsync(
+                        done -> joined(parameters, Maps.transformValues(answers, CompletableFuture::join)), workers);
+    }
+
+    private TierView joined(Map<String, String> wanted, Map<Integer, Answer> answers) {
+        ClusterImage now = image.get();
+        List<String> problems = new ArrayList<>();
+        HashBasedTable<PartitionId, Integer, TierView.Local> reports = HashBasedTable.create();
+        answers.forEach((broker, answer) -> {
+            answer.problems.forEach(line -> problems.add("broker " + broker + ": " + line));
+            answer.replicas.forEach(row -> reports.put(row.id, broker, row.local));
+        });
+        List<TierView.Partition> rows = new ArrayList<>();
+        for (TopicState topic : now.allTopics()) {
+            String name = topic.hidden() ? now.undo().deletion(topic.id()).name() : topic.name();
+            if (!name.equals(wanted.getOrDefault("topic", name)) || !Tiering.covers(now, topic.name())) {
+                continue;
+            }
+            for (PartitionState state : topic.partitions()) {
+                String number = Integer.toString(state.id().partition());
+                if (number.equals(wanted.getOrDefault("partition", number))) {
+                    TierView.Partition row = new TierView.Partition(
+                            name,
+                            state.id(),
+                            topic.hidden(),
+                            state.leader(),
+                            now.tier().pointer(state.id()),
+                            reports.remove(state.id(), state.leader()));
+                    rows.add(row);
+                    reports.row(state.id())
+                            .forEach((follower, local) -> local.problems()
+                                    .forEach(
+                                            line -> problems.add(row.name() + " on broker " + follower + ": " + line)));
+                }
+            }
+        }
+        rows.sort(Comparator.comparing(TierView.Partition::topic));
+        return new TierView(store, clusterId, now.tier().storeId(), rows, problems);
+    }
+}
