@@ -419,7 +419,7 @@ class ArchitectureTest {
     void commandIsOnlyAClientAndTheTestLibraryNeedsOnlyJunit() {
         usesBelow(ALL, "cli", "config", "model", "node", "tls", "store", "backup", "mirror", "schema")
                 .check(MAIN);
-        usesBelow(ALL, "mirror", "model", "backup").check(MAIN);
+        usesBelow(ALL, "mirror", "model", "node", "backup").check(MAIN);
         onlyIn(ALL + "cli..", ALL + "cli..").check(MAIN);
         onlyIn(ALL + "junit..", ALL + "junit..").check(MAIN);
         onlyIn("org.junit..", ALL + "junit").check(MAIN);

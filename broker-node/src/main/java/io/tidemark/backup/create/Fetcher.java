@@ -9,6 +9,7 @@ import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.node.KafkaIds;
+import io.tidemark.node.StoreWaits;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -158,6 +159,7 @@ final class Fetcher {
                 .setReplicaState(new FetchRequestData.ReplicaState().setReplicaId(FetchRequest.DEBUGGING_CONSUMER_ID))
                 .setMaxWaitMs(STORE_WAIT_MS)
                 .setMaxBytes(maxBytes);
+        StoreWaits.askFor(data);
         for (PartitionCopy copy : Iterables.limit(lane.copies.values(), lane.rows)) {
             Uuid topic = KafkaIds.uuid(copy.id.topicId());
             if (data.topics().isEmpty()

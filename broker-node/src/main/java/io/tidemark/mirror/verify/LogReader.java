@@ -3,6 +3,7 @@ package io.tidemark.mirror.verify;
 import com.google.common.collect.Maps;
 import io.tidemark.mirror.Leaders;
 import io.tidemark.mirror.Site;
+import io.tidemark.node.StoreWaits;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -12,7 +13,9 @@ import java.util.function.ToLongFunction;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.FetchResponse;
@@ -46,7 +49,7 @@ public final class LogReader {
         Map<TopicPartition, Stretch> found = new HashMap<>();
         for (AbstractResponse answer : asked.ask(
                 byName.keySet(),
-                share -> FetchRequest.Builder.forConsumer(
+                share -> withStoreWaits(FetchRequest.Builder.forConsumer(
                                 VERSION,
                                 WAIT_MS,
                                 1,
@@ -58,7 +61,7 @@ public final class LogReader {
                                                 FetchRequest.INVALID_LOG_START_OFFSET,
                                                 PARTITION_BYTES,
                                                 Optional.empty())))
-                        .isolationLevel(IsolationLevel.READ_COMMITTED))) {
+                        .isolationLevel(IsolationLevel.READ_COMMITTED)))) {
             ((FetchResponse) answer).responseData(Map.of(), VERSION).forEach((partition, row) -> {
                 PartitionComparison one = byName.get(partition);
                 if (row.errorCode() == Errors.OFFSET_OUT_OF_RANGE.code()) {
@@ -74,5 +77,16 @@ public final class LogReader {
         }
         leaders = asked;
         return found;
+    }
+
+    private static AbstractRequest.Builder<FetchRequest> withStoreWaits(FetchRequest.Builder plain) {
+        return new AbstractRequest.Builder<>(ApiKeys.FETCH, VERSION) {
+            @Override
+            public FetchRequest build(short version) {
+                FetchRequest request = plain.build(version);
+                StoreWaits.askFor(request.data());
+                return request;
+            }
+        };
     }
 }

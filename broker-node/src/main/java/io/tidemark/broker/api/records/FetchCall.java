@@ -16,6 +16,7 @@ import io.tidemark.broker.partition.traffic.Counted;
 import io.tidemark.broker.storage.log.BatchHeader;
 import io.tidemark.broker.storage.log.FileSlice;
 import io.tidemark.broker.storage.log.LogBase;
+import io.tidemark.node.StoreWaits;
 import java.util.List;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.Errors;
@@ -407,8 +408,7 @@ final class FetchCall {
         home.tally().add(session.isFollower() ? Counted.REPLICATION_BYTES_OUT : Counted.BYTES_OUT, answer.bytes());
         boolean wide = answer.rows() > WIDE_ROWS;
         FetchResponse response = answer.take(session);
-        if (lacksColdRecords()) {
-            // A mirror takes other empty responses as a sign that compaction has left no records (M12).
+        if (lacksColdRecords() && StoreWaits.areAskedFor(request.data())) {
             response.maybeSetThrottleTimeMs(1);
         }
         if (misdirected) {

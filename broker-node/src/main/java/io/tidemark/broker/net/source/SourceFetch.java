@@ -9,6 +9,7 @@ import io.tidemark.broker.partition.traffic.ReplicationQuota;
 import io.tidemark.model.EpochAndOffset;
 import io.tidemark.model.metadata.Endpoint;
 import io.tidemark.model.metadata.MirrorProgress.Cause;
+import io.tidemark.node.StoreWaits;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -196,6 +197,7 @@ final class SourceFetch {
                 .setMaxWaitMs(waitMs)
                 .setMinBytes(1)
                 .setMaxBytes(quota.portion(settings.responseMaxBytes(), roundBeganMs));
+        StoreWaits.askFor(data);
         link.send(new FetchRequest(data, version), response -> {
             FetchResponse body = (FetchResponse) response.body();
             if (body.error() == Errors.NONE) {

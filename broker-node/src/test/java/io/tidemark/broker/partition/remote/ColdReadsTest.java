@@ -11,6 +11,7 @@ import io.tidemark.broker.app.TieredCluster;
 import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.config.TierConfig;
 import io.tidemark.console.ConsoleClient;
+import io.tidemark.node.StoreWaits;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -28,9 +29,11 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.LongUnaryOperator;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -73,7 +76,8 @@ class ColdReadsTest {
 
     @BeforeAll
     static void start() throws IOException {
-        cluster = new TieredCluster(root, 3, Map.of());
+        cluster = new TieredCluster(
+                root, 3, Map.of("remote.log.cache.bytes", "1048576", "remote.log.reader.max.pending.tasks", "8"));
     }
 
     @AfterEach
@@ -133,9 +137,10 @@ class ColdReadsTest {
             rows.put(partition, new FetchRequest.PartitionData(Uuid.ZERO_UUID, offset, -1, 1 << 20, Optional.empty()));
         }
         RequestHeader header = new RequestHeader(ApiKeys.FETCH, VERSION, "test", 1);
-        byte[] request = Utils.toArray(FetchRequest.Builder.forConsumer(VERSION, waitMs, 0, rows)
-                .build(VERSION)
-                .serializeWithHeader(header));
+        FetchRequest body =
+                FetchRequest.Builder.forConsumer(VERSION, waitMs, 0, rows).build(VERSION);
+        StoreWaits.askFor(body.data());
+        byte[] request = Utils.toArray(body.serializeWithHeader(header));
         try (Socket socket = new Socket(
                 "127.0.0.1",
                 cluster.brokers().image().broker(broker).endpoint("PLAINTEXT").port())) {
@@ -177,6 +182,35 @@ class ColdReadsTest {
             });
         }
         cluster.assertReads(partition, 0, 100);
+    }
+
+    @Test
+    void oneConsumerReadsMorePartitionsThanTheCacheHasRoomFor() {
+        int count = 24;
+        NewTopic topic = new NewTopic("wide", count, (short) 1)
+                .configs(Map.of("remote.storage.enable", "true", "local.retention.ms", "200"));
+        Futures.getUnchecked(cluster.admin().createTopics(List.of(topic)).all());
+        List<TopicPartition> all = IntStream.range(0, count)
+                .mapToObj(i -> new TopicPartition("wide", i))
+                .toList();
+        cluster.brokers().awaitSameMetadata();
+        try (var producer = cluster.producer(Map.of())) {
+            for (int i = 0; i < 4 * count; i++) {
+                Futures.getUnchecked(producer.send(new ProducerRecord<>("wide", i / 4, null, new byte[100_000])));
+            }
+        }
+        all.forEach(partition -> cluster.awaitCold(partition, 4));
+        List<String> read = new ArrayList<>();
+        try (var consumer = cluster.consumer(all.get(0), 0, Map.of("max.partition.fetch.bytes", 150_000))) {
+            consumer.assign(all);
+            consumer.seekToBeginning(all);
+            await(() -> {
+                consumer.poll(Duration.ofMillis(100))
+                        .forEach(record -> read.add(record.partition() + "/" + record.offset()));
+                return read.size() >= 4 * count;
+            });
+        }
+        assertThat(read).hasSize(4 * count).doesNotHaveDuplicates();
     }
 
     @Test
@@ -321,12 +355,12 @@ class ColdReadsTest {
         ConsoleClient console = new ConsoleClient(cluster.brokers().console(1));
         console.await("groups/late", group -> {
             assertThat(group.at("/group/lag/records").asInt()).isEqualTo(90);
-            assertThat(group.at("/group/lag/ageMs").asLong()).isBetween(3_600_000L, 7_000_000L);
+            assertThat(group.at("/group/lag/seconds").asLong()).isBetween(3_600L, 7_000L);
         });
         cluster.storeUp();
         console.await(
                 "groups/late",
-                group -> assertThat(group.at("/group/lag/ageMs").asLong()).isGreaterThan(7_200_000));
+                group -> assertThat(group.at("/group/lag/seconds").asLong()).isGreaterThanOrEqualTo(7_200));
     }
 
     @Test
