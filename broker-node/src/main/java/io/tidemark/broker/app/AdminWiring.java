@@ -43,7 +43,8 @@ record AdminWiring(
                 registry.resources());
         long offsetsMs = coordinators.groupConfigs().offsetsRetentionMs();
         registry.resources().register(OwnResource.DELETED, new DeletedTopicsHandler(broker.image(), offsetsMs));
-        registry.resources().register(OwnResource.BACKUP, new BackupHandler(broker.image(), offsetsMs));
-        registry.resources().register(OwnResource.MIRROR, new MirrorHandler(broker.image()));
+        boolean hasStore = broker.config().tier().url().isPresent();
+        registry.resources().register(OwnResource.BACKUP, new BackupHandler(broker.image(), offsetsMs, hasStore));
+        registry.resources().register(OwnResource.MIRROR, new MirrorHandler(broker.image(), hasStore));
     }
 }

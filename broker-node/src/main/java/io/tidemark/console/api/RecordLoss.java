@@ -3,6 +3,7 @@ package io.tidemark.console.api;
 import com.google.common.primitives.Doubles;
 import io.tidemark.model.metadata.Deletion;
 import io.tidemark.model.metadata.Protection;
+import io.tidemark.model.metadata.Tiering;
 import java.util.Map;
 import java.util.Set;
 
@@ -25,6 +26,8 @@ final class RecordLoss {
             "LogAppendTime",
             // Without it, the dead letters for this topic are dropped.
             "errors.deadletterqueue.group.enable",
+            "true",
+            Tiering.ENABLE,
             "true",
             Protection.KEY,
             "true");
@@ -56,9 +59,13 @@ final class RecordLoss {
         if (RETENTION.contains(key)) {
             return true;
         } else if (SAFE.containsKey(key)) {
-            // Protection has no default but false, so only a protected topic can lose it.
-            boolean unprotected = key.equals(Protection.KEY) && "false".equals(now.get(key));
-            return !unprotected && !SAFE.get(key).equalsIgnoreCase(value);
+            // These have no default but false, so only a topic that has them can lose them.
+            boolean alreadyOff =
+                    (key.equals(Protection.KEY) || key.equals(Tiering.ENABLE)) && "false".equals(now.get(key));
+            return !alreadyOff && !SAFE.get(key).equalsIgnoreCase(value);
+        } else if (key.startsWith("local.retention.")) {
+            // Compaction reaches the records of a tiered topic when they leave the disks.
+            return compacts(now) && !"false".equals(now.get(Tiering.ENABLE));
         } else if (OF_SEGMENTS.contains(key)) {
             boolean trimmed =
                     compacts(now) || !now.getOrDefault("retention.bytes", "").startsWith("-");

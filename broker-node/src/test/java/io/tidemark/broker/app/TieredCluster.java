@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.stream.LongStream;
 import org.apache.kafka.clients.admin.Admin;
@@ -53,9 +54,14 @@ public final class TieredCluster implements AutoCloseable {
     /** @param own further settings of a single broker, by id */
     public TieredCluster(Path root, int brokerCount, Map<String, String> extra, IntFunction<Map<String, String>> own)
             throws IOException {
+        this(root, settings -> new BrokerCluster(root, 1, brokerCount, merged(settings, extra), own));
+    }
+
+    /** @param starter starts the brokers with the given settings */
+    public TieredCluster(Path root, Function<Map<String, String>, BrokerCluster> starter) throws IOException {
         store = Files.createDirectories(root.resolve("store"));
         unmounted = root.resolve("store-unmounted");
-        brokers = new BrokerCluster(root, 1, brokerCount, merged(settings(store), extra), own);
+        brokers = starter.apply(settings(store));
         admin = Admin.create(Map.of("bootstrap.servers", brokers.bootstrap()));
     }
 

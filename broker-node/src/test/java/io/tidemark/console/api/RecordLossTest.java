@@ -26,6 +26,10 @@ class RecordLossTest {
             deletion.protection                 |            | deletion.protection=true                | true
             deletion.protection                 | false      | deletion.protection=false               | false
             errors.deadletterqueue.group.enable | false      | a=b                                     | true
+            remote.storage.enable               | false      | remote.storage.enable=true              | true
+            remote.storage.enable               |            | remote.storage.enable=false             | false
+            local.retention.ms                  | 1          | cleanup.policy=delete                   | false
+            local.retention.ms                  | 1          | cleanup.policy=compact                  | true
             message.timestamp.type              | CreateTime | a=b                                     | true
             undo.retention.ms                   | 5          | a=b                                     | true
             min.insync.replicas                 | 1          | min.insync.replicas=2                   | true
@@ -61,6 +65,8 @@ class RecordLossTest {
                         "max.message.bytes",
                         "message.timestamp.after.max.ms",
                         "preallocate",
+                        "remote.copy.lag.bytes",
+                        "remote.copy.lag.ms",
                         "segment.index.bytes");
     }
 }

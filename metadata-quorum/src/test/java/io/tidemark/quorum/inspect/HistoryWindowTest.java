@@ -168,9 +168,7 @@ class HistoryWindowTest {
         assertThat(Tool.run("diff", committed, committed + 1, "--dir", directory)
                         .out())
                 .contains("pointer salaries-1", "localStart 0 -> 40");
-        assertThat(Tool.run("why", "--dir", directory, "--topic", "salaries", "--partition", 1)
-                        .out())
-                .contains("adopted newer records");
+        assertThat(Tool.run("why", "--dir", directory, "salaries-1").out()).contains("adopted newer records");
         try (DirectorySource source = new DirectorySource(directory, finding -> {})) {
             assertThat(new EventSearch(new Only("orders"), null, -1)
                             .from(new HistoryWindow(source, BYTES), 0, true, 99, () -> true)

@@ -1,6 +1,7 @@
 package io.tidemark.quorum.ratis;
 
 import com.google.common.collect.Maps;
+import com.google.common.reflect.Reflection;
 import io.tidemark.config.HistoryConfig;
 import io.tidemark.config.Keys;
 import io.tidemark.config.QuorumRpc;
@@ -27,6 +28,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
@@ -97,6 +99,23 @@ public final class QuorumHarness implements AutoCloseable {
      */
     public static QuorumHarness withCore(Path root, int controllers, long sessionMs) {
         return new QuorumHarness(root, controllers, core(sessionMs));
+    }
+
+    /** Starts one controller that founds its cluster at an older metadata level, as an earlier release did. */
+    public static QuorumHarness withCoreAtLevel(Path root, int level) {
+        return new QuorumHarness(
+                root,
+                1,
+                core(SESSION_MS)
+                        .andThen(real -> Reflection.newProxy(DecisionMaker.class, (proxy, method, arguments) -> {
+                            if (arguments != null) {
+                                Arrays.asList(arguments)
+                                        .replaceAll(one -> one instanceof QuorumCommand.Bootstrap first
+                                                ? new QuorumCommand.Bootstrap(level, first.clusterConfigs())
+                                                : one);
+                            }
+                            return method.invoke(real, arguments);
+                        })));
     }
 
     /** Does the same as {@link #withCore}, with the default session timeout and that clock. */

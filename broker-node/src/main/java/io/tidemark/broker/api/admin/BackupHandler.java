@@ -30,7 +30,7 @@ import org.apache.kafka.common.protocol.Errors;
  *
  * @param offsetsMs how long the saved offsets stay after a restore
  */
-public record BackupHandler(Supplier<ClusterImage> images, long offsetsMs) implements OwnHandler {
+public record BackupHandler(Supplier<ClusterImage> images, long offsetsMs, boolean hasStore) implements OwnHandler {
     /** The most rows that a node sends in one command. */
     private static final int MAX_ROWS = 10_000;
 
@@ -83,6 +83,9 @@ public record BackupHandler(Supplier<ClusterImage> images, long offsetsMs) imple
         } else if (order instanceof BackupOrder.Begin begin) {
             checkRows(begin.topics().size());
             begin.topics().forEach(topic -> topic.configs().values().forEach(BackupHandler::checkText));
+            begin.topics()
+                    .forEach(
+                            topic -> TopicConfigs.requireStore(hasStore, "the topic " + topic.name(), topic.configs()));
             return new QuorumCommand.BeginRestore(begin, client);
         } else if (order instanceof BackupOrder.Offsets offsets) {
             checkRows(offsets.offsets().size());

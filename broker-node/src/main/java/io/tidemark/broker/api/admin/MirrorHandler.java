@@ -23,7 +23,7 @@ import org.apache.kafka.common.resource.ResourceType;
  * Serves the resource {@link OwnResource#MIRROR}: passes the {@link MirrorOrder}s of the mirror tool to the controllers, and
  * describes the mirrors and topics on which the tool decides them.
  */
-public record MirrorHandler(Supplier<ClusterImage> images) implements OwnHandler {
+public record MirrorHandler(Supplier<ClusterImage> images, boolean hasStore) implements OwnHandler {
     @Override
     public void authorize(Rights rights, AclOperation operation) {
         OwnHandler.super.authorize(rights, operation);
@@ -53,11 +53,17 @@ public record MirrorHandler(Supplier<ClusterImage> images) implements OwnHandler
 
     @Override
     public QuorumCommand order(Rights rights, String client, String verb, String value) {
-        return JsonOrders.command(
-                MirrorOrder.class,
-                OwnResource.MIRROR,
-                verb,
-                value,
-                order -> new QuorumCommand.OrderMirror(order, client));
+        return JsonOrders.command(MirrorOrder.class, OwnResource.MIRROR, verb, value, order -> {
+            if (order instanceof MirrorOrder.Start start) {
+                TopicConfigs.requireStore(
+                        hasStore, "the mirror " + start.name(), start.settings().configs());
+            } else if (order instanceof MirrorOrder.Rejoin rejoin) {
+                TopicConfigs.requireStore(
+                        hasStore,
+                        "the mirror " + rejoin.name(),
+                        rejoin.settings().configs());
+            }
+            return new QuorumCommand.OrderMirror(order, client);
+        });
     }
 }

@@ -115,6 +115,14 @@ public final class TopicConfigs {
         }
     }
 
+    /** Refuses the order of a restore or a mirror whose tiered topics would fill the disks, for lack of a store (W10). */
+    static void requireStore(boolean hasStore, String subject, Map<String, String> settings) {
+        if (!hasStore && Tiering.isIn(settings)) {
+            throw new InvalidConfigurationException(subject + " needs the cold tier; set " + TierConfig.URL
+                    + " in the file of every broker, or use --config " + Tiering.ENABLE + "=false");
+        }
+    }
+
     /**
      * Returns the keys of a topic with the configuration {@code own}, ordered by name. Kafka's internal keys, which are
      * meant for tests, are included only if they are set.

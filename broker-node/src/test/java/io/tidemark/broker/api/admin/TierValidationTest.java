@@ -1,12 +1,20 @@
 package io.tidemark.broker.api.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.base.Splitter;
+import io.tidemark.model.metadata.BackupOrder;
 import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.Mirror;
+import io.tidemark.model.metadata.MirrorOrder;
+import io.tidemark.model.metadata.QuorumCommand;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -41,6 +49,24 @@ class TierValidationTest {
         } else {
             assertThat(problem).contains(refusal);
         }
+    }
+
+    @Test
+    void brokerWithoutAStoreRefusesTieredRestoresAndMirrors() throws Exception {
+        BackupOrder restore =
+                new BackupOrder.Begin("k", List.of(new BackupOrder.NewCopy("t", 1, 1, pairs("ON"), 0, 0)), false, true);
+        assertThat(new BackupHandler(() -> ClusterImage.EMPTY, 0, true).command(restore, ""))
+                .isInstanceOf(QuorumCommand.BeginRestore.class);
+        assertThatThrownBy(() -> new BackupHandler(() -> ClusterImage.EMPTY, 0, false).command(restore, ""))
+                .hasMessageContaining("the topic t needs the cold tier");
+
+        String start = new ObjectMapper()
+                .writeValueAsString(new MirrorOrder.Start(
+                        "m", 0, new Mirror.Settings("source", List.of("t"), 1, 1, pairs("ON"), false)));
+        assertThat(new MirrorHandler(() -> ClusterImage.EMPTY, true).order(null, "", "Start", start))
+                .isInstanceOf(QuorumCommand.OrderMirror.class);
+        assertThatThrownBy(() -> new MirrorHandler(() -> ClusterImage.EMPTY, false).order(null, "", "Start", start))
+                .hasMessageContaining("the mirror m needs the cold tier");
     }
 
     private static Map<String, String> pairs(String text) {

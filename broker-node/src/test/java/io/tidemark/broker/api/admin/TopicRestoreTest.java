@@ -394,7 +394,7 @@ class TopicRestoreTest {
                 .isNull();
         give(new MirrorOrder.Follow(
                 "west", mirrorVersion(), List.of(new MirrorOrder.SourceTopic("twin", id, 1, 0, Map.of()))));
-        Object forStrangers = new MirrorHandler(cluster::image)
+        Object forStrangers = new MirrorHandler(cluster::image, false)
                 .describe(Rights.NONE, Map.of())
                 .toCompletableFuture()
                 .get();
