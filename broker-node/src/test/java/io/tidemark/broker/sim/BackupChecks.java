@@ -17,7 +17,7 @@ import java.util.function.Supplier;
 /** Compares each new backup with what the partitions have exposed, and with the transactions of the clients (W4 to W7). */
 record BackupChecks(Simulation sim, BackupChecks.Run run, KeptBackups.Backup backup) {
     /** A leader's log at the beginning of a run. */
-    record Size(int leaderEpoch, long bytes, long compactedTo) {}
+    record Size(int leaderEpoch, long bytes, long remoteBytes, long compactedTo) {}
 
     /** Holds the answers that one run of the tool got, and the true log ends at that time. */
     static final class Run {
@@ -103,7 +103,10 @@ record BackupChecks(Simulation sim, BackupChecks.Run run, KeptBackups.Backup bac
         boolean fetched = earlier < catalog.piecesOf(id).bytes();
         if (fetched && size != null && size.leaderEpoch == log.leaderEpoch() && size.compactedTo > log.start()) {
             require(
-                    earlier <= Math.max(2 * size.bytes, sim.backups().sizes.wasteBytes()),
+                    earlier
+                            <= Math.max(
+                                    2 * (size.bytes + size.remoteBytes),
+                                    sim.backups().sizes.wasteBytes()),
                     "backup size",
                     () -> id + " keeps " + earlier + " bytes for " + size);
         }

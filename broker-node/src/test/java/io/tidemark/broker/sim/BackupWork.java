@@ -119,6 +119,10 @@ final class BackupWork {
                     ToolPorts ports = new ToolPorts(sim, process, own);
                     command.run(ports, new Backups(new SimStore(sim, process, own, storeTroubleOneIn, file -> {
                         KeptBackups.Backup backup = name.equals("create") ? kept.add(file) : null;
+                        if (backup != null
+                                && !backup.catalog().summary().problems().isEmpty()) {
+                            lastError = backup.catalog().summary().problems().toString();
+                        }
                         if (backup != null) {
                             new BackupChecks(sim, ports.run, backup).check();
                         }

@@ -38,6 +38,8 @@ final class PartitionHistory {
     MirroredRecords mirrored;
     /** The highest remote end of the cold tier so far. */
     long uploadedTo;
+    /** Below this offset, compaction may have removed tombstones and markers from the store. */
+    long purgedRemotelyTo;
     /** Below this offset, a replica of a seed with a cold tier may have compacted its segments. */
     long compactedLocallyTo;
 

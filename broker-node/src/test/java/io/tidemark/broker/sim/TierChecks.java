@@ -61,6 +61,8 @@ final class TierChecks {
             follows(after.partition(id), old, content);
             PartitionHistory history = sim.checks().history(id);
             history.uploadedTo = Math.max(history.uploadedTo, pointer.remoteEnd());
+            history.purgedRemotelyTo =
+                    Math.max(history.purgedRemotelyTo, pointer.settlement().purgedTo());
             if (!Tiering.covers(after, after.anyTopic(id.topicId()).name())) {
                 // A leader that has continued at the remote end may not have committed that as its local start yet.
                 history.mayDelete(old.pointer().remoteEnd());

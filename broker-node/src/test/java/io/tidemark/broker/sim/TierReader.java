@@ -94,7 +94,7 @@ final class TierReader {
         if (history == null && !remaining.isEmpty()) {
             history = sim.checks().history(remaining.poll());
             offset = 0;
-            purgedAtStart = purgedTo();
+            purgedAtStart = history.purgedRemotelyTo;
             received.clear();
         }
         if (history != null) {
@@ -178,13 +178,9 @@ final class TierReader {
     private void hasReadAll() {
         boolean compacted = sim.tier().compacts(history);
         // As in Kafka, a reader that takes longer than delete.retention.ms may miss a tombstone or a marker.
-        if (!compacted || (!history.mayLackValues() && purgedAtStart == purgedTo())) {
+        if (!compacted || (!history.mayLackValues() && purgedAtStart == history.purgedRemotelyTo)) {
             compare(received, history.deletedBelow(), history.end(), compacted);
         }
-    }
-
-    private long purgedTo() {
-        return sim.checks().newest().tier().pointer(history.id()).settlement().purgedTo();
     }
 
     private void compare(List<StoredRecord> read, long start, long to, boolean compacted) {

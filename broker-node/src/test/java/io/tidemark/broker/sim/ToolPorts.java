@@ -162,6 +162,7 @@ final class ToolPorts implements Host, Brokers, Source, Destination.Orders {
                             new BackupChecks.Size(
                                     host.state().leaderEpoch(),
                                     host.sizeInBytes(),
+                                    image.tier().pointer(host.id()).sizeBytes(),
                                     host.log().cleaned().completeFrom()));
                 }
             }

@@ -215,7 +215,7 @@ final class TransactionScan {
     }
 
     long highestPurged() {
-        return highestPurged;
+        return Math.max(highestPurged, history.purgedRemotelyTo);
     }
 
     void purgedTo(long offset) {
