@@ -115,11 +115,8 @@ public final class BackupRun {
             see(first);
             include(partition -> true);
             Map<PartitionId, Long> sizes = ports.source().logSizes(image);
-            // Brokers report the bytes on their disks only.
-            copies.forEach((id, copy) -> copy.logHas(
-                    sizes.containsKey(id)
-                            ? sizes.get(id) + image.tier().pointer(id).sizeBytes()
-                            : -1));
+            copies.forEach((id, copy) ->
+                    copy.logHas(sizes.getOrDefault(id, -1L), image.tier().pointer(id)));
             ports.meter().begin("copying", 0);
             Draft draft;
             int cuts = 0;

@@ -14,6 +14,7 @@ import io.tidemark.model.EpochAndOffset;
 import io.tidemark.model.EpochHistory;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.Settlement;
+import io.tidemark.model.metadata.TierPointer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -47,6 +48,9 @@ final class PartitionCopy {
 
     /** The bytes of the leader's log when the run began; -1 if unknown. */
     private long logBytes = -1;
+
+    /** The offset up to which the cold tier was compacted then. Answers with local records do not tell it. */
+    private long coldCompactedTo;
 
     /** True from the first answer on: a run judges the size of its copy only once. */
     private boolean sizeCompared;
@@ -134,7 +138,7 @@ final class PartitionCopy {
         // G1.37: another leader may lack the records for which the last one has removed older ones.
         boolean interrupted = !isComplete() && answer.leaderEpoch() != leaderEpoch;
         boolean comparable =
-                !sizeCompared && logBytes >= 0 && answer.compacted().completeFrom() > start;
+                !sizeCompared && logBytes >= 0 && Math.max(answer.compacted().completeFrom(), coldCompactedTo) > start;
         boolean wasteful = comparable && pieces.bytes() > Math.max(2 * logBytes, sizes.wasteBytes());
         return interrupted || wasteful;
     }
@@ -287,8 +291,10 @@ final class PartitionCopy {
         return unstored.stream().mapToInt(Block::size).sum();
     }
 
-    void logHas(long bytes) {
-        logBytes = bytes;
+    /** Records that are in both tiers count twice, which only makes a new copy rarer. */
+    void logHas(long localBytes, TierPointer cold) {
+        logBytes = localBytes < 0 ? -1 : localBytes + cold.sizeBytes();
+        coldCompactedTo = cold.compactedTo();
     }
 
     /** Estimates the bytes that this pass has yet to copy. */

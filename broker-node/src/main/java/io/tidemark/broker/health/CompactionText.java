@@ -2,6 +2,7 @@ package io.tidemark.broker.health;
 
 import io.tidemark.broker.storage.compaction.Backlog;
 import io.tidemark.broker.storage.compaction.CompactionStatus;
+import io.tidemark.broker.storage.log.SealedLog;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -29,7 +30,10 @@ final class CompactionText {
                     limit(backlog),
                     status.running() == null ? due(backlog) : running(status.running())));
             lines.add(RemovalText.line(
-                    backlog.settling(), standing.bound(), standing.explanation().state()));
+                    backlog.settling(),
+                    standing.bound(),
+                    standing.explanation().state(),
+                    backlog.limit() == SealedLog.Limit.LOCAL_START));
         }
         if (status.last() != null) {
             lines.add("last round, at " + Instant.ofEpochMilli(status.last().atMs()) + ": "

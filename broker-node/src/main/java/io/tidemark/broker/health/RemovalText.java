@@ -18,7 +18,7 @@ final class RemovalText {
     private RemovalText() {}
 
     /** @param settling null unless the cleaner may remove them */
-    static String line(Settling settling, SettledBound bound, PartitionState state) {
+    static String line(Settling settling, SettledBound bound, PartitionState state, boolean tiered) {
         if (settling == null) {
             return "tombstones and markers stay: their removal needs metadata level " + MetadataLevel.SETTLED_OFFSETS
                     + " and a clock that agrees with the controllers'";
@@ -35,7 +35,8 @@ final class RemovalText {
             return text + "; none from offset " + settling.settledTo() + " on goes, because the records at offset "
                     + settling.obstacle() + " are damaged or too large to unpack";
         }
-        text += "; every replica has compacted its log up to offset " + bound.offset();
+        text += (tiered ? "; the store is compacted" : "; every replica has compacted its log") + " up to offset "
+                + bound.offset();
         return bound.holder() < 0 || bound.offset() >= settling.settledTo()
                 ? text
                 : text + "; " + holder(bound, state) + " holds back the removal of later ones";

@@ -7,9 +7,12 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import com.google.common.collect.Iterables;
 import io.tidemark.backup.format.Contents;
 import io.tidemark.backup.format.Summary;
+import io.tidemark.broker.core.replica.CompactedTo;
 import io.tidemark.model.Cut;
+import io.tidemark.model.Settlement;
 import io.tidemark.model.metadata.ConfigResource;
 import io.tidemark.model.metadata.MetadataRecord;
+import io.tidemark.model.metadata.TierPointer;
 import io.tidemark.store.MemoryStore;
 import io.tidemark.store.StoreException;
 import java.io.IOException;
@@ -146,6 +149,24 @@ class BackupRunTest {
         assertThat(cluster.backUp().newBytes()).isZero();
         log.compact(50, 0);
         backUpAndCompare();
+    }
+
+    @Test
+    void sizeOfACompactedLogIncludesItsColdTier() throws IOException {
+        log.append(20);
+        backUpAndCompare();
+        log.compact(50, 0);
+        coldTierHas(1, 100_000);
+        assertThat(cluster.backUp().newBytes()).isZero();
+
+        log.compacted = CompactedTo.NOTHING;
+        coldTierHas(2, 1);
+        assertThat(backUpAndCompare().newBytes()).isPositive();
+    }
+
+    private void coldTierHas(long commit, long bytes) {
+        TierPointer pointer = new TierPointer(commit, "m", 0, 50, 50, 0, bytes, 0, 0, Settlement.NONE, 50);
+        cluster.apply(new MetadataRecord.PointerCommitted(log.id, pointer));
     }
 
     @Test
