@@ -69,8 +69,13 @@ final class SkipCommand implements Callable<Integer> {
                 throw refusal("broker " + answer.broker()
                         + " does not answer and may have the records. Start it, or use --force");
             }
-            if (answer.firstReadable(range) >= 0) {
-                throw refusal("broker " + answer.broker() + " can read offset " + answer.firstReadable(range));
+            long offset = answer.firstReadable(range);
+            if (offset >= 0 && offset < answer.why().at("/tier/localStart").asLong()) {
+                throw refusal("offset " + offset + " is in the cold tier, which this command does not change;"
+                        + " run tidemark tier verify, and see docs/operating/tier.md");
+            }
+            if (offset >= 0) {
+                throw refusal("broker " + answer.broker() + " can read offset " + offset);
             }
         }
         if (answers.stream()

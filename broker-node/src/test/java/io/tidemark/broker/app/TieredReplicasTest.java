@@ -6,8 +6,12 @@ import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.storage.log.Segment;
+import io.tidemark.tools.log.LogTool;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.io.RandomAccessFile;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -236,6 +240,20 @@ class TieredReplicasTest {
 
         cluster.awaitCold(partition, end);
         cluster.assertReads(partition, 0, end);
+    }
+
+    @Test
+    void logSkipRefusesColdRecords() {
+        cold("kept", Map.of(), 1);
+        ByteArrayOutputStream output = new ByteArrayOutputStream();
+        PrintStream out = new PrintStream(output, true, StandardCharsets.UTF_8);
+        String command = "skip kept 0 5 9 --reason test --timeout 30 --bootstrap " + brokers.bootstrap()
+                + " --brokers 1@127.0.0.1:" + brokers.healthPort(1);
+
+        int status = LogTool.run(out, out, command.split(" "));
+
+        assertThat(output.toString(StandardCharsets.UTF_8)).contains("offset 5 is in the cold tier");
+        assertThat(status).isOne();
     }
 
     private static void damageFirstBatch(TopicPartition partition) throws IOException {

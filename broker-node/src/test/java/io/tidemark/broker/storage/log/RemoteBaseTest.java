@@ -10,11 +10,13 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Checks logs whose older records are only in the cold tier: their start, producers and epochs, also after crashes. */
+@Tag("long")
 class RemoteBaseTest {
     /** Producer 7 writes only below offset 4, and the transaction of producer 8 spans that offset. */
     private static final String STEPS = "7:a=1; 7:abort; seal; 8:b=1; c=1; seal; 8:b=2; 8:abort; seal; d=1";
