@@ -34,6 +34,10 @@ import picocli.CommandLine.Option;
         footer =
                 "%nNever run it while another cluster with the same id uses the store: each would delete the other's files.")
 final class AdoptTier extends TierCommand {
+    /** The broker refuses unknown fields, and a method such as TierPointer.isEmpty would become one. */
+    static final ObjectMapper ORDERS =
+            JsonMapper.builder().disable(MapperFeature.AUTO_DETECT_IS_GETTERS).build();
+
     @Mixin
     private StoreAccess access;
 
@@ -118,17 +122,13 @@ final class AdoptTier extends TierCommand {
     }
 
     private static void commit(Cluster cluster, String storeId, List<Adoption> adoptions) {
-        // The broker refuses unknown fields, and TierPointer.isEmpty would become one.
-        ObjectMapper json = JsonMapper.builder()
-                .disable(MapperFeature.AUTO_DETECT_IS_GETTERS)
-                .build();
         try {
             for (List<Adoption> some : Lists.partition(adoptions, TierView.Adopt.MAX_ROWS)) {
                 new OwnCalls(cluster)
                         .order(
                                 OwnResource.TIER,
                                 TierView.Adopt.class.getSimpleName(),
-                                json.valueToTree(new TierView.Adopt(storeId, some)));
+                                ORDERS.valueToTree(new TierView.Adopt(storeId, some)));
             }
         } catch (KafkaException e) {
             throw new Failure(Failure.describe(e) + ". Some partitions may be adopted; the same command continues");

@@ -280,6 +280,7 @@ class AccessTableTest {
                 diskOrder(OwnResource.DISK_FORMAT),
                 diskOrder(OwnResource.DISK_FORGET),
                 diskOrder(OwnResource.DISK_DRAIN),
+                order(ConfigResource.Type.TOPIC, OwnResource.TIER, "Adopt"),
                 row(ApiKeys.ELECT_LEADERS, cluster(ALTER)),
                 row(ApiKeys.ALTER_PARTITION_REASSIGNMENTS, cluster(ALTER)),
                 row(ApiKeys.UPDATE_FEATURES, cluster(ALTER)),
@@ -311,13 +312,17 @@ class AccessTableTest {
     }
 
     private static Row diskOrder(String verb) {
+        return order(ConfigResource.Type.BROKER, "1", verb);
+    }
+
+    private static Row order(ConfigResource.Type type, String name, String verb) {
         return row(ApiKeys.INCREMENTAL_ALTER_CONFIGS, cluster(ALTER))
                 .with(
                         IncrementalAlterConfigsRequestData.class,
                         data -> data.setValidateOnly(false)
                                 .resources()
-                                .forEach(resource -> resource.setResourceType(ConfigResource.Type.BROKER.id())
-                                        .setResourceName("1")
+                                .forEach(resource -> resource.setResourceType(type.id())
+                                        .setResourceName(name)
                                         .configs()
                                         .forEach(edit -> edit.setName(verb)
                                                 .setValue("/unknown")

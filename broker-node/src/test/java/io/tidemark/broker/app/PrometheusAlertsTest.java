@@ -85,6 +85,8 @@ class PrometheusAlertsTest {
                 Map.of(
                         "num.network.threads",
                         "1",
+                        "remote.log.manager.task.interval.ms",
+                        "1000",
                         "remote.log.storage.url",
                         root.resolve("unmounted").toUri().toString()),
                 id -> Map.of(

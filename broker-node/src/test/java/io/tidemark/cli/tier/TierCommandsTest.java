@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.backup.restore.Shell;
 import io.tidemark.broker.app.BrokerCluster;
 import io.tidemark.broker.app.Scrape;
 import io.tidemark.broker.app.TieredCluster;
 import io.tidemark.cli.common.OwnCalls;
+import io.tidemark.console.ConsoleClient;
 import io.tidemark.docs.MetricsPage;
 import io.tidemark.model.Quantities;
 import io.tidemark.model.metadata.OwnResource;
@@ -19,7 +19,6 @@ import io.tidemark.model.metadata.TierView;
 import io.tidemark.node.MetricName;
 import io.tidemark.node.OwnAdmin;
 import java.io.IOException;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -100,9 +99,11 @@ class TierCommandsTest {
         assertThat(shell.run(0, "tier status shown").out()).containsPattern("0 +1 +0 +50 +50 +50 ");
         assertThat(page("/why?topic=shown&partition=0"))
                 .contains("the cold tier has the offsets 0 to 49", "local log starts at 50");
-        assertThat(Scrape.get(URI.create(cluster.brokers().console(1)).getPort(), "/api/v1/topics/shown")
-                        .body())
-                .contains("\"remoteBytes\":" + bytes);
+        assertThat(new ConsoleClient(cluster.brokers().console(1))
+                        .get("topics/shown")
+                        .at("/topic/remoteBytes")
+                        .asLong())
+                .isEqualTo(bytes);
 
         Map<String, Double> metrics = metrics();
         assertThat(metrics)
@@ -193,11 +194,10 @@ class TierCommandsTest {
         OwnAdmin orders = new OwnAdmin(cluster.admin());
         assertThatThrownBy(() -> orders.order(OwnResource.TIER, "Adopt", "{}").get())
                 .hasMessageContaining("is invalid");
-        ObjectNode outdated = OwnCalls.JSON.valueToTree(new TierView.Adopt(
+        JsonNode outdated = AdoptTier.ORDERS.valueToTree(new TierView.Adopt(
                 cluster.brokers().image().tier().storeId(),
                 List.of(new QuorumCommand.Adoption(
                         cluster.brokers().partition("asked", 0).id(), 0, TierPointer.NONE))));
-        ((ObjectNode) outdated.at("/partitions/0/pointer")).remove("empty");
         assertThatThrownBy(
                         () -> orders.order(OwnResource.TIER, "Adopt", outdated).get())
                 .hasMessageContaining("is at commit");

@@ -16,6 +16,7 @@ import io.tidemark.broker.partition.traffic.Counted;
 import io.tidemark.broker.storage.log.BatchHeader;
 import io.tidemark.broker.storage.log.FileSlice;
 import io.tidemark.broker.storage.log.LogBase;
+import io.tidemark.broker.storage.log.LogName;
 import io.tidemark.node.StoreWaits;
 import java.util.List;
 import org.apache.kafka.common.message.FetchResponseData;
@@ -293,7 +294,8 @@ final class FetchCall {
     }
 
     /** Called before {@link #found} if the partition's records must be loaded from the store. */
-    void awaitsStore() {
+    void awaitsStore(LogName name) {
+        stamps().read(name.topic(), name.partition(), null);
         awaitsStore = true;
     }
 

@@ -12,6 +12,7 @@ import io.tidemark.broker.partition.traffic.CompactionFields;
 import io.tidemark.broker.storage.io.AbortedTransaction;
 import io.tidemark.broker.storage.log.FileSlice;
 import io.tidemark.broker.storage.log.LogBase;
+import io.tidemark.broker.storage.log.LogName;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.PartitionState;
 import java.nio.file.Path;
@@ -158,7 +159,8 @@ final class PartitionLook extends PartitionRows.Visit implements ReadSink {
     @Override
     public Runnable awaitsStore() {
         awaitsStore = true;
-        fetch.home().execute(fetch::awaitsStore);
+        LogName name = host.name();
+        fetch.home().execute(() -> fetch.awaitsStore(name));
         return new Wake(fetch.reader());
     }
 
