@@ -146,8 +146,9 @@ final class Caretaker {
     private void act(ClusterImage image, List<Deletion> hidden) {
         int broker = chance.between(1, sim.profile().brokers());
         int draw = chance.between(0, 49);
-        // Restores from backups add topics too.
-        int mostTopics = sim.mirrors() != null ? 7 : sim.backups() == null ? 6 : sim.transactions() == null ? 2 : 4;
+        // Restores from backups add topics too, and tiered topics take more time.
+        boolean cheap = sim.backups() == null && sim.tier() == null;
+        int mostTopics = sim.mirrors() != null ? 7 : cheap ? 6 : sim.transactions() == null ? 2 : 4;
         if (draw < 5 && (sim.topics().size() < mostTopics || image.topic(TopicChanges.NAME) != null)) {
             sim.operator().changeTopic();
         } else if (draw < 11 && !hidden.isEmpty()) {

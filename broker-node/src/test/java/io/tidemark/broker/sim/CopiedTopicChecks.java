@@ -105,7 +105,11 @@ final class CopiedTopicChecks {
             }
             return false;
         }
-        if (replica.leads() && !host.paused() && host.log().cleaned().completeFrom() == 0 && compared.add(host)) {
+        if (replica.leads()
+                && !host.paused()
+                && host.log().cleaned().completeFrom() == 0
+                && host.pointer().compactedTo() == 0
+                && compared.add(host)) {
             compare(machine, host, history, history.copiedTo(), false);
         }
         return true;

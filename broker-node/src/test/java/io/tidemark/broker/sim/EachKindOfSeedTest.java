@@ -40,15 +40,15 @@ class EachKindOfSeedTest {
         }
     }
 
-/** {@link TierSeedsTest} runs more. */
-@Test
-void tieredTopicsKeepTheirPromises() {
-try (ErrorLog errors = new ErrorLog()) {
-Simulation simulation = errors.watch(Mix.TIER_FROM + 11);
-assertThat(simulation.run(0).breach()).isNull();
-assertThat(simulation.tier().seen).contains("upload", "cold read from a follower");
-}
-}
+    /** {@link TierSeedsTest} runs more. */
+    @Test
+    void tieredTopicsKeepTheirPromises() {
+        try (ErrorLog errors = new ErrorLog()) {
+            Simulation simulation = errors.watch(Mix.TIER_FROM + 11);
+            assertThat(simulation.run(0).breach()).isNull();
+            assertThat(simulation.tier().seen).contains("upload", "cold read from a follower");
+        }
+    }
 
     /** The first seed moves in from Kafka, and the second has twins. {@link MirrorSeedsTest} runs more. */
     @ParameterizedTest

@@ -125,6 +125,11 @@ record Profile(
         return withTwoPartitions(thinkMicros);
     }
 
+    /** Returns this profile with two partitions and a moderate pace: each tiny segment is uploaded, checked and read again. */
+    Profile underTier() {
+        return withTwoPartitions(Math.max(thinkMicros, 350_000));
+    }
+
     private Profile withTwoPartitions(long pauseMicros) {
         return new Profile(
                 brokers, 2, minIsr, lagTimeMaxMs, log, slowestSyncMicros, 1, pauseMicros, faultMicros, loops, faults);

@@ -1,6 +1,7 @@
 package io.tidemark.broker.sim;
 
 import io.tidemark.broker.storage.remote.RemoteStore;
+import io.tidemark.broker.storage.remote.RemoteStore.Lane;
 import io.tidemark.store.MemoryStore;
 import io.tidemark.store.Store;
 import io.tidemark.store.StoreException;
@@ -120,7 +121,9 @@ final class SimBucket {
                 sim.tier().saw("store " + fate, process.id(), name);
             }
             CompletableFuture<T> result = new CompletableFuture<>();
-            long way = fate == Fate.SLOW ? chance.delay(100_000, DEADLINE_MICROS / 2) : chance.delay(300, 10_000);
+            long way = fate == Fate.SLOW
+                    ? chance.delay(100_000, DEADLINE_MICROS / 2)
+                    : chance.delay(300, sim.queue().now() < sim.calmFrom() ? 10_000 : 1_000);
             Runnable fail = () -> result.completeExceptionally(unavailable());
             Runnable arrive = () -> {
                 try {

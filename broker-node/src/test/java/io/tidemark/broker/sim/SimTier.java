@@ -56,8 +56,8 @@ final class SimTier {
         this.tier = new Tier(
                 ports,
                 limits,
-                new RemoteSizes(chance.between(400, 2_000), chance.between(100, 800), chance.between(2, 12)));
-        long cacheBytes = chance.oneIn(3) ? 8 << 10 : 1 << 20;
+                new RemoteSizes(chance.between(400, 2_000), chance.between(200, 1_200), chance.between(2, 12)));
+        long cacheBytes = chance.oneIn(3) ? 24 << 10 : 1 << 20;
         this.cache = new RemoteCache(
                 store,
                 sim.clusterId(),

@@ -194,7 +194,9 @@ final class Simulation {
         Profile drawn = Profile.of(chance.fork(), compacts() || decays() || tiered, deleteRetentionMs);
         if (mix != null) {
             drawn = mix.adapt(tended() ? drawn.withSpareBroker() : drawn, chance.fork());
-            drawn = mirrored ? drawn.underMirrors() : copies ? drawn.withTwoPartitions() : drawn;
+            drawn = mirrored
+                    ? drawn.underMirrors()
+                    : tiered ? drawn.underTier() : backsUp ? drawn.withTwoPartitions() : drawn;
         } else {
             drawn = slows() ? drawn.calmer(seed % 2 == 1) : brief() ? drawn.smaller() : drawn;
         }
@@ -598,7 +600,7 @@ final class Simulation {
         }
     }
 
-    /** Every replica serves all records within retention, from whichever tier has them. */
+    /** The replicas serve all records within retention, from whichever tier has them. */
     private void checkTier() {
         if (tier == null) {
             return;

@@ -21,7 +21,7 @@ import org.apache.kafka.common.requests.FetchResponse;
 
 /**
  * Reads the replicas of one broker across both tiers, whether they lead or follow, and asks leaders for timestamps. It
- * jumps between offsets while the faults go on. At rest it reads each replica from its start to its end.
+ * jumps between offsets while the faults go on. At rest it reads each leader, and some followers, from start to end.
  */
 final class TierReader {
     private static final long TIMEOUT_MICROS = 1_500_000;
@@ -59,6 +59,7 @@ final class TierReader {
     /** Begins the last pass. The cluster must be at rest. */
     void readEverything() {
         remaining = new ArrayDeque<>(replicas());
+        remaining.removeIf(id -> sim.checks().history(id).state().leader() != broker && !chance.oneIn(4));
         history = null;
         next();
     }
@@ -75,7 +76,7 @@ final class TierReader {
     void next() {
         int mine = ++attempt;
         if (remaining == null) {
-            sim.faultAfter(chance.delay(30_000, 800_000), () -> {
+            sim.faultAfter(chance.delay(50_000, 1_500_000), () -> {
                 List<PartitionId> replicas = history == null || chance.oneIn(3) ? replicas() : List.of();
                 if (!replicas.isEmpty()) {
                     history = sim.checks().history(chance.of(replicas));

@@ -20,7 +20,9 @@ class TierSeedsTest {
         try (ErrorLog errors = new ErrorLog()) {
             for (long seed = Mix.TIER_FROM; seed < Mix.TIER_FROM + SEEDS; seed++) {
                 Simulation simulation = errors.watch(seed);
-                assertThat(simulation.run(0).breach()).as("scripts/dev/sim.sh --seed %d", seed).isNull();
+                assertThat(simulation.run(0).breach())
+                        .as("scripts/dev/sim.sh --seed %d", seed)
+                        .isNull();
                 seen.addAll(simulation.tier().seen);
             }
         }
@@ -38,7 +40,9 @@ class TierSeedsTest {
         try (ErrorLog errors = new ErrorLog()) {
             for (long seed = Mix.TIER_FROM; seed < Mix.TIER_FROM + 7; seed++) {
                 long first = errors.watch(seed).run(0).digest();
-                assertThat(errors.watch(seed).run(0).digest()).as("trace of seed %d", seed).isEqualTo(first);
+                assertThat(errors.watch(seed).run(0).digest())
+                        .as("trace of seed %d", seed)
+                        .isEqualTo(first);
             }
         }
     }
