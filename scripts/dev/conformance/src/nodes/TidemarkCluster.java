@@ -47,6 +47,7 @@ final class TidemarkCluster implements Nodes {
     private final Spec spec;
     private final String clusterId = Uuids.random();
     private final Path root;
+    private final Path store;
     private final String voters;
     /** Null if the test has no authorizer; the quorum's port is plain then. */
     private final QuorumKeys keys;
@@ -63,6 +64,7 @@ final class TidemarkCluster implements Nodes {
         this.spec = spec;
         this.voters = freeVoters(spec.controllers());
         this.root = Files.createTempDirectory("tidemark-");
+        this.store = Files.createDirectory(root.resolve("store"));
         this.keys = spec.properties().containsKey("authorizer.class.name") ? new QuorumKeys(root) : null;
         try {
             for (int id : spec.controllers()) {
@@ -324,6 +326,10 @@ final class TidemarkCluster implements Nodes {
         properties.put("controller.quorum.voters", voters);
         // Hundreds of clusters one after the other, and nobody looks.
         properties.put("health.port", "-1");
+        // A directory takes the place of the test's plug-ins.
+        if (Boolean.parseBoolean(properties.get(TIERED))) {
+            properties.put("remote.log.storage.url", store.toUri().toString());
+        }
         return properties;
     }
 

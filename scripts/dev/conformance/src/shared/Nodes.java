@@ -12,6 +12,9 @@ import java.util.Set;
  * of another version than the tests' own: only types of Java and of this folder cross over. Nodes are named by their ids.
  */
 interface Nodes {
+    /** The server property with which a test asks for tiered storage. */
+    String TIERED = "remote.log.storage.system.enable";
+
     /**
      * The cluster that a test asks for.
      *

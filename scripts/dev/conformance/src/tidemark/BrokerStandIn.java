@@ -70,6 +70,12 @@ final class BrokerStandIn {
                 return proxy(GroupCoordinator.class, (coordinator, called, parameters) ->
                         coordinator(called.getName(), coordinator, parameters));
             }
+            case "logManager" -> {
+                // The tests of tiered storage read only a log's config. Others want its files.
+                return cluster.kafkaProperties(id).containsKey(Nodes.TIERED)
+                        ? new LogStandIns(id, cluster, insides).logManager()
+                        : object("KafkaBroker", method, proxy, arguments);
+            }
             case "boundPort" -> {
                 return cluster.ports().get(id);
             }

@@ -12,14 +12,19 @@ import kafka.cluster.Partition;
 import kafka.log.LogManager;
 import kafka.server.ReplicaManager;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeProducersRequestData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.DescribeConfigsRequest;
+import org.apache.kafka.common.requests.DescribeConfigsResponse;
 import org.apache.kafka.common.requests.DescribeProducersRequest;
 import org.apache.kafka.common.requests.DescribeProducersResponse;
 import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.FetchResponse;
 import org.apache.kafka.server.IntegrationTestUtils;
+import org.apache.kafka.storage.internals.log.LogConfig;
 import org.apache.kafka.storage.internals.log.ProducerStateEntry;
 import org.apache.kafka.storage.internals.log.ProducerStateManager;
 import org.apache.kafka.storage.internals.log.UnifiedLog;
@@ -28,7 +33,8 @@ import scala.Option;
 
 /**
  * Stands where tests expect the logs of one Kafka broker. It has the facts that the protocol shows too: whether the
- * broker leads a partition, the log start offset of its replica (Fetch), and its producers (DescribeProducers).
+ * broker leads a partition, the log start offset of its replica (Fetch), its producers (DescribeProducers), and its
+ * config (DescribeConfigs).
  */
 final class LogStandIns {
     /** The last version that names topics. */
@@ -69,7 +75,25 @@ final class LogStandIns {
                 standIn(ProducerStateManager.class, Map.of("activeProducers", call -> producers(partition)));
         return standIn(
                 UnifiedLog.class,
-                Map.of("logStartOffset", call -> logStartOffset(partition), "producerStateManager", call -> producers));
+                Map.of(
+                        "logStartOffset", call -> logStartOffset(partition),
+                        "producerStateManager", call -> producers,
+                        "config", call -> config(partition.topic())));
+    }
+
+    private LogConfig config(String topic) throws IOException {
+        DescribeConfigsRequestData request = new DescribeConfigsRequestData()
+                .setResources(List.of(new DescribeConfigsRequestData.DescribeConfigsResource()
+                        .setResourceType(ConfigResource.Type.TOPIC.id())
+                        .setResourceName(topic)
+                        .setConfigurationKeys(null)));
+        DescribeConfigsResponse response = IntegrationTestUtils.connectAndReceive(
+                new DescribeConfigsRequest.Builder(request).build(), nodes.ports().get(broker));
+        var row = response.data().results().get(0);
+        assertEquals(Errors.NONE, Errors.forCode(row.errorCode()), "DescribeConfigs of " + topic);
+        Map<String, String> values = new HashMap<>();
+        row.configs().forEach(config -> values.put(config.name(), config.value()));
+        return new LogConfig(values);
     }
 
     private <T> T standIn(Class<T> type, Map<String, Answer<?>> methods) {
