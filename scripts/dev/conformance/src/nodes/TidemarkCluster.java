@@ -5,8 +5,6 @@ import io.tidemark.config.BrokerConfig;
 import io.tidemark.config.ConfigException;
 import io.tidemark.config.ConfigReader;
 import io.tidemark.config.ControllerConfig;
-import io.tidemark.node.NodeDirectory;
-import io.tidemark.node.Uuids;
 import io.tidemark.model.metadata.AclFilter;
 import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ClusterImage;
@@ -15,6 +13,8 @@ import io.tidemark.model.metadata.MetadataRecord.AclCreated;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.TopicState;
+import io.tidemark.node.NodeDirectory;
+import io.tidemark.node.Uuids;
 import io.tidemark.quorum.app.ControllerNode;
 import java.io.File;
 import java.io.IOException;
@@ -76,7 +76,8 @@ final class TidemarkCluster implements Nodes {
             throw new RefusedException(e.problems());
         }
         Stream.concat(spec.controllers().stream(), spec.brokers().stream())
-                .forEach(id -> directories(id).forEach(one -> NodeDirectory.format(one.toPath(), clusterId, id, false)));
+                .forEach(
+                        id -> directories(id).forEach(one -> NodeDirectory.format(one.toPath(), clusterId, id, false)));
     }
 
     @Override
@@ -127,8 +128,7 @@ final class TidemarkCluster implements Nodes {
             }
             topics.put(topic.name(), new Topic(topic.id().high(), topic.id().low(), partitions));
         }
-        return new Metadata(
-                image.tip(), ids(image, BrokerState::active), ids(image, BrokerState::fenced), topics);
+        return new Metadata(image.tip(), ids(image, BrokerState::active), ids(image, BrokerState::fenced), topics);
     }
 
     private static Set<Integer> ids(ClusterImage image, Predicate<BrokerState> selected) {
@@ -358,7 +358,8 @@ final class TidemarkCluster implements Nodes {
     private void secureQuorum(Map<String, String> properties, String name) {
         if (keys != null) {
             properties.put("controller.listener.names", "CONTROLLER");
-            properties.put("listener.security.protocol.map", spec.listener() + ":" + spec.protocol() + ",CONTROLLER:SSL");
+            properties.put(
+                    "listener.security.protocol.map", spec.listener() + ":" + spec.protocol() + ",CONTROLLER:SSL");
             properties.putAll(keys.properties(name));
         }
     }

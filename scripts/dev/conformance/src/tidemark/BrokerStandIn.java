@@ -56,9 +56,7 @@ final class BrokerStandIn {
                 return !running();
             }
             case "brokerState" -> {
-                return running()
-                        ? BrokerState.RUNNING
-                        : BrokerState.NOT_RUNNING;
+                return running() ? BrokerState.RUNNING : BrokerState.NOT_RUNNING;
             }
             case "clusterId" -> {
                 return cluster.clusterId();
@@ -67,8 +65,9 @@ final class BrokerStandIn {
                 return config;
             }
             case "groupCoordinator" -> {
-                return proxy(GroupCoordinator.class, (coordinator, called, parameters) ->
-                        coordinator(called.getName(), coordinator, parameters));
+                return proxy(
+                        GroupCoordinator.class,
+                        (coordinator, called, parameters) -> coordinator(called.getName(), coordinator, parameters));
             }
             case "logManager" -> {
                 // The tests of tiered storage read only a log's config. Others want its files.
@@ -124,7 +123,8 @@ final class BrokerStandIn {
                                 partition.partitionEpoch()));
             case "getAliveBrokerNodes" ->
                 seen.active().stream()
-                        .map(alive -> new Node(alive, "localhost", cluster.ports().get(alive)))
+                        .map(alive ->
+                                new Node(alive, "localhost", cluster.ports().get(alive)))
                         .toList();
             case "hasAliveBroker" -> seen.active().contains((Integer) arguments[0]);
             case "isBrokerFenced" -> seen.fenced().contains((Integer) arguments[0]);

@@ -88,7 +88,8 @@ final class LogStandIns {
                         .setResourceName(topic)
                         .setConfigurationKeys(null)));
         DescribeConfigsResponse response = IntegrationTestUtils.connectAndReceive(
-                new DescribeConfigsRequest.Builder(request).build(), nodes.ports().get(broker));
+                new DescribeConfigsRequest.Builder(request).build(),
+                nodes.ports().get(broker));
         var row = response.data().results().get(0);
         assertEquals(Errors.NONE, Errors.forCode(row.errorCode()), "DescribeConfigs of " + topic);
         Map<String, String> values = new HashMap<>();
@@ -128,8 +129,8 @@ final class LogStandIns {
         DescribeProducersRequest.Builder request =
                 new DescribeProducersRequest.Builder(new DescribeProducersRequestData());
         request.addTopic(partition.topic()).partitionIndexes().add(partition.partition());
-        DescribeProducersResponse response =
-                IntegrationTestUtils.connectAndReceive(request.build(), nodes.ports().get(broker));
+        DescribeProducersResponse response = IntegrationTestUtils.connectAndReceive(
+                request.build(), nodes.ports().get(broker));
         var row = response.data().topics().get(0).partitions().get(0);
         assertEquals(Errors.NONE, Errors.forCode(row.errorCode()), "DescribeProducers of " + partition);
         Map<Long, ProducerStateEntry> producers = new HashMap<>();

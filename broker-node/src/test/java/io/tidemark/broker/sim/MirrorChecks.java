@@ -185,6 +185,7 @@ final class MirrorChecks {
         boolean founded = switch (row.stop().cause()) {
             case DIVERGED, DAMAGED ->
                 log.overruled
+                        || !log.leaked.isEmpty()
                         || log.source.hasLost()
                         || log.hasLost()
                         || work.first.clusters().stream()
