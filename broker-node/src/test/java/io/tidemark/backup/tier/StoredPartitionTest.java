@@ -8,6 +8,8 @@ import io.tidemark.backup.format.Archive;
 import io.tidemark.backup.format.Block;
 import io.tidemark.backup.format.Catalog;
 import io.tidemark.backup.format.Contents;
+import io.tidemark.backup.restore.RestoredTopic;
+import io.tidemark.backup.restore.Source;
 import io.tidemark.broker.storage.remote.Manifest;
 import io.tidemark.broker.storage.remote.ManifestEdit;
 import io.tidemark.broker.storage.remote.ObjectWriter;
@@ -18,6 +20,7 @@ import io.tidemark.broker.storage.remote.RemoteSizes;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.TierPointer;
+import io.tidemark.model.metadata.Tiering;
 import io.tidemark.store.MemoryStore;
 import io.tidemark.store.StoreException;
 import java.io.IOException;
@@ -26,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.stream.LongStream;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -146,6 +150,26 @@ class StoredPartitionTest {
             }
             assertThat(offsets).isEqualTo(LongStream.range(from, 30).boxed().toList());
         }
+    }
+
+    @Test
+    void restoreNeedsRoomOnlyForTheLocalPartOfATieredTopic() throws IOException {
+        long bytes = commit(null, 0).bytes();
+        Source source = Source.of(
+                        TierArchive.find(store, null, Set.of()).orElseThrow().catalog(any -> true), any -> true)
+                .get(0);
+        BiFunction<String, String, Long> room = (tiered, kept) -> new RestoredTopic(
+                        source,
+                        source.copy(
+                                "t",
+                                1,
+                                Map.of(Tiering.ENABLE, tiered, "local.retention.bytes", kept, "segment.bytes", "100")),
+                        List.of())
+                .localBytes();
+
+        assertThat(room.apply("true", "50")).isEqualTo(150);
+        assertThat(List.of(room.apply("false", "50"), room.apply("true", "-2"), room.apply("true", "9000")))
+                .containsOnly(bytes);
     }
 
     @Test
