@@ -1,6 +1,7 @@
 package io.tidemark.store;
 
 import com.google.common.base.Stopwatch;
+import com.google.common.collect.Comparators;
 import io.tidemark.store.StoreException.Kind;
 import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
@@ -18,6 +19,7 @@ record Patience(Duration silence, Duration retrying) {
     /** An attempt may take {@link #silence} longer for every so many bytes. */
     private static final long BYTES_PER_SILENCE = 8 << 20;
 
+    private static final Duration FIRST_SILENCE = Duration.ofSeconds(10);
     private static final long FIRST_PAUSE_MS = 100;
     private static final long LONGEST_PAUSE_MS = 5_000;
 
@@ -27,7 +29,7 @@ record Patience(Duration silence, Duration retrying) {
 
     /** The first call retries only briefly, because a wrong address is then likelier than an outage. */
     Patience atFirst() {
-        return new Patience(silence.dividedBy(3), retrying.dividedBy(12));
+        return new Patience(Comparators.min(silence, FIRST_SILENCE), retrying.dividedBy(12));
     }
 
     /** Returns the deadline of a whole attempt. A socket has no timeout for writes, so only this ends a stalled upload. */

@@ -131,9 +131,12 @@ final class TierSteps {
         found.putAll(cold.read(step.number("delay")));
     }
 
-    /** Ends the ballast, and checks the store. Garbage must go within some sweeps, if the drill's file measures it. */
-    void finish() {
+    void finishWriting() {
         ballast.stop();
+    }
+
+    /** Checks the store. Garbage must go within some sweeps, if the drill's file measures it. */
+    void verify() {
         boolean sweeps = drill.bounds().ofAll().containsKey(Measure.GARBAGE);
         if (sweeps) {
             topics.awaitCold(tiered);
