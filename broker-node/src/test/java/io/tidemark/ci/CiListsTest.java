@@ -87,6 +87,7 @@ class CiListsTest {
                         + (drill.cutsNetworks() ? " hosts" : "")
                         + (drill.needsFuse() ? " slow-disks" : "")
                         + (drill.cluster().diskMb().isEmpty() ? "" : " small-disks")
+                        + (drill.tier().isPresent() ? " seaweedfs" : "")
                         + (drill.jumpsClocks() ? " faketime" : ""));
             }
         }

@@ -44,11 +44,7 @@ final class ColdRead {
 
     /** The topic is not tiered yet, so that the upload can be measured alone. */
     void fill() {
-        Answers.within(
-                TieredTopics.LIMIT_S,
-                topics.admin()
-                        .createTopics(List.of(new NewTopic(PARTITION.topic(), 1, (short) 1)))
-                        .all());
+        topics.create(new NewTopic(PARTITION.topic(), 1, (short) 1));
         List<Future<?>> acks = new ArrayList<>();
         try (KafkaProducer<byte[], byte[]> producer = new KafkaProducer<>(
                 ClientSettings.withLogin(Map.of("bootstrap.servers", cluster.bootstrap(), "batch.size", 1 << 17)),

@@ -250,9 +250,9 @@ final class DrillRun {
     /** @param cleaning runs after everything has been examined */
     private DrillOutcome reckon(Load load, FaultInjector injector, Sampler sampler, Admins admins, Runnable cleaning) {
         attempt("ending the load", load::finishWriting);
-if (tier != null) {
-attempt("ending the ballast", tier::finishWriting);
-}
+        if (tier != null) {
+            attempt("ending the ballast", tier::finishWriting);
+        }
         journal.tell("the load has ended; reading everything back");
         attempt("ending the processors", load.processors()::finish);
         attempt("reading the results", () -> add(load.processors().judge(admins)));

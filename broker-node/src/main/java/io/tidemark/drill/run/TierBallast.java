@@ -50,9 +50,7 @@ final class TierBallast {
     void start(TieredTopics topics) {
         NewTopic topic =
                 new NewTopic(TOPIC, Optional.of(partitions.size()), Optional.empty()).configs(TieredTopics.COLD);
-        Answers.within(
-                TieredTopics.LIMIT_S,
-                topics.admin().createTopics(List.of(topic)).all());
+        topics.create(topic);
         partitions.stream().map(this::send).toList().forEach(ack -> Answers.within(TieredTopics.LIMIT_S, ack));
         topics.awaitCold(partitions);
         if (plan.ballastRate() > 0) {

@@ -10,15 +10,12 @@ import io.tidemark.drill.plan.Drill;
 import io.tidemark.drill.plan.Measure;
 import io.tidemark.drill.plan.Step;
 import io.tidemark.drill.run.StoreGate.State;
-import io.tidemark.node.ClientSettings;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.TopicPartition;
 
 /** Carries out the steps of a drill with a tier, and takes their measures. */
@@ -45,8 +42,7 @@ final class TierSteps {
         this.cluster = cluster;
         this.store = store;
         this.tell = tell;
-        topics = new TieredTopics(Admin.create(ClientSettings.withLogin(
-                Map.of("bootstrap.servers", cluster.bootstrap(), "request.timeout.ms", 5_000))));
+        topics = new TieredTopics(cluster.bootstrap());
         ballast = new TierBallast(cluster.bootstrap(), drill.tier().orElseThrow());
         tiered.addAll(ballast.partitions());
         for (TopicPlan topic : drill.cluster().topics()) {
@@ -141,7 +137,7 @@ final class TierSteps {
         if (sweeps) {
             topics.awaitCold(tiered);
         }
-        topics.admin().close(Duration.ZERO);
+        topics.close();
         tell.accept("verifying the store");
         List<String> verify = new ArrayList<>(store.launcher());
         verify.addAll(cluster.command("tier", "verify", "--json"));

@@ -4,23 +4,44 @@ import com.google.common.collect.Maps;
 import io.tidemark.drill.Answers;
 import io.tidemark.drill.DrillException;
 import io.tidemark.drill.Waiting;
+import io.tidemark.node.ClientSettings;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListOffsetsOptions;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
 
 /** Follows the uploads of a drill with Kafka's admin client. It asks seldom, since a drill measures meanwhile. */
-record TieredTopics(Admin admin) {
+final class TieredTopics {
     static final int LIMIT_S = 90;
 
     /** The settings of a topic whose records leave the brokers' disks at once. */
     static final Map<String, String> COLD = Map.of("remote.storage.enable", "true", "local.retention.ms", "1000");
 
     private static final double EVERY_S = 0.5;
+    private static final int REQUEST_MS = 3_000;
+    private static final int ATTEMPTS = 10;
+
+    private final Map<String, Object> settings;
+    private Admin admin;
+
+    TieredTopics(String bootstrap) {
+        settings = ClientSettings.withLogin(Map.of("bootstrap.servers", bootstrap, "request.timeout.ms", REQUEST_MS));
+        admin = Admin.create(settings);
+    }
+
+    void create(NewTopic topic) {
+        // Many partitions take longer than the usual request, and a repeated one would find the topic.
+        try (Admin patient = Admin.create(Maps.filterKeys(settings, key -> !key.equals("request.timeout.ms")))) {
+            Answers.within(LIMIT_S, patient.createTopics(List.of(topic)).all());
+        }
+    }
 
     /** Returns the topic's id, which the paths of its files contain. */
     String id(String topic) {
@@ -64,11 +85,28 @@ record TieredTopics(Admin admin) {
     }
 
     private Map<TopicPartition, Long> offsets(Collection<TopicPartition> partitions, OffsetSpec which) {
-        return Maps.transformValues(
+        ListOffsetsOptions options = new ListOffsetsOptions().timeoutMs(REQUEST_MS);
+        Map<TopicPartition, Long> offsets = new HashMap<>();
+        for (int attempt = 1; ; attempt++) {
+            try {
                 Answers.within(
-                        LIMIT_S,
-                        admin.listOffsets(Maps.toMap(partitions, partition -> which))
-                                .all()),
-                found -> found.offset());
+                                LIMIT_S,
+                                admin.listOffsets(Maps.toMap(partitions, partition -> which), options)
+                                        .all())
+                        .forEach((partition, found) -> offsets.put(partition, found.offset()));
+                return offsets;
+            } catch (DrillException e) {
+                if (attempt == ATTEMPTS) {
+                    throw e;
+                }
+                // A client remembers the leaders, also one that is paused and so cannot name its successor.
+                close();
+                admin = Admin.create(settings);
+            }
+        }
+    }
+
+    void close() {
+        admin.close(Duration.ZERO);
     }
 }
