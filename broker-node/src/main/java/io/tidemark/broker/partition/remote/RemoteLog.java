@@ -1,5 +1,8 @@
 package io.tidemark.broker.partition.remote;
 
+import com.google.common.collect.Range;
+import com.google.common.collect.RangeSet;
+import com.google.common.collect.TreeRangeSet;
 import io.tidemark.broker.core.tier.ReadAhead;
 import io.tidemark.broker.storage.io.AbortedTransaction;
 import io.tidemark.broker.storage.io.LogChangedException;
@@ -30,6 +33,7 @@ public final class RemoteLog {
     private static final long ANY_TIME = Long.MIN_VALUE;
     private static final long UNREADABLE_RETRY_MS = 1_000;
     private static final int MOST_OBJECTS_AHEAD = 32;
+private static final int MOST_EMPTY_RUNS = 32;
 
     /** A block with the object that holds it. */
     public record Place(RemoteObject object, Footer footer, Footer.Block block) {}
@@ -52,6 +56,12 @@ public final class RemoteLog {
     private final ReadAhead ahead;
 
     /**
+     * Offsets without records at the ends of blocks. A client asks for them until it gets later records. If each such fetch
+     * needed their blocks, these could fill the cache, and the later records would never be loaded.
+     */
+    private final RangeSet<Long> emptyRuns = TreeRangeSet.create();
+
+    /**
      * @param cache null if this broker has no store
      * @param wake runs on any thread when a call that threw should be repeated
      */
@@ -65,6 +75,10 @@ public final class RemoteLog {
 
     /** Reads from one block. The read-ahead ends at {@code localStart}. */
     public Batches read(Query query, long localStart) throws NotLoaded {
+Range<Long> empty = query.skipEmpty ? emptyRuns.rangeContaining(query.offset) : null;
+if (empty != null && empty.upperEndpoint() < query.bound) {
+return new Batches(new ReadResult.Skipped(empty.upperEndpoint()), List.of());
+}
         Place place = holding(query.offset);
         Footer.Block block = place.block;
         ReadResult result;
@@ -79,9 +93,9 @@ public final class RemoteLog {
             next = slice.nextOffset();
         } else if (result instanceof ReadResult.Skipped skipped) {
             next = skipped.nextOffset();
+if (next == block.end()) { noteEmpty(query.offset, next); }
         }
-        // The next fetch skips the same batches again if the following block is not loaded yet.
-        if (!query.forClient || next == block.end() && result instanceof ReadResult.Slice) {
+        if (!query.forClient || next == block.end()) {
             finished(place);
         }
         if (query.forClient && next == block.end() && next < localStart) {
@@ -89,6 +103,11 @@ public final class RemoteLog {
         }
         return new Batches(result, place.footer.aborted(query.offset, next));
     }
+
+private void noteEmpty(long first, long end) {
+if (emptyRuns.asRanges().size() == MOST_EMPTY_RUNS) { emptyRuns.clear(); }
+emptyRuns.add(Range.closedOpen(first, end));
+}
 
     /** Loads the blocks in the window. Footers are loaded twice as far, so that the blocks need not wait for them. */
     private void readAhead(Place behind, long to, ReadAhead.Window window) {

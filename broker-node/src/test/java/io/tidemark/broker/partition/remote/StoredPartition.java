@@ -1,5 +1,7 @@
 package io.tidemark.broker.partition.remote;
 
+import io.tidemark.broker.storage.compaction.BatchBuilder;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import io.tidemark.broker.storage.io.AbortedTransaction;
 import io.tidemark.broker.storage.remote.Manifest;
 import io.tidemark.broker.storage.remote.ManifestEdit;
@@ -37,11 +39,17 @@ final class StoredPartition implements RemoteStore {
     TierPointer pointer = TierPointer.NONE;
     boolean down;
     int wrongAnswers;
+    /** Makes the second batch of each block an empty one. */
+    boolean compacted;
 
     private static ByteBuffer batch(long offset, long timestamp) {
         return MemoryRecords.withRecords(offset, Compression.NONE, 0, new SimpleRecord(timestamp, new byte[4_000]))
                 .buffer();
     }
+
+private static ByteBuffer empty(long offset) {
+return assertDoesNotThrow(() -> BatchBuilder.empty(offset, offset + 1, 0));
+}
 
     /** Replaces all files. */
     void write(int objects, LongUnaryOperator timestamps, AbortedTransaction... aborted) {
@@ -52,7 +60,7 @@ final class StoredPartition implements RemoteStore {
         for (int i = 0; i < objects; i++) {
             ObjectWriter writer = new ObjectWriter(SIZES, end, SIZES.objectBytes());
             for (; writer.fits(BLOCK / 2); end++) {
-                writer.append(batch(end, timestamps.applyAsLong(end)), 0);
+                writer.append(compacted && end % 2 == 1 ? empty(end) : batch(end, timestamps.applyAsLong(end)), 0);
             }
             ObjectWriter.Written written = writer.finish(RemoteName.object(commit, i), List.of(aborted), 0);
             files.put(FOLDER.path(written.object().name()), written.content());
