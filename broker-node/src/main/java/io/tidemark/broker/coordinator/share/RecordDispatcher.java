@@ -1,5 +1,6 @@
 package io.tidemark.broker.coordinator.share;
 
+import io.tidemark.model.metadata.TierPointer;
 import io.tidemark.broker.core.share.Run;
 import io.tidemark.broker.core.share.ShareEffect;
 import io.tidemark.broker.core.share.ShareEvent;
@@ -106,9 +107,10 @@ final class RecordDispatcher {
 
         private void scan(SharePlace.Chunk chunk) {
             ReadBatches batches = new ReadBatches(chunk, turn.offer().first());
-            long thinnedBelow = Math.max(
-                    place.partition().log().thinnedBelow(),
-                    place.partition().pointer().compactedTo());
+            TierPointer pointer = place.partition().pointer();
+// A cold read also leaves out the empty batches that stand for lost records.
+long coldTo = turn.offer().first() < pointer.localStart() ? pointer.remoteEnd() : 0;
+long thinnedBelow = Math.max(place.partition().log().thinnedBelow(), Math.max(pointer.compactedTo(), coldTo));
             Runnable scan = () -> {
                 boolean sound = false;
                 try {
