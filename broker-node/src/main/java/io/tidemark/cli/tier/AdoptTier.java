@@ -121,14 +121,18 @@ final class AdoptTier extends TierCommand {
         return pointer(cluster, row).filter(row.pointer()::equals).map(same -> found);
     }
 
+    static void order(Cluster cluster, String storeId, List<Adoption> some) {
+        new OwnCalls(cluster)
+                .order(
+                        OwnResource.TIER,
+                        TierView.Adopt.class.getSimpleName(),
+                        ORDERS.valueToTree(new TierView.Adopt(storeId, some)));
+    }
+
     private static void commit(Cluster cluster, String storeId, List<Adoption> adoptions) {
         try {
             for (List<Adoption> some : Lists.partition(adoptions, TierView.Adopt.MAX_ROWS)) {
-                new OwnCalls(cluster)
-                        .order(
-                                OwnResource.TIER,
-                                TierView.Adopt.class.getSimpleName(),
-                                ORDERS.valueToTree(new TierView.Adopt(storeId, some)));
+                order(cluster, storeId, some);
             }
         } catch (KafkaException e) {
             throw new Failure(Failure.describe(e) + ". Some partitions may be adopted; the same command continues");

@@ -82,7 +82,7 @@ final class VerifyTier extends TierCommand {
                 lines);
         if (!problems.isEmpty()) {
             throw new Failure(
-                    "put lost files back from a copy of the store; docs/operating/tier.md has the other remedies");
+                    "put lost files back from a copy of the store, or give their records up with 'tidemark tier skip'; see docs/operating/tier.md");
         }
     }
 }

@@ -72,7 +72,7 @@ final class SkipCommand implements Callable<Integer> {
             long offset = answer.firstReadable(range);
             if (offset >= 0 && offset < answer.why().at("/tier/localStart").asLong()) {
                 throw refusal("offset " + offset + " is in the cold tier, which this command does not change;"
-                        + " run tidemark tier verify, and see docs/operating/tier.md");
+                        + " tidemark tier skip gives up records that the store has lost");
             }
             if (offset >= 0) {
                 throw refusal("broker " + answer.broker() + " can read offset " + offset);

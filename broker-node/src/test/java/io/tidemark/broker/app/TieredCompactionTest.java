@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.base.Strings;
+import io.tidemark.backup.restore.Shell;
 import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.storage.log.SealedLog;
 import io.tidemark.model.Settlement;
@@ -182,6 +183,22 @@ class TieredCompactionTest {
         Files.write(object, content);
         await(() -> pointer(topic), pointer -> pointer.settlement().settledTo() == 3);
         assertThat(read(topic)).containsExactly("a=2", "b=1");
+    }
+
+    @Test
+    void compactionGoesOnOnceAMissingObjectIsSkipped() throws Exception {
+        TopicPartition topic = create("skipped", Map.of("min.compaction.lag.ms", "3600000"), 1);
+        write(topic, "lost=1");
+        cluster.awaitCold(topic, 1);
+        Files.delete(cluster.store().resolve(objects(topic).get(0)));
+        write(topic, "a=1", "a=2");
+        cluster.awaitCold(topic, 3);
+        set(topic, "min.compaction.lag.ms", "0");
+
+        Shell.of(cluster.brokers()).run(0, "tier skip skipped --partition 0 --yes");
+
+        await(() -> pointer(topic), pointer -> pointer.settlement().settledTo() == 3);
+        assertThat(read(topic)).containsExactly("a=2");
     }
 
     @Test

@@ -1,6 +1,5 @@
 package io.tidemark.broker.coordinator.share;
 
-import io.tidemark.model.metadata.TierPointer;
 import io.tidemark.broker.core.share.Run;
 import io.tidemark.broker.core.share.ShareEffect;
 import io.tidemark.broker.core.share.ShareEvent;
@@ -8,6 +7,7 @@ import io.tidemark.broker.partition.traffic.Counted;
 import io.tidemark.broker.partition.traffic.Tally;
 import io.tidemark.broker.storage.log.FileSlice;
 import io.tidemark.model.metadata.ErrorCode;
+import io.tidemark.model.metadata.TierPointer;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -108,9 +108,10 @@ final class RecordDispatcher {
         private void scan(SharePlace.Chunk chunk) {
             ReadBatches batches = new ReadBatches(chunk, turn.offer().first());
             TierPointer pointer = place.partition().pointer();
-// A cold read also leaves out the empty batches that stand for lost records.
-long coldTo = turn.offer().first() < pointer.localStart() ? pointer.remoteEnd() : 0;
-long thinnedBelow = Math.max(place.partition().log().thinnedBelow(), Math.max(pointer.compactedTo(), coldTo));
+            // A cold read also leaves out the empty batches that stand for lost records.
+            long coldTo = turn.offer().first() < pointer.localStart() ? pointer.remoteEnd() : 0;
+            long thinnedBelow =
+                    Math.max(place.partition().log().thinnedBelow(), Math.max(pointer.compactedTo(), coldTo));
             Runnable scan = () -> {
                 boolean sound = false;
                 try {

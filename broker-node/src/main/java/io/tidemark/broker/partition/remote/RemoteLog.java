@@ -33,7 +33,7 @@ public final class RemoteLog {
     private static final long ANY_TIME = Long.MIN_VALUE;
     private static final long UNREADABLE_RETRY_MS = 1_000;
     private static final int MOST_OBJECTS_AHEAD = 32;
-private static final int MOST_EMPTY_RUNS = 32;
+    private static final int MOST_EMPTY_RUNS = 32;
 
     /** A block with the object that holds it. */
     public record Place(RemoteObject object, Footer footer, Footer.Block block) {}
@@ -75,10 +75,10 @@ private static final int MOST_EMPTY_RUNS = 32;
 
     /** Reads from one block. The read-ahead ends at {@code localStart}. */
     public Batches read(Query query, long localStart) throws NotLoaded {
-Range<Long> empty = query.skipEmpty ? emptyRuns.rangeContaining(query.offset) : null;
-if (empty != null && empty.upperEndpoint() < query.bound) {
-return new Batches(new ReadResult.Skipped(empty.upperEndpoint()), List.of());
-}
+        Range<Long> empty = query.skipEmpty ? emptyRuns.rangeContaining(query.offset) : null;
+        if (empty != null && empty.upperEndpoint() < query.bound) {
+            return new Batches(new ReadResult.Skipped(empty.upperEndpoint()), List.of());
+        }
         Place place = holding(query.offset);
         Footer.Block block = place.block;
         ReadResult result;
@@ -93,7 +93,9 @@ return new Batches(new ReadResult.Skipped(empty.upperEndpoint()), List.of());
             next = slice.nextOffset();
         } else if (result instanceof ReadResult.Skipped skipped) {
             next = skipped.nextOffset();
-if (next == block.end()) { noteEmpty(query.offset, next); }
+            if (next == block.end()) {
+                noteEmpty(query.offset, next);
+            }
         }
         if (!query.forClient || next == block.end()) {
             finished(place);
@@ -104,10 +106,12 @@ if (next == block.end()) { noteEmpty(query.offset, next); }
         return new Batches(result, place.footer.aborted(query.offset, next));
     }
 
-private void noteEmpty(long first, long end) {
-if (emptyRuns.asRanges().size() == MOST_EMPTY_RUNS) { emptyRuns.clear(); }
-emptyRuns.add(Range.closedOpen(first, end));
-}
+    private void noteEmpty(long first, long end) {
+        if (emptyRuns.asRanges().size() == MOST_EMPTY_RUNS) {
+            emptyRuns.clear();
+        }
+        emptyRuns.add(Range.closedOpen(first, end));
+    }
 
     /** Loads the blocks in the window. Footers are loaded twice as far, so that the blocks need not wait for them. */
     private void readAhead(Place behind, long to, ReadAhead.Window window) {

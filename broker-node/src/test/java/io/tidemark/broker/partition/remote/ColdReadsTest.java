@@ -327,21 +327,51 @@ class ColdReadsTest {
     @Test
     void aQueueDeliversEachColdRecordOnce() {
         cold("queue");
-        set(ConfigResource.Type.GROUP, "workers", "share.auto.offset.reset", "earliest");
+        assertQueueDelivers("queue", 0);
+    }
+
+    @Test
+    void consumersQueuesAndBackupsGetPastSkippedRecords() throws IOException {
+        TopicPartition partition = cluster.create("skipped", Map.of(), 1, 2);
+        cluster.awaitCold(partition, cluster.produce(partition, 20));
+        flipObjects(partition);
+        cluster.awaitCold(partition, cluster.produce(partition, RECORDS - 20));
+        cluster.brokers().awaitSameMetadata();
+        Shell shell = Shell.of(cluster.brokers());
+        assertThat(shell.run(1, "tier skip skipped --partition 1").err()).contains("no partition 1");
+        assertThat(shell.run(2, "tier skip skipped --partition 0").err()).contains("--yes");
+        assertThat(shell.run(0, "tier skip skipped --partition 0 --dry-run --json")
+                        .json()
+                        .findValuesAsText("last"))
+                .endsWith("19");
+
+        assertThat(shell.run(0, "tier skip skipped --partition 0 --yes").out()).contains("skipped the offsets 0 to");
+
+        cluster.brokers().awaitSameMetadata();
+        shell.run(0, "tier verify skipped");
+        assertThat(shell.run(0, "tier skip skipped --partition 0").out()).contains("nothing to skip");
+        assertThat(cluster.read(partition, 0)).hasSize(RECORDS - 20);
+        shell.run(0, "backup create", root.resolve("backup"));
+        assertQueueDelivers("skipped", 20);
+        cluster.awaitCold(partition, cluster.produce(partition, 1));
+    }
+
+    private static void assertQueueDelivers(String topic, int first) {
+        set(ConfigResource.Type.GROUP, topic, "share.auto.offset.reset", "earliest");
         List<ConsumerRecord<byte[], byte[]>> records = new ArrayList<>();
         Map<String, Object> settings =
-                Map.of("bootstrap.servers", cluster.brokers().bootstrap(), "group.id", "workers");
+                Map.of("bootstrap.servers", cluster.brokers().bootstrap(), "group.id", topic);
         try (var member =
                 new KafkaShareConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
-            member.subscribe(List.of("queue"));
+            member.subscribe(List.of(topic));
             await(() -> {
                 member.poll(Duration.ofMillis(100)).forEach(records::add);
-                return records.size() >= RECORDS;
+                return records.size() >= RECORDS - first;
             });
         }
         assertThat(records)
                 .extracting(ConsumerRecord::offset)
-                .isEqualTo(LongStream.range(0, RECORDS).boxed().toList());
+                .isEqualTo(LongStream.range(first, RECORDS).boxed().toList());
         assertThat(records).allMatch(record -> record.deliveryCount().orElseThrow() == 1);
     }
 

@@ -180,17 +180,17 @@ class RemoteLogTest {
         assertThat(cache.figures().cachedBytes()).isZero();
     }
 
-@Test
-void aBlockThatEndsWithEmptyBatchesGivesWayToTheNextOne() throws NotLoaded {
-store.compacted = true;
-open(1, 1);
-slice(0, true).release();
-// Each fetch asks for offset 1 again, until one brings records.
-for (int fetches = 0; fetches < 2; fetches++, nowMs += 500) {
-assertThat(read(1, true).result()).isEqualTo(new ReadResult.Skipped(2));
-slice(2, true).release();
-}
-}
+    @Test
+    void aBlockThatEndsWithEmptyBatchesGivesWayToTheNextOne() throws NotLoaded {
+        store.compacted = true;
+        open(1, 1);
+        slice(0, true).release();
+        // Each fetch asks for offset 1 again, until one brings records.
+        for (int fetches = 0; fetches < 2; fetches++, nowMs += 500) {
+            assertThat(read(1, true).result()).isEqualTo(new ReadResult.Skipped(2));
+            slice(2, true).release();
+        }
+    }
 
     @Test
     void theQuotaDelaysClientsWithoutAnErrorAndNoSearch() {

@@ -1,7 +1,8 @@
 package io.tidemark.broker.partition.remote;
 
-import io.tidemark.broker.storage.compaction.BatchBuilder;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+
+import io.tidemark.broker.storage.compaction.BatchBuilder;
 import io.tidemark.broker.storage.io.AbortedTransaction;
 import io.tidemark.broker.storage.remote.Manifest;
 import io.tidemark.broker.storage.remote.ManifestEdit;
@@ -47,9 +48,9 @@ final class StoredPartition implements RemoteStore {
                 .buffer();
     }
 
-private static ByteBuffer empty(long offset) {
-return assertDoesNotThrow(() -> BatchBuilder.empty(offset, offset + 1, 0));
-}
+    private static ByteBuffer empty(long offset) {
+        return assertDoesNotThrow(() -> BatchBuilder.empty(offset, offset + 1, 0));
+    }
 
     /** Replaces all files. */
     void write(int objects, LongUnaryOperator timestamps, AbortedTransaction... aborted) {
