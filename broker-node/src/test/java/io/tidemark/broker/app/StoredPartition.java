@@ -120,7 +120,8 @@ record StoredPartition(TieredCluster cluster, TopicPartition name, PartitionId i
         eventually(() -> {
             Manifest manifest = manifest();
             List<RemoteName> live = new ArrayList<>(List.of(manifest.name()));
-            manifest.objects().forEach(object -> live.add(object.name()));
+            manifest.pages().forEach(page -> live.add(page.name()));
+            manifest.allObjects(reader()).forEach(object -> live.add(object.name()));
             assertThat(files()).containsExactlyInAnyOrderElementsOf(live);
         });
     }

@@ -3,6 +3,8 @@ package io.tidemark.broker.app;
 import static io.tidemark.broker.app.StoredPartition.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.broker.core.tier.TierStatus;
+import io.tidemark.broker.storage.remote.Page;
 import io.tidemark.broker.storage.remote.RemoteFolder;
 import io.tidemark.broker.storage.remote.RemoteName;
 import io.tidemark.model.TopicId;
@@ -14,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -50,6 +53,37 @@ class TierSweepsTest {
                 .containsExactly(lost.toString());
         eventually(() -> assertThat(List.of(dead, undecided)).noneMatch(Files::exists));
         assertThat(foreign).exists();
+    }
+
+    /** Each batch of at most three records becomes an object, so the manifest has at least two pages. */
+    @Test
+    void leaderWritesSweepsAndDropsPagesAndOutlivesALostOne() throws Exception {
+        StoredPartition log = StoredPartition.create(cluster, "paged", Map.of("internal.segment.bytes", "4096"), 1);
+        long end = log.upload(2_400);
+        Files.createFile(log.path(new RemoteName(RemoteName.Kind.PAGE, 1, 1)));
+        log.awaitNoGarbage();
+        assertThat(log.manifest().pages()).hasSizeGreaterThan(1);
+
+        long kept = log.pointer().sizeBytes() - 200_000;
+        log.set(Map.of("retention.bytes", "" + kept));
+        eventually(() -> assertThat(log.pointer().sizeBytes()).isBetween(kept, kept + 4_096));
+        log.set(Map.of("retention.bytes", "-1"));
+        log.awaitNoGarbage();
+
+        Page.Ref lost = log.manifest().pages().get(0);
+        Files.delete(log.path(lost.name()));
+        assertThat(log.upload(10)).isEqualTo(end + 10);
+        assertThat(log.awaitProblem(TierStatus.Reason.STORE).problem().text())
+                .contains(lost.name().toString());
+        for (long start : List.of(lost.end() - 10, lost.end() + 10)) {
+            cluster.admin()
+                    .deleteRecords(Map.of(log.name(), RecordsToDelete.beforeOffset(start)))
+                    .all()
+                    .get();
+            eventually(() -> assertThat(log.pointer().remoteStart()).isEqualTo(start));
+        }
+        log.awaitNoGarbage();
+        cluster.assertReads(log.name(), lost.end() + 10, end + 10);
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.tidemark.broker.partition.tier;
 import io.tidemark.broker.core.tier.LeaderView;
 import io.tidemark.broker.core.tier.Stretch;
 import io.tidemark.broker.core.tier.TierStatus;
+import io.tidemark.broker.storage.remote.DamagedFileException;
 import io.tidemark.broker.storage.remote.Manifest;
 import io.tidemark.broker.storage.remote.ManifestEdit;
 import io.tidemark.broker.storage.remote.Page;
@@ -16,6 +17,7 @@ import io.tidemark.model.metadata.ConfigResource;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.TierPointer;
 import io.tidemark.model.metadata.TopicState;
+import io.tidemark.store.StoreException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -26,6 +28,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 
 /** Reads and writes the manifests and pages of one partition, and remembers them for the length of one step. */
 final class ManifestFiles implements Page.Source {
@@ -63,15 +66,37 @@ final class ManifestFiles implements Page.Source {
 
     /** Loads the pages that begin at or below an offset, for {@link #page}. */
     CompletableFuture<Void> loadPages(Manifest manifest, long offset) {
-        List<Page.Ref> wanted = manifest.pages().stream()
-                .filter(ref -> ref.first() <= offset && !pages.containsKey(ref.name()))
+        return TierContext.inOrder(unloaded(manifest, offset), this::load);
+    }
+
+    /** Like {@link #loadPages}, but leaves out those that are missing or damaged: they must not stop the uploads. */
+    CompletableFuture<Void> loadReadablePages(Manifest manifest, long offset) {
+        return TierContext.inOrder(unloaded(manifest, offset), ref -> load(ref).exceptionally(failure -> {
+            Throwable cause = TierFailure.unwrapped(failure);
+            if (cause instanceof DamagedFileException
+                    || (cause instanceof StoreException e && e.kind() == StoreException.Kind.NO_FILE)) {
+                return null;
+            }
+            throw new CompletionException(cause);
+        }));
+    }
+
+    private List<Page.Ref> unloaded(Manifest manifest, long offset) {
+        return manifest.pages().stream()
+                .filter(ref -> ref.first() <= offset && !has(ref))
                 .toList();
-        return TierContext.inOrder(
-                wanted,
-                ref -> read(ref.name(), content -> Page.read(ref, content)).thenAccept(page -> {
-                    pages.put(page.name(), page);
-                    noteSizes(page.objects());
-                }));
+    }
+
+    private CompletableFuture<Void> load(Page.Ref ref) {
+        return read(ref.name(), content -> Page.read(ref, content)).thenAccept(page -> {
+            pages.put(page.name(), page);
+            noteSizes(page.objects());
+        });
+    }
+
+    @Override
+    public boolean has(Page.Ref ref) {
+        return pages.containsKey(ref.name());
     }
 
     @Override
@@ -84,8 +109,12 @@ final class ManifestFiles implements Page.Source {
         return sizes;
     }
 
-    /** Returns the first objects of a manifest whose first page is loaded. */
+    /** Returns the first objects of a manifest. Those of a page that is not loaded count as one. */
     List<Stretch> oldest(Manifest manifest) {
+        if (!manifest.pages().isEmpty() && !has(manifest.pages().get(0))) {
+            Page.Ref lost = manifest.pages().get(0);
+            return List.of(new Stretch(lost.first(), lost.end(), lost.bytes(), lost.newestMs()));
+        }
         List<RemoteObject> first = manifest.pages().isEmpty()
                 ? manifest.objects()
                 : page(manifest.pages().get(0)).objects();
@@ -104,7 +133,7 @@ final class ManifestFiles implements Page.Source {
         result.pages().forEach(page -> pages.put(page.name(), page));
         Map<String, Long> dropped = new LinkedHashMap<>();
         result.dropped().forEach(name -> dropped.put(folder.path(name), sizes.getOrDefault(name.toString(), 0L)));
-        return loadPages(manifest, manifest.start())
+        return loadReadablePages(manifest, manifest.start())
                 .thenCompose(loaded ->
                         TierContext.inOrder(result.pages(), page -> tier.put(folder.path(page.name()), page.write())))
                 .thenCompose(written -> tier.put(folder.path(manifest.name()), manifest.write()))

@@ -56,7 +56,7 @@ final class UploadRound {
             return CompletableFuture.completedFuture(null);
         }
         edit = new ManifestEdit(current, files);
-        return files.loadPages(current, start).thenRun(() -> {
+        return files.loadReadablePages(current, start).thenRun(() -> {
             try {
                 edit.dropBelow(start);
             } catch (IOException e) {

@@ -76,7 +76,10 @@ public final class ManifestEdit {
         compacted = state;
     }
 
-    /** Raises the start, and drops the objects below it. An offset above the end raises the end too. */
+    /**
+     * Raises the start, and drops the objects below it. An offset above the end raises the end too. A page that the source
+     * lacks is dropped only as a whole, and a sweep finds its objects.
+     */
     public void dropBelow(long offset) throws IOException {
         start = Math.max(start, offset);
         end = Math.max(end, start);
@@ -101,7 +104,7 @@ public final class ManifestEdit {
         for (int i = Span.indexFrom(spans, from);
                 i < spans.size() && spans.get(i).first() < to;
                 i++) {
-            if (spans.get(i) instanceof Page.Ref page) {
+            if (spans.get(i) instanceof Page.Ref page && source.has(page)) {
                 List<RemoteObject> objects = source.page(page).objects();
                 if (objects.get(0).end() <= to) {
                     spans.remove(i);
@@ -112,9 +115,9 @@ public final class ManifestEdit {
         }
     }
 
-    private void drop(List<Span> objects) {
-        objects.forEach(object -> dropped.add(((RemoteObject) object).name()));
-        objects.clear();
+    private void drop(List<Span> files) {
+        files.forEach(file -> dropped.add(file instanceof Page.Ref page ? page.name() : ((RemoteObject) file).name()));
+        files.clear();
     }
 
     /** @param random gives the random part of each new name */

@@ -47,6 +47,11 @@ public record Page(RemoteName name, List<RemoteObject> objects) {
     /** Gives the pages that a manifest refers to, from the store or from memory. */
     public interface Source {
         Page page(Ref ref) throws IOException;
+
+        /** False if the page is known to be unavailable. */
+        default boolean has(Ref ref) {
+            return true;
+        }
     }
 
     public Page {
