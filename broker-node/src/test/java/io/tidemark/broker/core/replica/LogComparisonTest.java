@@ -36,10 +36,14 @@ class LogComparisonTest {
     }
 
     private void leadIn(int epoch, long nowMs) {
+        leader.step(new MonoTime(nowMs), new ReplicaEvent.MetadataChanged(electedFromTheElr(3, epoch), Map.of(), epoch));
+    }
+
+    static PartitionState electedFromTheElr(int electionEpoch, int epoch) {
         PartitionState base = PartitionState.created(ID, List.of(1, 2), List.of(1), 1);
         LeaderHistory history =
-                new LeaderHistory(List.of(new LeaderHistory.Election(3, 1, LeaderHistory.Basis.ELR)), -1);
-        PartitionState state = new PartitionState(
+                new LeaderHistory(List.of(new LeaderHistory.Election(electionEpoch, 1, LeaderHistory.Basis.ELR)), -1);
+        return new PartitionState(
                 ID,
                 base.replicas(),
                 base.isr(),
@@ -57,6 +61,5 @@ class LogComparisonTest {
                 history,
                 base.placing(),
                 base.copy());
-        leader.step(new MonoTime(nowMs), new ReplicaEvent.MetadataChanged(state, Map.of(), epoch));
     }
 }

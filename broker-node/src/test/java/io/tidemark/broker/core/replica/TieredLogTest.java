@@ -116,6 +116,54 @@ class TieredLogTest {
                 .isEqualTo(kept);
     }
 
+    /** The leader's disk is from a snapshot. Only the follower has the committed records behind the tier (B26). */
+    @ParameterizedTest
+    @CsvSource({"0-0-20 3:0", "0-0-90 3:0"})
+    void leaderThatContinuedBehindTheTierGivesWayToALongerLog(String snapshot) {
+        Replica leader = recovered(LEADER, snapshot);
+        Replica follower = recovered(FOLLOWER, "10-40-70 3:10 5:30");
+        List.of(leader, follower).forEach(replica -> replica.step(NOW, electionFromTheElr()));
+        assertThat(fetch(leader, 70, 5)).isInstanceOf(ReadVerdict.Refused.class);
+        offer(leader, EPOCH, 50);
+        leader.step(NOW, new ReplicaEvent.LogTruncated(10, 50, 50, REMOTE));
+        assertThat(leader.waitsForSecond()).isTrue();
+        assertThat(fetch(leader, 70, 5)).isEqualTo(new ReadVerdict.Diverges(5, 50, 50, 10));
+
+        assertThat(diverge(follower)).noneMatch(Effect.Truncate.class::isInstance);
+        FetchPosition claim = follower.fetchPosition(NOW);
+        fetch(leader, claim.offset(), claim.lastFetchedEpoch());
+
+        assertThat(leader.leading().state().comparison().givesWay()).isTrue();
+    }
+
+    /** A claim that the leader declines ends in a truncation (B27). */
+    @ParameterizedTest
+    @CsvSource({"10-40-70, true", "10-60-70, true", "10-70-70, false"})
+    void followerSetsAsideOnlyIfItHasLocalRecords(String offsets, boolean kept) {
+        Replica follower = recovered(FOLLOWER, offsets + " 3:10 5:30");
+        follower.committedBefore(70);
+        follower.step(NOW, electionFromTheElr());
+        diverge(follower);
+
+        List<Effect> effects = diverge(follower);
+
+        assertThat(effects.get(0) instanceof Effect.SetAside).isEqualTo(kept);
+        assertThat(effects).last().isInstanceOf(Effect.Truncate.class);
+    }
+
+    /** Answers the next fetch as a leader whose epoch begins at the remote end. */
+    private static List<Effect> diverge(Replica follower) {
+        long asked = follower.fetchPosition(NOW).offset();
+        ReplicaEvent answer = new ReplicaEvent.FetchAnswered(
+                EPOCH, asked, ErrorCode.NONE, new EpochAndOffset(5, 50), 50, 10, List.of());
+        return follower.step(NOW, answer).list();
+    }
+
+    private static ReplicaEvent electionFromTheElr() {
+        Map<Integer, BrokerView> brokers = Map.of(FOLLOWER, new BrokerView(FOLLOWER, -1, true));
+        return new ReplicaEvent.MetadataChanged(LogComparisonTest.electedFromTheElr(EPOCH, EPOCH), brokers, 0);
+    }
+
     @Test
     void deposedReplicaDoesNotLeadAfterALaterTruncation() {
         Replica replica = replica(LEADER, "0-0-0");
