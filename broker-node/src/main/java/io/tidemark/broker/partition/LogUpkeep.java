@@ -67,10 +67,16 @@ public final class LogUpkeep {
         WorkOrder work = partition.work();
         work.tell(new ReplicaEvent.PointerMoved(pointer));
         work.run(() -> {
-            if (partition.replica().releasedTo() > partition.log().localStartOffset()) {
+            if (lacksBase() || partition.replica().releasedTo() > partition.log().localStartOffset()) {
                 applyRetention(SegmentLog.NO_CLOCK);
             }
         });
+    }
+
+    /** True if the store has records of this log, but recovery would still take the first segment for its start. */
+    private boolean lacksBase() {
+        SegmentLog log = partition.log();
+        return !partition.pointer().isEmpty() && log.base().isEmpty() && log.sizeInBytes() > 0;
     }
 
     long limit(long wallClockMs) {
@@ -88,6 +94,7 @@ public final class LogUpkeep {
         private final DeletedSegments before;
 
         private DeletedSegments deleted;
+        private boolean takesBase;
 
         Round(long wallClockMs, DeletedSegments before) {
             this.wallClockMs = wallClockMs;
@@ -105,12 +112,18 @@ public final class LogUpkeep {
             WorkOrder work = partition.work();
             long limit = limit(wallClockMs);
             log.release(partition.replica().releasedTo());
-            if (!log.needsRetention(wallClockMs, limit)) {
+            takesBase = lacksBase();
+            if (!takesBase && !log.needsRetention(wallClockMs, limit)) {
                 checked(before);
             } else if (work.swapping()) {
                 work.betweenSwaps(() -> work.add(this), () -> {});
             } else {
-                WorkOrder.Blocking expire = () -> deleted = log.expireSegments(wallClockMs, limit);
+                WorkOrder.Blocking expire = () -> {
+                    if (takesBase) {
+                        log.takeBase();
+                    }
+                    deleted = log.expireSegments(wallClockMs, limit);
+                };
                 if (log.flushesOldestSegment()) {
                     work.pause(expire, this::done);
                 } else {
@@ -122,7 +135,7 @@ public final class LogUpkeep {
 
         private ReplicaEvent done() {
             SegmentLog log = partition.log();
-            if (deleted.segments() > 0) {
+            if (takesBase || deleted.segments() > 0) {
                 deleteFiles(log, Math.min(deleted.to(), log.logStartOffset()));
             }
             DeletedSegments all = before == null ? deleted : before.and(deleted);

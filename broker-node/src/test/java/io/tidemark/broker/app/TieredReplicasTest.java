@@ -112,6 +112,18 @@ class TieredReplicasTest {
         cluster.assertReads(partition, 0, cluster.produce(partition, 10));
     }
 
+    @Test
+    void uploadedSegmentDeletedByHandStaysInTheLog() throws IOException {
+        TopicPartition partition = cluster.create("freed", Map.of("local.retention.ms", "3600000"), 1);
+        long end = cluster.produce(partition, 100);
+        awaitAt(1, partition, host -> host.pointer().remoteEnd() > 50);
+
+        restartWithout(1, folder(1, partition).resolve(Segment.fileName(0)));
+
+        assertThat(cluster.offset(partition, OffsetSpec.earliest())).isZero();
+        cluster.assertReads(partition, 0, end);
+    }
+
     /** A consumer skipped its backlog after a reassignment (Aiven's plug-in, 663). */
     @Test
     void laggingConsumerKeepsItsPositionAtANewReplica() throws Exception {
@@ -120,7 +132,6 @@ class TieredReplicasTest {
         long end = cluster.produce(partition, 10);
         try (var consumer = cluster.consumer(partition, 5, Map.of("auto.offset.reset", "latest"))) {
             cluster.moveTo(2, partition);
-            assertThat(at(2, partition, PartitionHost::sizeInBytes)).isBetween(10_000L, 12_000L);
             assertThat(consumer.poll(Duration.ofSeconds(1))).isEmpty();
 
             cluster.storeUp();
@@ -132,6 +143,20 @@ class TieredReplicasTest {
                     .isEqualTo(5);
         }
         cluster.assertReads(partition, 0, end);
+    }
+
+    @Test
+    void balancerCountsTheLocalBytesThatAMoveCopies() throws IOException {
+        TopicPartition partition = cold("weighed", Map.of(), 1);
+        cluster.storeDown();
+        cluster.produce(partition, 10);
+        Function<PartitionHost, Long> reported = host -> host.takeLoad(1).bytes();
+        long before = at(1, partition, reported);
+
+        cluster.moveTo(2, partition);
+
+        assertThat(at(2, partition, reported)).isEqualTo(before).isBetween(10_000L, 12_000L);
+        assertThat(at(2, partition, PartitionHost::pointer).sizeBytes()).isGreaterThan(100_000);
     }
 
     @Test
@@ -206,8 +231,8 @@ class TieredReplicasTest {
                 .get();
         awaitAt(3, partition, host -> host.directory().path().equals(target));
         assertThat(target.resolve("meta.properties")).content().contains("format.version=3");
-        brokers.stop(3);
-        brokers.start(3);
+        // The copy must also know that it needs this file.
+        restartWithout(3, target.resolve(partition.toString()).resolve("remote-base"));
 
         cluster.assertReads(partition, 0, 100);
         assertThat(target.resolve("meta.properties")).content().contains("format.version=3");

@@ -293,6 +293,6 @@ public final class Machine {
     private boolean holds(Path folder, PartitionId id) {
         ByteBuffer identity = file(folder.resolve("partition.metadata"));
         return identity != null
-                && UTF_8.decode(identity).toString().endsWith(id.topicId().toString());
+                && UTF_8.decode(identity).toString().contains(id.topicId().toString());
     }
 }

@@ -2,6 +2,7 @@ package io.tidemark.broker.storage.directory;
 
 import io.tidemark.broker.storage.io.Disk;
 import io.tidemark.broker.storage.log.LogName;
+import io.tidemark.broker.storage.log.PartitionMetadata;
 import io.tidemark.model.PartitionId;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -8,6 +8,7 @@ import io.tidemark.broker.storage.log.LogName;
 import io.tidemark.broker.storage.log.LogRecovery;
 import io.tidemark.broker.storage.log.LogSettings;
 import io.tidemark.broker.storage.log.OpenedLog;
+import io.tidemark.broker.storage.log.PartitionMetadata;
 import io.tidemark.broker.storage.log.SegmentLog;
 import io.tidemark.broker.storage.log.SetAsideRecords;
 import io.tidemark.model.Check;

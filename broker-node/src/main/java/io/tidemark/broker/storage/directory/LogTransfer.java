@@ -4,6 +4,7 @@ import io.tidemark.broker.storage.io.Disk;
 import io.tidemark.broker.storage.io.Gate;
 import io.tidemark.broker.storage.log.LogCopy;
 import io.tidemark.broker.storage.log.LogName;
+import io.tidemark.broker.storage.log.PartitionMetadata;
 import io.tidemark.broker.storage.log.SegmentLog;
 import java.io.IOException;
 import java.nio.file.Path;

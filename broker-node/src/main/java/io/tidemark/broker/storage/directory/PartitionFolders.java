@@ -3,6 +3,7 @@ package io.tidemark.broker.storage.directory;
 import io.tidemark.broker.storage.directory.DataDirectory.FoundLog;
 import io.tidemark.broker.storage.io.Disk;
 import io.tidemark.broker.storage.log.LogName;
+import io.tidemark.broker.storage.log.PartitionMetadata;
 import io.tidemark.broker.storage.log.Segment;
 import io.tidemark.model.Check;
 import io.tidemark.model.PartitionId;

@@ -219,6 +219,9 @@ public final class LogCopy {
                 namesChanged = true;
             }
         }
+        if (segments.base != null) {
+            PartitionMetadata.markAsTiered(disk, folder, log.id().topicId());
+        }
         if (namesChanged) {
             disk.syncDirectory(folder);
             namesChanged = false;

@@ -93,12 +93,17 @@ final class LogRetention {
             log.raiseLogStart(offset);
         }
         if (reason == Reason.LOCAL_START || segments.base != null) {
-            segments.base = new LogBase(
-                    offset,
-                    log.epochs().truncateFromStart(log.logStartOffset()),
-                    log.remoteBase().producersAt(offset));
-            baseChanged = true;
+            baseAt(offset);
         }
+    }
+
+    /** Takes the state at the start of a segment as the base. */
+    void baseAt(long offset) throws IOException {
+        segments.base = new LogBase(
+                offset,
+                log.epochs().truncateFromStart(log.logStartOffset()),
+                log.remoteBase().producersAt(offset));
+        baseChanged = true;
     }
 
     /** See {@link SegmentLog#deleteExpired}. */

@@ -12,7 +12,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The file {@value #FILE} of a log whose older records are only in the cold tier (H9). It has the {@link LogBase} at the
+ * The file {@value #FILE} of a log that has records in the cold tier (H9). It has the {@link LogBase} at the
  * first segment, and tells recovery that the log may start below that segment. A log that has the file keeps it, and writes
  * it before each change of its first segment. All methods block.
  */
@@ -38,6 +38,11 @@ record RemoteBase(PartitionId id, SegmentList segments, OffsetIndex index, Segme
         segments.syncDirectory();
         segments.disk().replace(path(), base.toBytes());
         segments.base = base;
+        markFolder();
+    }
+
+    private void markFolder() throws IOException {
+        PartitionMetadata.markAsTiered(segments.disk(), segments.directory(), id.topicId());
     }
 
     /** Returns the producers at the base of a segment. Skips damage, which must not keep a segment from its deletion. */
@@ -54,12 +59,13 @@ record RemoteBase(PartitionId id, SegmentList segments, OffsetIndex index, Segme
 
     // ---- recovery ----
 
-    /** Loads the base, and finishes the deletion or the new start that followed it. Returns false if there is no file. */
+    /** Loads the base, and finishes the deletion or the new start that followed it. Returns false if the log never had one. */
     boolean recover() throws IOException {
         if (!segments.disk().exists(path())) {
-            return false;
+            return PartitionMetadata.isTiered(segments.disk(), segments.directory());
         }
         guard.beforeBase();
+        markFolder();
         LogBase base = storedIn(segments.disk(), segments.directory()).orElse(null);
         if (base != null && segments.isEmpty()) {
             segments.syncDirectory();
@@ -78,13 +84,13 @@ record RemoteBase(PartitionId id, SegmentList segments, OffsetIndex index, Segme
     }
 
     /**
-     * Writes a file anew that is damaged, or whose segment is gone. If the log began at its first segment instead, this
+     * Writes a file anew that is missing or damaged, or whose segment is gone. If the log began at its first segment instead, this
      * replica would delete all remote records when it leads.
      *
      * @param epochs of the log's checkpoint; empty if that is lost too
      */
     void rebuild(EpochHistory epochs, long logStart) throws IOException {
-        LOG.warn("{} is damaged, or its segment is missing: rebuilding it from the checkpoints and the index", path());
+        LOG.warn("{} is missing or damaged, or its segment is gone: rebuilding it from the checkpoints and the index", path());
         Segment first = segments.first();
         BatchHeader batch = first.scanner(0, BatchScanner.NEAR, Long.MAX_VALUE).next();
         EpochHistory known = epochs.isEmpty()

@@ -124,7 +124,7 @@ public final class SegmentLog {
         return base == null ? logStart : Math.max(logStart, base.offset());
     }
 
-    /** The state at the first segment; empty unless the log has left records to the cold tier. Any thread may call this. */
+    /** The state at the first segment; empty unless the log has had records in the cold tier. Any thread may call this. */
     public Optional<LogBase> base() {
         return Optional.ofNullable(segments.base);
     }
@@ -628,6 +628,14 @@ public final class SegmentLog {
     /** Lets {@link #expireSegments} take the segments below this offset, whose records are in the cold tier (H9). */
     public void release(long offset) {
         retention.releasedTo = offset;
+    }
+
+    /**
+     * Blocking: gives the log a base before any segment leaves, so that the loss of one cannot raise the log start offset
+     * above remote records (H11). {@link #deleteExpired} must follow, and stores it.
+     */
+    public void takeBase() throws IOException {
+        retention.baseAt(segments.first().base());
     }
 
     /** R5.35: forgets producers that have not written for too long. */

@@ -11,6 +11,7 @@ import io.tidemark.broker.storage.log.FlushTask;
 import io.tidemark.broker.storage.log.LogName;
 import io.tidemark.broker.storage.log.LogSettings;
 import io.tidemark.broker.storage.log.OpenedLog;
+import io.tidemark.broker.storage.log.PartitionMetadata;
 import io.tidemark.broker.storage.log.Segment;
 import io.tidemark.broker.storage.log.SegmentLog;
 import io.tidemark.model.Check;

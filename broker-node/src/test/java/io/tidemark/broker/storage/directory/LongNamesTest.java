@@ -9,6 +9,7 @@ import io.tidemark.broker.storage.io.Disk;
 import io.tidemark.broker.storage.log.Batches;
 import io.tidemark.broker.storage.log.LogName;
 import io.tidemark.broker.storage.log.LogSettings;
+import io.tidemark.broker.storage.log.PartitionMetadata;
 import io.tidemark.broker.storage.log.Segment;
 import io.tidemark.broker.storage.log.SegmentLog;
 import io.tidemark.model.PartitionId;

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.broker.storage.log.CrashRig.Crash;
 import io.tidemark.broker.storage.log.TransactionalLog.Stop;
 import io.tidemark.model.EpochHistory;
+import io.tidemark.model.metadata.Floor;
+import io.tidemark.model.metadata.SeatReport;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -70,6 +72,21 @@ class RemoteBaseTest {
         assertLikeTheWholeLog(follower);
     }
 
+    /** A report that began at the first segment would pass for any floor below it (B1). */
+    @Test
+    void reportOfALogWithoutLocalRecordsHasItsStartAndAllEpochs() throws IOException {
+        EpochHistory epochs = EpochHistory.of(3, 10, 5, 30);
+        TransactionalLog rig = new TransactionalLog(1);
+        rig.log.startOver(new LogBase(50, epochs, rig.log.producers()), 10);
+        rig.restart(Stop.POWER_LOST, 0);
+
+        SeatReport report = new OpenedLog(rig.log, 50, false).report(1, LogRig.ID);
+
+        assertThat(report).isEqualTo(new SeatReport(1, LogRig.ID, 10, 50, epochs));
+        assertThat(report.holds(Floor.known(50, 5, true))).isTrue();
+        assertThat(report.lacks(Floor.known(40, 4, true))).isTrue();
+    }
+
     @Test
     void baseIsTheSameWithoutTheIndex() throws IOException {
         LogBase expected = new TransactionalLog(1).write(STEPS).log.sealed(7).baseAt(6);
@@ -92,6 +109,19 @@ class RemoteBaseTest {
 
         assertLikeTheWholeLog(rig);
         assertThat(LogBase.fromBytes(rig.disk.read(FILE))).contains(before);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"ORDERLY", "KILLED", "POWER_LOST"})
+    void missingFileIsRebuilt(Stop stop) throws IOException {
+        TransactionalLog rig = tiered();
+        rig.index.flush();
+        rig.disk.delete(FILE);
+        rig.disk.syncDirectory(TransactionalLog.DIRECTORY);
+
+        rig.restart(stop, 7);
+
+        assertLikeTheWholeLog(rig);
     }
 
     @Test
