@@ -67,7 +67,8 @@ public final class LogUpkeep {
         WorkOrder work = partition.work();
         work.tell(new ReplicaEvent.PointerMoved(pointer));
         work.run(() -> {
-            if (lacksBase() || partition.replica().releasedTo() > partition.log().localStartOffset()) {
+            if (lacksBase()
+                    || partition.replica().releasedTo() > partition.log().localStartOffset()) {
                 applyRetention(SegmentLog.NO_CLOCK);
             }
         });

@@ -71,14 +71,16 @@ final class ManifestFiles implements Page.Source {
 
     /** Like {@link #loadPages}, but leaves out those that are missing or damaged: they must not stop the uploads. */
     CompletableFuture<Void> loadReadablePages(Manifest manifest, long offset) {
-        return TierContext.inOrder(unloaded(manifest, offset), ref -> load(ref).exceptionally(failure -> {
-            Throwable cause = TierFailure.unwrapped(failure);
-            if (cause instanceof DamagedFileException
-                    || (cause instanceof StoreException e && e.kind() == StoreException.Kind.NO_FILE)) {
-                return null;
-            }
-            throw new CompletionException(cause);
-        }));
+        return TierContext.inOrder(
+                unloaded(manifest, offset),
+                ref -> load(ref).exceptionally(failure -> {
+                    Throwable cause = TierFailure.unwrapped(failure);
+                    if (cause instanceof DamagedFileException
+                            || (cause instanceof StoreException e && e.kind() == StoreException.Kind.NO_FILE)) {
+                        return null;
+                    }
+                    throw new CompletionException(cause);
+                }));
     }
 
     private List<Page.Ref> unloaded(Manifest manifest, long offset) {

@@ -90,7 +90,9 @@ record RemoteBase(PartitionId id, SegmentList segments, OffsetIndex index, Segme
      * @param epochs of the log's checkpoint; empty if that is lost too
      */
     void rebuild(EpochHistory epochs, long logStart) throws IOException {
-        LOG.warn("{} is missing or damaged, or its segment is gone: rebuilding it from the checkpoints and the index", path());
+        LOG.warn(
+                "{} is missing or damaged, or its segment is gone: rebuilding it from the checkpoints and the index",
+                path());
         Segment first = segments.first();
         BatchHeader batch = first.scanner(0, BatchScanner.NEAR, Long.MAX_VALUE).next();
         EpochHistory known = epochs.isEmpty()

@@ -36,7 +36,8 @@ class LogComparisonTest {
     }
 
     private void leadIn(int epoch, long nowMs) {
-        leader.step(new MonoTime(nowMs), new ReplicaEvent.MetadataChanged(electedFromTheElr(3, epoch), Map.of(), epoch));
+        leader.step(
+                new MonoTime(nowMs), new ReplicaEvent.MetadataChanged(electedFromTheElr(3, epoch), Map.of(), epoch));
     }
 
     static PartitionState electedFromTheElr(int electionEpoch, int epoch) {
