@@ -1,6 +1,7 @@
 package io.tidemark.broker.sim;
 
 import io.tidemark.broker.controllers.QuorumPort;
+import io.tidemark.broker.controllers.QuorumPort.OutcomeUnknownException;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumReply;
@@ -76,7 +77,9 @@ final class QuorumClient implements QuorumPort {
             int to = leader;
             long lateness = command instanceof QuorumCommand.AlterPartition
                     ? sim.network().takeLateChange(node)
-                    : 0;
+                    : command instanceof QuorumCommand.CommitPointers
+                            ? sim.tier().latenessOfCommit()
+                            : 0;
             Network.Fate fate = lateness > 0 ? Network.Fate.LATE : sim.network().fate(node, to);
             sim.trace().note("send", node, to, command.getClass().getSimpleName(), callId, fate.name());
             long id = callId;

@@ -67,6 +67,11 @@ final class TierWork {
         }
     }
 
+    /** Returns 0, or the delay of a commit that arrives after its leader has repeated it or has lost the partition. */
+    long latenessOfCommit() {
+        return sim.faultsGoOn() && chance.oneIn(15) ? chance.between(700_000, 2_500_000) : 0;
+    }
+
     boolean compacts(PartitionHistory history) {
         return history.mirrored != null ? history.mirrored.compacted() : sim.compacts();
     }
