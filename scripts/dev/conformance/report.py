@@ -132,6 +132,9 @@ def page(results, yardstick):
         "run for the second only. Of the older tests, which extend `IntegrationTestHarness`, only those about transactions",
         "are listed.",
         "",
+        "In the tests of tiered storage, a directory store replaces the plug-ins, and DescribeConfigs supplies the config of a log.",
+        "The classes in `server.log.remote` do not use the cold tier: they run Kafka's own metadata manager as a client of Tidemark.",
+        "",
         "| class | " + " | ".join(columns) + " |",
         "| --- |" + " ---: |" * len(columns),
     ]
