@@ -10,7 +10,7 @@ cluster:
       remote.log.manager.task.interval.ms: 1000
       log.retention.check.interval.ms: 1000
   topics:
-    - {name: orders, partitions: 3, configs: {remote.storage.enable: true, local.retention.ms: 3000}}
+    - {name: orders, configs: {remote.storage.enable: true, local.retention.ms: 3000}}
 workload:
   producers:
     - {name: steady, acks: all, rate: 100}

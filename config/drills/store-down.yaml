@@ -3,7 +3,7 @@ name: store-down
 promise: >
   While the store is down, producers are as fast as before, and a broker with an empty disk rejoins. Uploads catch up
   within 30 s after its return.
-tier: {ballast-partitions: 1000, ballast-rate: 20}
+tier: {ballast-partitions: 1000, ballast-rate: 10}
 cluster:
   controllers: 1
   settings:

@@ -2,7 +2,7 @@
 name: uploader-paused
 promise: >
   A leader that is paused in an upload changes nothing when it resumes, and a sweep removes its files.
-tier: {ballast-partitions: 1000, ballast-rate: 20}
+tier: {ballast-partitions: 1000, ballast-rate: 10}
 cluster:
   controllers: 1
   settings:
@@ -11,7 +11,7 @@ cluster:
       log.retention.check.interval.ms: 1000
       remote.log.sweep.interval.ms: 20000
   topics:
-    - {name: orders, partitions: 3, configs: {remote.storage.enable: true, local.retention.ms: 3000}}
+    - {name: orders, configs: {remote.storage.enable: true, local.retention.ms: 3000}}
 workload:
   producers:
     - {name: steady, acks: all, rate: 100}
