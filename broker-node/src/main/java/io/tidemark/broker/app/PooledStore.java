@@ -96,7 +96,16 @@ final class PooledStore implements RemoteStore, AutoCloseable {
     @Override
     public CompletableFuture<ByteBuffer> get(Lane lane, String name, long position, int length) {
         long ms = patienceMs + (length == Integer.MAX_VALUE ? 0 : length / BYTES_PER_MS);
-        return call(lane, "read " + name, ms, store -> store.get(name, position, length));
+        return call(lane, "read " + name, ms, store -> {
+            try {
+                return store.get(name, position, length);
+            } catch (StoreException e) {
+                // Readers do not check the store's id, so an empty mount point looks like a lost file to them.
+                throw lane == Lane.READ && e.kind() == StoreException.Kind.NO_FILE
+                        ? new StoreException(e.kind(), e.getMessage() + " Check that this broker has mounted the cluster's store, and run 'tidemark tier verify'.", e)
+                        : e;
+            }
+        });
     }
 
     @Override

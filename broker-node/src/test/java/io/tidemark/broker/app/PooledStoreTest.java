@@ -88,6 +88,17 @@ class PooledStoreTest {
     }
 
     @Test
+    void readFromAnEmptyMountPointNamesTheRemedy(@TempDir Path empty) {
+        try (PooledStore store =
+                new PooledStore("test-", ONE_THREAD, 60_000, 10, () -> Store.openForBroker(empty.toString()))) {
+            assertThatThrownBy(store.get(Lane.READ, "cold")::join)
+                    .cause()
+                    .hasMessageContainingAll("cold is missing", "mounted", "tier verify")
+                    .hasFieldOrPropertyWithValue("kind", StoreException.Kind.NO_FILE);
+        }
+    }
+
+    @Test
     void readBeyondTheQueueFailsAtOnce() {
         hang(MemoryStore.Call.GET);
         try (PooledStore store = new PooledStore("test-", ONE_THREAD, 60_000, 10, () -> files)) {
