@@ -102,7 +102,11 @@ final class PooledStore implements RemoteStore, AutoCloseable {
             } catch (StoreException e) {
                 // Readers do not check the store's id, so an empty mount point looks like a lost file to them.
                 throw lane == Lane.READ && e.kind() == StoreException.Kind.NO_FILE
-                        ? new StoreException(e.kind(), e.getMessage() + " Check that this broker has mounted the cluster's store, and run 'tidemark tier verify'.", e)
+                        ? new StoreException(
+                                e.kind(),
+                                e.getMessage()
+                                        + " Check that this broker has mounted the cluster's store, and run 'tidemark tier verify'.",
+                                e)
                         : e;
             }
         });
