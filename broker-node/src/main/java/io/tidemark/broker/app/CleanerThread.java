@@ -40,6 +40,8 @@ final class CleanerThread implements Cleaner.Host {
     private final int brokerId;
     /** The directories share the limits of the broker. */
     private final int shares;
+    /** The keys of a round get less of the heap if they share it with the cache and the objects of the cold tier. */
+    private final long mostTableBytes;
 
     private final CleanerConfig config;
     private final BrokerThreads threads;
@@ -63,6 +65,8 @@ final class CleanerThread implements Cleaner.Host {
             Consumer<String> fatal) {
         this.brokerId = config.nodeId();
         this.shares = config.disks().directories().size();
+        this.mostTableBytes =
+                Runtime.getRuntime().maxMemory() / (config.tier().url().isPresent() ? 8 : 4);
         this.config = config.log().cleaner();
         this.threads = threads;
         this.partitions = partitions;
@@ -184,9 +188,7 @@ final class CleanerThread implements Cleaner.Host {
         double rate = setting(CleanerConfig.RATE, config.bytesPerSecond());
         // A slice is the work of a second at most, so that a low limit can be raised again without a long wait.
         return new Cleaner.Limits(
-                (int) Math.min(SLICE_BYTES, rate),
-                Math.min(tableBytes, Runtime.getRuntime().maxMemory() / 4) / shares,
-                rate / shares);
+                (int) Math.min(SLICE_BYTES, rate), Math.min(tableBytes, mostTableBytes) / shares, rate / shares);
     }
 
     @Override

@@ -51,6 +51,9 @@ final class TierLeader {
     private long waitingBytes;
     private int waitingSegments;
 
+    /** True once the log has a warning that the pointer is outdated. */
+    private boolean warned;
+
     private boolean looking;
     private boolean looksAgain;
     private long lookAtMs = Long.MIN_VALUE;
@@ -270,9 +273,10 @@ final class TierLeader {
     private void note(Step step, TierFailure failure) {
         Problem earlier = problems.get(step);
         problems.put(step, failure.after(earlier, tier.wallMs()));
-        if (failure.reason == Reason.OUTDATED_POINTER
-                && (earlier == null || earlier.reason() != failure.reason)
-                && !led.ended()) {
+        // A leader that was paused finds its successor's files once, before it learns of the election.
+        boolean lasts = earlier != null && earlier.reason() == failure.reason && !led.ended();
+        if (failure.reason == Reason.OUTDATED_POINTER && lasts && !warned) {
+            warned = true;
             LOG.warn("[{}] {}", led.name(), failure.getMessage());
         }
     }
