@@ -96,15 +96,15 @@ final class ReplicaChecks {
                 && state.partitionEpoch() < before.state().partitionEpoch()) {
             throw new Violation("I6", describe(process, host) + " after " + before.state());
         }
-        if (sim.tier() != null && !Topic.isInternal(host.name().topic())) {
-            sim.tier().replicas.seen(process.id(), host, history);
-        }
         if (history.isCopy() && !sim.backups().copies.isFilled(process.machine(), host, history)) {
+            tiered(process, host, history);
             known.remove(new Place(process.id(), host.id()));
             history.compaction.settles(process.id(), host, history);
             return;
         }
         Known replicaKnown = content(process, host, replica, history);
+        // Retention counts the batches of this turn too, so they are read first.
+        tiered(process, host, history);
         if (state != null && replica.leads()) {
             leads(process, host, replica, replicaKnown, history, before);
         }
@@ -115,6 +115,12 @@ final class ReplicaChecks {
             history.mirrored.seen(host);
         } else if (sim.compacts(host.name().topic())) {
             compacted(process, host, replicaKnown, history);
+        }
+    }
+
+    private void tiered(Process process, PartitionHost host, PartitionHistory history) {
+        if (sim.tier() != null && !Topic.isInternal(host.name().topic())) {
+            sim.tier().replicas.seen(process.id(), host, history);
         }
     }
 

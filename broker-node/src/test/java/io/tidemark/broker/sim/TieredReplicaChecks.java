@@ -26,7 +26,14 @@ final class TieredReplicaChecks {
         long logStart = host.replica().logStart();
         if (logStart > history.deletedBelow()) {
             if (history.mirrored == null && !hasExpired(history, logStart)) {
-                throw breach("retention", broker, host, "starts at " + logStart + ", not at " + history.deletedBelow());
+                throw breach(
+                        "retention",
+                        broker,
+                        host,
+                        "starts at " + logStart + ", not at " + history.deletedBelow() + ", with "
+                                + history.bytesWrittenFrom(logStart) + " bytes up to "
+                                + host.replica().logEnd() + " and "
+                                + sim.profile().log().retention());
             }
             history.mayDelete(logStart);
         }
