@@ -17,6 +17,7 @@ import io.tidemark.model.Settlement;
  * @param newestMs the same for the newest records
  * @param settlement how far compaction has settled and purged the objects (H21)
  * @param compactedTo below this offset, compaction may have removed records from the objects (G1.37)
+ * @param droppedTo the remote end when the tier was turned off; 0 if the pointer has a manifest (H14)
  */
 public record TierPointer(
         long number,
@@ -29,16 +30,21 @@ public record TierPointer(
         long oldestMs,
         long newestMs,
         Settlement settlement,
-        long compactedTo) {
+        long compactedTo,
+        long droppedTo) {
 
     /** The pointer of a partition before its first commit. */
-    public static final TierPointer NONE = empty(0, 0);
+    public static final TierPointer NONE = empty(0, 0, 0);
 
     /** The most characters in the name of a manifest, and in the id of a store. */
     public static final int MAX_NAME = 255;
 
-    private static TierPointer empty(long number, long offset) {
-        return new TierPointer(number, "", offset, offset, offset, -1, 0, -1, -1, Settlement.NONE, 0);
+    public TierPointer(long number, String manifest, long remoteStart, long remoteEnd, long localStart, int lastEpoch, long sizeBytes, long oldestMs, long newestMs, Settlement settlement, long compactedTo) {
+        this(number, manifest, remoteStart, remoteEnd, localStart, lastEpoch, sizeBytes, oldestMs, newestMs, settlement, compactedTo, 0);
+    }
+
+    private static TierPointer empty(long number, long offset, long droppedTo) {
+        return new TierPointer(number, "", offset, offset, offset, -1, 0, -1, -1, Settlement.NONE, 0, droppedTo);
     }
 
     /** True if the pointer leads to no record. */
@@ -51,6 +57,6 @@ public record TierPointer(
      * commit objects that are dead by then.
      */
     public TierPointer emptied() {
-        return empty(number + 1, localStart);
+        return empty(number + 1, localStart, Math.max(droppedTo, remoteEnd));
     }
 }

@@ -56,11 +56,11 @@ final class TieredLog {
 
     /**
      * Returns the lowest log start offset of a leader (H11). When the tier was turned off, only its segments are left (H14).
-     * A pointer from before the first upload does not count as that, because restored controllers may have it (H15).
+     * Restored controllers may have an old empty pointer, which must not delete records that were uploaded after it (H15).
      */
     static long lowestStart(LogView log, TierPointer before, TierPointer pointer) {
-        boolean off = pointer.manifest().isEmpty() && before.remoteEnd() > 0;
-        return Math.max(pointer.remoteStart(), off ? log.localStart() : 0);
+        boolean off = pointer.manifest().isEmpty() && !before.manifest().isEmpty();
+        return Math.max(pointer.remoteStart(), off || log.localStart() <= pointer.droppedTo() ? log.localStart() : 0);
     }
 
     /** Returns the offset below which a replica may delete its segments, because the tier has their records (H9). */

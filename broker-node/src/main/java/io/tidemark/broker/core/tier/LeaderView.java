@@ -106,7 +106,7 @@ public record LeaderView(
                 pointer.oldestMs(),
                 pointer.newestMs(),
                 pointer.settlement(),
-                pointer.compactedTo());
+                pointer.compactedTo(), pointer.droppedTo());
     }
 
     /**

@@ -198,6 +198,17 @@ class TieredLogTest {
         assertThat(leader.logStart()).isEqualTo(45);
     }
 
+    @ParameterizedTest
+    @CsvSource({"45, 45", "44, 10"})
+    void emptyPointerDeletesNoRecordsThatWereUploadedAfterIt(long remoteEnd, long logStart) {
+        Replica leader = recovered(LEADER, "0-45-70 3:0 5:30");
+        leader.step(NOW, new ReplicaEvent.PointerMoved(pointer(0, 10, remoteEnd).emptied()));
+
+        leader.step(NOW, election(LEADER, EPOCH));
+
+        assertThat(leader.logStart()).isEqualTo(logStart);
+    }
+
     @Test
     void restoredControllersFromBeforeTheFirstUploadDeleteNothing() {
         Replica leader = recovered(LEADER, "0-45-70 3:0 5:30");
