@@ -23,6 +23,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -127,7 +128,12 @@ public final class Switch {
         steps.accept("step 3: waiting for open transactions");
         patience.since(fencedMs).until(() -> readEnds(begun));
         steps.accept("step 4: waiting for the last records");
-        patience.since(fencedMs).until(() -> expectArrived(begun));
+        try {
+            expectCopied();
+        } catch (KafkaException notYet) {
+            // The ends may have changed meanwhile.
+            patience.since(fencedMs).until(() -> expectArrived(begun));
+        }
         steps.accept("step 5: copying group offsets, and making the topics writable");
         sync(patience.since(fencedMs));
         patience.since(fencedMs).until(() -> complete(begun));
@@ -195,6 +201,11 @@ public final class Switch {
 
     private void expectArrived(Mirror begun) throws IOException {
         readEnds(begun);
+        expectCopied();
+    }
+
+    /** Compares the local logs with {@link #ends}. */
+    private void expectCopied() throws IOException {
         Map<TopicPartition, MirrorProgress> progress = local.progress();
         refuseStopped(progress.values());
         List<String> waits = new ArrayList<>();

@@ -8,11 +8,11 @@ import io.tidemark.broker.security.access.AuditLog;
 import io.tidemark.broker.security.access.Authorization;
 import io.tidemark.broker.security.access.Rights;
 import io.tidemark.model.metadata.ClusterImage;
-import io.tidemark.model.metadata.Mirrors;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.message.ApiMessageType;
@@ -41,6 +41,7 @@ public final class ApiDispatcher implements CallHandler {
     private final ClusterFeatures features;
     private final String clusterId;
     private final int brokerId;
+    private final Predicate<String> formerClusters;
     /** The current responses, which are replaced when the metadata level changes. */
     private volatile Offered offered;
 
@@ -52,6 +53,7 @@ public final class ApiDispatcher implements CallHandler {
         this.features = builder.features;
         this.clusterId = builder.clusterId;
         this.brokerId = builder.brokerId;
+        this.formerClusters = builder.formerClusters;
         this.handlers = new EnumMap<>(builder.handlers);
         this.authorized = builder.authorization.isPresent() || builder.audit.enabled();
         if (authorized) {
@@ -71,6 +73,7 @@ public final class ApiDispatcher implements CallHandler {
         private ClusterFeatures features = ClusterFeatures.LATEST;
         private Optional<Authorization> authorization = Optional.empty();
         private AuditLog audit = AuditLog.OFF;
+        private Predicate<String> formerClusters = id -> false;
 
         /** @param image returns the image that this broker has applied, for the levels of features */
         public Builder(Supplier<ClusterImage> image, String clusterId, int brokerId) {
@@ -102,6 +105,15 @@ public final class ApiDispatcher implements CallHandler {
 
         public Builder audit(AuditLog log) {
             audit = log;
+            return this;
+        }
+
+        /**
+         * Admits the clients that expect a cluster from which this one has taken over. All brokers would otherwise answer
+         * REBOOTSTRAP_REQUIRED, and Kafka's consumer throws if it gets two such answers at once (M34).
+         */
+        public Builder formerClusters(Predicate<String> ids) {
+            formerClusters = ids;
             return this;
         }
 
@@ -140,11 +152,6 @@ public final class ApiDispatcher implements CallHandler {
             call.respond(request.getErrorResponse(0, new UnsupportedVersionException("unknown ApiVersions version")));
         } else if (!request.isValid()) {
             call.respond(request.getErrorResponse(0, Errors.INVALID_REQUEST.exception()));
-        } else if (mayFollowSwitch(request.data())) {
-            // Kafka's consumer throws if two brokers answer REBOOTSTRAP_REQUIRED at once, and after a switch all would.
-            // It
-            // also bootstraps again when no broker keeps its connection (M34).
-            call.closeConnection("the client expects another cluster, and must bootstrap again");
         } else if (isMeantForAnother(request.data())) {
             // Kafka's consumer would wait forever on an open connection that was meant for its coordinator.
             call.respondAndClose(request.getErrorResponse(0, Errors.REBOOTSTRAP_REQUIRED.exception()));
@@ -160,16 +167,10 @@ public final class ApiDispatcher implements CallHandler {
         }
     }
 
-    private boolean mayFollowSwitch(ApiVersionsRequestData expected) {
-        return expected.clusterId() != null
-                && !expected.clusterId().equals(clusterId)
-                && Mirrors.haveBroughtTopics(image.get());
-    }
-
     /** From version 5 on, a client that has metadata names the broker that it expects at this address. */
     private boolean isMeantForAnother(ApiVersionsRequestData expected) {
         return expected.clusterId() != null
-                && !(expected.clusterId().equals(clusterId) && expected.nodeId() == brokerId);
+                && !(expected.clusterId().equals(clusterId) && expected.nodeId() == brokerId) && !formerClusters.test(expected.clusterId());
     }
 
     private Offered offered(int metadataLevel) {

@@ -2,6 +2,7 @@ package io.tidemark.broker.app;
 
 import io.tidemark.broker.api.admin.SourceCheckHandler;
 import io.tidemark.broker.core.mirror.CopyLimits;
+import io.tidemark.broker.mirror.FormerSources;
 import io.tidemark.broker.mirror.ProgressSurvey;
 import io.tidemark.broker.mirror.SourceFiles;
 import io.tidemark.broker.mirror.SourceLogins;
@@ -32,6 +33,7 @@ final class MirrorWiring implements Part {
     private final SourceProbe probe;
     private final SourceLogins logins;
     private final ProgressSurvey survey;
+    private final FormerSources formerSources = new FormerSources();
     private final Map<PartitionLoop, SourceFetchers> fetchers = new LinkedHashMap<>();
 
     /** The mirrors of the last image. */
@@ -67,6 +69,7 @@ final class MirrorWiring implements Part {
 
     @Override
     public void register(Registry registry) {
+        registry.apis().formerClusters(formerSources::contains);
         registry.questions().answer(SourceProbe.QUESTION, probe::here);
         registry.questions()
                 .answer(ProgressSurvey.QUESTION, mirror -> survey.local(mirror).thenApply(ProgressSurvey.Answer::new));
@@ -79,6 +82,7 @@ final class MirrorWiring implements Part {
         List<Mirror> current = image.mirrors().all();
         if (!current.equals(mirrors)) {
             mirrors = current;
+formerSources.follow(current);
             fetchers.forEach((loop, ofLoop) -> loop.post(ofLoop::review));
             logins.keepOnly(name -> image.mirrors().named(name) != null);
         }

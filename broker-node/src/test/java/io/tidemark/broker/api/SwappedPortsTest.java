@@ -3,6 +3,7 @@ package io.tidemark.broker.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.broker.mirror.FormerSources;
 import io.tidemark.broker.net.Call;
 import io.tidemark.broker.net.NetSettings;
 import io.tidemark.broker.net.RawClient;
@@ -11,6 +12,7 @@ import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.CopyState;
 import io.tidemark.model.metadata.Endpoint;
 import io.tidemark.model.metadata.MetadataRecord;
+import io.tidemark.model.metadata.Mirror;
 import io.tidemark.model.metadata.PartitionState;
 import java.io.EOFException;
 import java.util.List;
@@ -34,6 +36,8 @@ import org.apache.kafka.common.requests.ProduceResponse;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * The metadata of a producer can name another broker's port for the leader. The producer must then write nothing there,
@@ -80,17 +84,16 @@ class SwappedPortsTest {
         }
     }
 
-    @Test
-    void clientOfAMirrorsSourceOnlyLosesItsConnection() throws Exception {
-        try (TestBroker broker = new TestBroker();
+    @ParameterizedTest
+    @CsvSource({"SWITCHED, source, NONE", "COPYING, source, REBOOTSTRAP_REQUIRED", "SWITCHED, other, REBOOTSTRAP_REQUIRED"})
+    void clientOfASwitchedSourceIsAdmittedAlsoAfterTheMirrorHasEnded(Mirror.Phase phase, String cluster, Errors expected) throws Exception {
+        Mirror.Settings settings = new Mirror.Settings("source", List.of("*"), 0, 1, Map.of(), false);
+        FormerSources sources = new FormerSources();
+        sources.follow(List.of(new Mirror("m", 1, 1, settings, phase, 0, "", List.of())));
+        sources.follow(List.of());
+        try (TestBroker broker = new TestBroker(1, new FakeQuorum(), NetSettings.defaults(1), apis -> apis.formerClusters(sources::contains));
                 RawClient client = new RawClient(broker.port)) {
-            broker.quorum.apply(
-                    new MetadataRecord.TopicCreated("t", TOPIC),
-                    new MetadataRecord.PartitionCreated(
-                            PartitionState.created(new PartitionId(TOPIC, 0), List.of(1), List.of(1), 1)),
-                    new MetadataRecord.ModeSet(TOPIC, CopyState.Mode.COPIED, 1));
-            client.send(meantFor("source", 1));
-            assertThatThrownBy(client::receive).isInstanceOf(EOFException.class);
+            assertThat(client.call(meantFor(cluster, 7)).errorCounts()).containsOnlyKeys(expected);
         }
     }
 

@@ -79,13 +79,6 @@ public final class Mirrors {
         return seals.get(id);
     }
 
-    /** True if any topic stems from a mirror, also from a finished one. */
-    public static boolean haveBroughtTopics(ClusterImage image) {
-        return image.topics().values().stream()
-                .anyMatch(topic ->
-                        topic.partition(0) != null && topic.partition(0).copy().mirrored());
-    }
-
     /** Passes on the records from which this state can be built again. */
     public void asRecords(Consumer<MetadataRecord.OfMirror> out) {
         mirrors.forEach((name, mirror) -> out.accept(new MetadataRecord.MirrorSet(mirror)));

@@ -14,7 +14,6 @@ import io.tidemark.broker.storage.log.TopicSettings;
 import io.tidemark.model.Cut;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ErrorCode;
-import io.tidemark.model.metadata.Mirrors;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.TopicState;
 import io.tidemark.node.MetricSource;
@@ -183,7 +182,9 @@ public final class Groups implements AutoCloseable {
 
     /** True if a mirror has brought topics into this cluster, so that members may come from another one. */
     public boolean mayHaveMovedIn() {
-        return Mirrors.haveBroughtTopics(image.get());
+        return image.get().topics().values().stream()
+                .anyMatch(topic ->
+                        topic.partition(0) != null && topic.partition(0).copy().mirrored());
     }
 
     /** True if no group has been used in this cluster yet. */
