@@ -170,7 +170,8 @@ public final class ApiDispatcher implements CallHandler {
     /** From version 5 on, a client that has metadata names the broker that it expects at this address. */
     private boolean isMeantForAnother(ApiVersionsRequestData expected) {
         return expected.clusterId() != null
-                && !(expected.clusterId().equals(clusterId) && expected.nodeId() == brokerId) && !formerClusters.test(expected.clusterId());
+                && !(expected.clusterId().equals(clusterId) && expected.nodeId() == brokerId)
+                && !formerClusters.test(expected.clusterId());
     }
 
     private Offered offered(int metadataLevel) {

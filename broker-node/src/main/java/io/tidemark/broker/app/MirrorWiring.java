@@ -82,7 +82,7 @@ final class MirrorWiring implements Part {
         List<Mirror> current = image.mirrors().all();
         if (!current.equals(mirrors)) {
             mirrors = current;
-formerSources.follow(current);
+            formerSources.follow(current);
             fetchers.forEach((loop, ofLoop) -> loop.post(ofLoop::review));
             logins.keepOnly(name -> image.mirrors().named(name) != null);
         }

@@ -9,12 +9,10 @@ import io.tidemark.broker.net.NetSettings;
 import io.tidemark.broker.net.RawClient;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
-import io.tidemark.model.metadata.CopyState;
 import io.tidemark.model.metadata.Endpoint;
 import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.Mirror;
 import io.tidemark.model.metadata.PartitionState;
-import java.io.EOFException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -85,13 +83,19 @@ class SwappedPortsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"SWITCHED, source, NONE", "COPYING, source, REBOOTSTRAP_REQUIRED", "SWITCHED, other, REBOOTSTRAP_REQUIRED"})
-    void clientOfASwitchedSourceIsAdmittedAlsoAfterTheMirrorHasEnded(Mirror.Phase phase, String cluster, Errors expected) throws Exception {
+    @CsvSource({
+        "SWITCHED, source, NONE",
+        "COPYING, source, REBOOTSTRAP_REQUIRED",
+        "SWITCHED, other, REBOOTSTRAP_REQUIRED"
+    })
+    void clientOfASwitchedSourceIsAdmittedAlsoAfterTheMirrorHasEnded(
+            Mirror.Phase phase, String cluster, Errors expected) throws Exception {
         Mirror.Settings settings = new Mirror.Settings("source", List.of("*"), 0, 1, Map.of(), false);
         FormerSources sources = new FormerSources();
         sources.follow(List.of(new Mirror("m", 1, 1, settings, phase, 0, "", List.of())));
         sources.follow(List.of());
-        try (TestBroker broker = new TestBroker(1, new FakeQuorum(), NetSettings.defaults(1), apis -> apis.formerClusters(sources::contains));
+        try (TestBroker broker = new TestBroker(
+                        1, new FakeQuorum(), NetSettings.defaults(1), apis -> apis.formerClusters(sources::contains));
                 RawClient client = new RawClient(broker.port)) {
             assertThat(client.call(meantFor(cluster, 7)).errorCounts()).containsOnlyKeys(expected);
         }

@@ -46,7 +46,7 @@ final class TierFields {
             fields.put("settledTo", pointer.settlement().settledTo());
             fields.put("purgedTo", pointer.settlement().purgedTo());
             fields.put("compactedTo", pointer.compactedTo());
-fields.put("droppedTo", pointer.droppedTo());
+            fields.put("droppedTo", pointer.droppedTo());
         }
         return fields;
     }

@@ -169,7 +169,8 @@ class TierDecisionsTest {
         assertThat(c.image.tier().pointer(id))
                 .isEqualTo(
                         expected == ErrorCode.NONE
-                                ? new TierPointer(2, "", 20, 20, 20, -1, 0, -1, -1, Settlement.NONE, 0, FIRST.remoteEnd())
+                                ? new TierPointer(
+                                        2, "", 20, 20, 20, -1, 0, -1, -1, Settlement.NONE, 0, FIRST.remoteEnd())
                                 : FIRST);
     }
 

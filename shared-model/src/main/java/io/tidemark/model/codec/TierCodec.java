@@ -116,7 +116,8 @@ final class TierCodec {
                         .setNewestMs(pointer.newestMs())
                         .setSettledTo(pointer.settlement().settledTo())
                         .setPurgedTo(pointer.settlement().purgedTo())
-                        .setCompactedTo(pointer.compactedTo()).setDroppedTo(pointer.droppedTo()));
+                        .setCompactedTo(pointer.compactedTo())
+                        .setDroppedTo(pointer.droppedTo()));
     }
 
     private static PartitionId id(PointerRowP row) {
@@ -136,6 +137,7 @@ final class TierCodec {
                 pointer.getOldestMs(),
                 pointer.getNewestMs(),
                 new Settlement(pointer.getSettledTo(), pointer.getPurgedTo()),
-                pointer.getCompactedTo(), pointer.getDroppedTo());
+                pointer.getCompactedTo(),
+                pointer.getDroppedTo());
     }
 }

@@ -175,7 +175,8 @@ final class StateDigest {
                 .putLong(pointer.newestMs())
                 .putLong(pointer.settlement().settledTo())
                 .putLong(pointer.settlement().purgedTo())
-                .putLong(pointer.compactedTo()).putLong(pointer.droppedTo());
+                .putLong(pointer.compactedTo())
+                .putLong(pointer.droppedTo());
         put(hasher, pointer.manifest());
         return hasher.hash().asLong();
     }

@@ -39,8 +39,31 @@ public record TierPointer(
     /** The most characters in the name of a manifest, and in the id of a store. */
     public static final int MAX_NAME = 255;
 
-    public TierPointer(long number, String manifest, long remoteStart, long remoteEnd, long localStart, int lastEpoch, long sizeBytes, long oldestMs, long newestMs, Settlement settlement, long compactedTo) {
-        this(number, manifest, remoteStart, remoteEnd, localStart, lastEpoch, sizeBytes, oldestMs, newestMs, settlement, compactedTo, 0);
+    public TierPointer(
+            long number,
+            String manifest,
+            long remoteStart,
+            long remoteEnd,
+            long localStart,
+            int lastEpoch,
+            long sizeBytes,
+            long oldestMs,
+            long newestMs,
+            Settlement settlement,
+            long compactedTo) {
+        this(
+                number,
+                manifest,
+                remoteStart,
+                remoteEnd,
+                localStart,
+                lastEpoch,
+                sizeBytes,
+                oldestMs,
+                newestMs,
+                settlement,
+                compactedTo,
+                0);
     }
 
     private static TierPointer empty(long number, long offset, long droppedTo) {

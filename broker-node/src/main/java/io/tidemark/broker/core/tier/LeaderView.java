@@ -106,7 +106,8 @@ public record LeaderView(
                 pointer.oldestMs(),
                 pointer.newestMs(),
                 pointer.settlement(),
-                pointer.compactedTo(), pointer.droppedTo());
+                pointer.compactedTo(),
+                pointer.droppedTo());
     }
 
     /**

@@ -39,7 +39,7 @@ public final class Coordinator {
     private static final int MOST_EXPIRED_PER_TURN = 10_000;
 
     /** A transaction has this long to end by itself after one of its partitions was sealed (M27). */
-    private static final long SEAL_PATIENCE_MS = 1_000;
+    private static final long SEAL_PATIENCE_MS = 300;
 
     /**
      * The facts that a coordinator starts with.
