@@ -205,13 +205,13 @@ class CoordinatorTimeTest {
     }
 
     @Test
-    void m27_transactionIsAbortedOneSecondAfterASealThatStays() {
+    void m27_transactionIsAbortedSoonAfterASealThatStays() {
         coordinator.call(register(epoch(5), A));
         coordinator.seal(A);
-        coordinator.pass(500);
+        coordinator.pass(200);
         coordinator.seal();
         coordinator.seal(A);
-        coordinator.pass(999);
+        coordinator.pass(299);
         coordinator.seal(A, B);
         assertThat(coordinator.state()).isEqualTo(ONGOING);
         coordinator.pass(1);
