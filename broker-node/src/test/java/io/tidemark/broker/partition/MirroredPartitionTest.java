@@ -447,6 +447,16 @@ class MirroredPartitionTest {
     }
 
     @Test
+    void rewindKeepsTheRecordsAboveANotedForkThatTheSourceHas() {
+        copied(3, 3, 3);
+        source.truncate(20);
+        configure(Mirror.Phase.COPYING, Map.of(), new MirroredTopic.Finding(0, 0, 10));
+        changeLeader();
+        copied(4, 4);
+        assertThat(host.progress().stop().cutAt()).isEqualTo(20);
+    }
+
+    @Test
     void notedDivergenceEndsIfTheSourceHasTheRecords() {
         copied(3, 3);
         configure(Mirror.Phase.COPYING, Map.of(), new MirroredTopic.Finding(0, 0, 10));

@@ -288,7 +288,7 @@ public final class MirrorCopy {
             // The log may end with the fillers of a skip, whose epoch is a guess.
             incomparable = asked.offset();
         } else {
-            compare(sourceEnd, nowMs);
+            compare(sourceEnd, logStart, nowMs);
         }
     }
 
@@ -297,22 +297,30 @@ public final class MirrorCopy {
             return;
         }
         if (diverging) {
-            compare(sourceEnd, nowMs);
+            compare(sourceEnd, -1, nowMs);
         } else {
             epochs.answered(asked, sourceEnd);
         }
     }
 
-    /** Goes back to an epoch that both logs have. A follower would truncate at each of these steps (R6.30). */
-    private void compare(EpochAndOffset sourceEnd, long nowMs) {
+    /**
+     * Goes back to an epoch that both logs have. A follower would truncate at each of these steps (R6.30).
+     *
+     * @param sourceStart the log start offset in the same answer, or -1
+     */
+    private void compare(EpochAndOffset sourceEnd, long sourceStart, long nowMs) {
         EpochAndOffset ours = replica.epochs().endOffsetFor(sourceEnd.epoch(), replica.stagedEnd());
+        long common = Math.min(ours.offset(), sourceEnd.offset());
         diverging = !ours.isUndefined() && ours.epoch() < sourceEnd.epoch();
         if (diverging) {
             question = new SourceQuestion.EpochEnd(ours.epoch());
         } else if (ours.isUndefined()) {
             askAgain("the source cannot tell where its log differs from the copy's", nowMs);
+        } else if (sourceStart >= 0 && common > Math.max(sourceStart, replica.logStart())) {
+            // This offset is exact. A noted fork may be lower: an election right after a forced switch can move it.
+            stopAtCut(common, nowMs);
         } else {
-            divergesAt(Math.min(ours.offset(), sourceEnd.offset()), nowMs);
+            divergesAt(common, nowMs);
         }
     }
 
@@ -370,7 +378,10 @@ public final class MirrorCopy {
 
     private void divergesAt(long offset, long nowMs) {
         // The source's answer rises with its log start offset.
-        long cut = knownCut() >= 0 ? Math.min(offset, knownCut()) : offset;
+        stopAtCut(knownCut() >= 0 ? Math.min(offset, knownCut()) : offset, nowMs);
+    }
+
+    private void stopAtCut(long cut, long nowMs) {
         String reason = "the source lacks the records at the offsets " + cut + " to " + (replica.stagedEnd() - 1)
                 + ", which the copy has";
         stop(new Stop(Cause.DIVERGED, reason, cut, false), nowMs);
