@@ -16,11 +16,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(60)
+@Tag("cluster")
 class PooledStoreTest {
     private static final TierConfig ONE_THREAD =
             new TierConfig(Optional.empty(), 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1);

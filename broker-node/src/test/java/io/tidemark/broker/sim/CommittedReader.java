@@ -193,9 +193,18 @@ final class CommittedReader {
     private void checkRecord(long at, boolean dropped) {
         TransactionScan.Span span = scan.spanAt(at);
         boolean right = span == null ? !dropped : dropped ? span.aborted() : span.committed;
-        if (at >= offset && !right) {
+        if (at >= offset && !right && !keepsOutcome(at, !dropped)) {
             throw breach("atomic", (dropped ? "drops" : "gets") + " offset " + at + " of " + span);
         }
+    }
+
+    /** H8: an uploaded record keeps its outcome, also if an unclean election loses its marker. */
+    private boolean keepsOutcome(long at, boolean committed) {
+        return isUploaded(at) && scan.hasLostOutcome(at, committed);
+    }
+
+    private boolean isUploaded(long at) {
+        return at < sim.controllers().newest().tier().pointer(scan.history.id()).remoteEnd();
     }
 
     /** T3.12. A replica may know a transaction from a later batch on, or not at all, if its first ones are gone. */
@@ -207,7 +216,8 @@ final class CommittedReader {
             }
             if (span.first() < Math.max(scan.highestStart(), scan.highestPurged())) {
                 span.batches.forEach(batch -> rest.remove(new Entry(span.producerId, batch.base())));
-            } else if (!rest.remove(new Entry(span.producerId, span.first()))) {
+            } else if (!rest.remove(new Entry(span.producerId, span.first()))
+                    && !(isUploaded(from) && keepsOutcome(span.first(), true))) {
                 throw breach("aborted list", "gets " + aborted + " up to " + to + ", without " + span);
             }
             sim.transactions().situations().abortedListed(broker, span, from, to);
@@ -215,6 +225,7 @@ final class CommittedReader {
         // Below the log start offset, the scan may be that of records which an unclean election has replaced.
         rest.removeIf(entry -> !scan.intact() && entry.firstOffset() < scan.highestStart());
         rest.removeIf(entry -> entry.firstOffset() < scan.history.copiedTo());
+        rest.removeIf(entry -> isUploaded(from) && keepsOutcome(entry.firstOffset(), false));
         if (!rest.isEmpty()) {
             throw breach("aborted list", "gets " + rest + " up to " + to + ", which a scan does not find");
         }

@@ -1,5 +1,7 @@
 package io.tidemark.broker.sim;
 
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.Multimap;
 import io.tidemark.broker.storage.log.LogName;
 import io.tidemark.model.PartitionId;
 import java.nio.ByteBuffer;
@@ -74,6 +76,8 @@ final class TransactionScan {
 
     /** Those of them that the elected log has without the transactional flag. They open no transaction. */
     private final Set<PartitionHistory.Batch> needNoMarker = new HashSet<>();
+    /** By offset, true if a transaction was committed before an unclean election lost its marker, and false if aborted. */
+    private final Multimap<Long, Boolean> lostOutcomes = HashMultimap.create();
 
     private long end;
     private int losses;
@@ -120,6 +124,12 @@ final class TransactionScan {
      * @param plain tells whether the elected log has an offset in a batch without the transactional flag
      */
     void elected(long common, LongPredicate plain) {
+        lostOutcomes.keySet().removeIf(offset -> offset >= common);
+        byOffset.forEach((offset, span) -> {
+            if (offset < common && span.marker >= common && span.marker != OPEN) {
+                lostOutcomes.put(offset, span.committed);
+            }
+        });
         for (Span span : spans) {
             if (span.committed && span.marker >= common) {
                 lostTheirCommit.addAll(span.batches);
@@ -134,6 +144,10 @@ final class TransactionScan {
                 needNoMarker.add(batch);
             }
         }
+    }
+
+    boolean hasLostOutcome(long offset, boolean committed) {
+        return lostOutcomes.containsEntry(offset, committed);
     }
 
     /** Scans the batches that were exposed since the last call. Starts again after an unclean election. */

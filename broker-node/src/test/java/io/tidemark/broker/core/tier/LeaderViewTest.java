@@ -6,11 +6,13 @@ import io.tidemark.model.Settlement;
 import io.tidemark.model.metadata.TierPointer;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Each offset has one byte, and the age of a stretch counts from its end offset. The time is 100. */
+@Tag("core")
 class LeaderViewTest {
     static final Horizon NEVER = new Horizon(-1, -1);
     static final TierLimits LIMITS = new TierLimits(1, 30, 5, 1_000, 1, 1, 3, 1_000, 1_000, 1_000);

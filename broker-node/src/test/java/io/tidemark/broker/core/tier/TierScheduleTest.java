@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.broker.core.tier.TierSchedule.Step;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("core")
 class TierScheduleTest {
     private final LeaderViewTest.Log log = new LeaderViewTest.Log();
     private final TierSchedule schedule = new TierSchedule(LeaderViewTest.LIMITS);

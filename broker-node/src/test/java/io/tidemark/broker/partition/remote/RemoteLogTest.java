@@ -14,9 +14,11 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests H17 to H19 with a store and a clock that the test drives. A block stands for a MiB. */
+@Tag("core")
 class RemoteLogTest {
     private static final long PATIENCE_MS = 30_000;
     private static final long RETRY_MS = 1_000;

@@ -3,8 +3,10 @@ package io.tidemark.broker.partition.tier;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("core")
 class CopyQuotaTest {
 
     @Test

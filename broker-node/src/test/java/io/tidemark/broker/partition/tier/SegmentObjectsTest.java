@@ -29,10 +29,12 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.LongStream;
 import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The segment has three batches of ten records, and an object has room for two. */
+@Tag("core")
 class SegmentObjectsTest {
 
     private static SealedLog segment() throws IOException {
