@@ -27,6 +27,9 @@ final class TransactionScan {
         /** The offset of the marker that has ended it. */
         long marker = OPEN;
 
+        /** The batch of that marker, or null. */
+        private PartitionHistory.Batch ending;
+
         boolean committed;
 
         /** When the marker was exposed, in microseconds. */
@@ -76,8 +79,8 @@ final class TransactionScan {
 
     /** Those of them that the elected log has without the transactional flag. They open no transaction. */
     private final Set<PartitionHistory.Batch> needNoMarker = new HashSet<>();
-    /** By offset, true if a transaction was committed before an unclean election lost its marker, and false if aborted. */
-    private final Multimap<Long, Boolean> lostOutcomes = HashMultimap.create();
+    /** By batch, true if its transaction was committed before an unclean election lost its marker, and false if aborted. */
+    private final Multimap<PartitionHistory.Batch, Boolean> lostOutcomes = HashMultimap.create();
 
     private long end;
     private int losses;
@@ -124,12 +127,6 @@ final class TransactionScan {
      * @param plain tells whether the elected log has an offset in a batch without the transactional flag
      */
     void elected(long common, LongPredicate plain) {
-        lostOutcomes.keySet().removeIf(offset -> offset >= common);
-        byOffset.forEach((offset, span) -> {
-            if (offset < common && span.marker >= common && span.marker != OPEN) {
-                lostOutcomes.put(offset, span.committed);
-            }
-        });
         for (Span span : spans) {
             if (span.committed && span.marker >= common) {
                 lostTheirCommit.addAll(span.batches);
@@ -147,13 +144,18 @@ final class TransactionScan {
     }
 
     boolean hasLostOutcome(long offset, boolean committed) {
-        return lostOutcomes.containsEntry(offset, committed);
+        return lostOutcomes.containsEntry(history.exposedAt(offset), committed);
     }
 
     /** Scans the batches that were exposed since the last call. Starts again after an unclean election. */
     void catchUp() {
         if (losses != history.losses()) {
             losses = history.losses();
+            spans.forEach(span -> {
+                if (span.ending != null && !span.ending.equals(history.exposedAt(span.marker))) {
+                    span.batches.forEach(batch -> lostOutcomes.put(batch, span.committed));
+                }
+            });
             spans.clear();
             open.clear();
             byOffset.clear();
@@ -189,6 +191,7 @@ final class TransactionScan {
             Span span = open.remove(batch.producer());
             if (span != null) {
                 span.marker = batch.base();
+                span.ending = batch;
                 span.committed = marker.commit();
             }
             checks.markerExposed(this, batch, marker, span);
