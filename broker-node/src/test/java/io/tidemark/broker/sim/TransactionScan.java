@@ -144,7 +144,12 @@ final class TransactionScan {
     }
 
     boolean hasLostOutcome(long offset, boolean committed) {
-        return lostOutcomes.containsEntry(history.exposedAt(offset), committed);
+        Span span = spanAt(offset);
+        return span != null
+                && span.batches.stream()
+                        .anyMatch(batch -> batch.base() <= offset
+                                && offset < batch.next()
+                                && lostOutcomes.containsEntry(batch, committed));
     }
 
     /** Scans the batches that were exposed since the last call. Starts again after an unclean election. */
