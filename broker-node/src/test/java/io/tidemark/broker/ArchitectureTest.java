@@ -17,6 +17,7 @@ import io.tidemark.broker.partition.Turn;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -49,7 +50,7 @@ class ArchitectureTest {
     private static final ImportOption NO_TESTS =
             location -> new ImportOption.DoNotIncludeTests().includes(location) && !location.contains("-tests.jar");
 
-    private static final JavaClasses MAIN = new ClassFileImporter()
+    private static JavaClasses brokerClasses = new ClassFileImporter()
             .withImportOption(NO_TESTS)
             .importPackages(
                     "io.tidemark.broker",
@@ -64,12 +65,12 @@ class ArchitectureTest {
                     ALL + "backup");
 
     /** Leaves out the name under which the first release started {@code FormatMain}. */
-    private static final JavaClasses SHARED = new ClassFileImporter()
+    private static JavaClasses sharedClasses = new ClassFileImporter()
             .withImportOption(location -> !location.contains("/model/config/FormatMain"))
             .withImportOption(NO_TESTS)
             .importPackages(ALL + "config", ALL + "model", ALL + "node", ALL + "tls");
 
-    private static final JavaClasses CONTROLLERS =
+    private static JavaClasses controllerClasses =
             new ClassFileImporter().withImportOption(NO_TESTS).importPackages("io.tidemark.quorum");
 
     /** The packages of a broker. Each uses only those after it. */
@@ -133,8 +134,8 @@ class ArchitectureTest {
                 .should()
                 .onlyDependOnClassesThat()
                 .resideInAnyPackage(with(List.of(with(List.of(PURE), below)), BROKER + core))
-                .check(MAIN);
-        nothingImpureOfTheBasics(BROKER + core).check(MAIN);
+                .check(brokerClasses);
+        nothingImpureOfTheBasics(BROKER + core).check(brokerClasses);
     }
 
     private static ArchRule nothingImpureOfTheBasics(String from) {
@@ -242,43 +243,43 @@ class ArchitectureTest {
     void eachLayerUsesOnlyThoseBelowIt() {
         for (int i = 0; i < LAYERS.size(); i++) {
             usesBelow(BROKER, LAYERS.get(i), with(LAYERS.subList(i + 1, LAYERS.size())))
-                    .check(MAIN);
+                    .check(brokerClasses);
         }
     }
 
     @Test
     void everyPackageOfTheBrokerBelongsToALayer() {
-        assertThat(MAIN.getPackage("io.tidemark.broker").getSubpackages())
+        assertThat(brokerClasses.getPackage("io.tidemark.broker").getSubpackages())
                 .extracting(JavaPackage::getRelativeName)
                 .containsExactlyInAnyOrder(with(LAYERS, with(ENTRY_POINTS)));
     }
 
     @Test
     void brokerPackagesDependOneWay() {
-        uses("storage.io").check(MAIN);
-        uses("storage.disk", "storage.io").check(MAIN);
-        uses("storage.log", "storage.io").check(MAIN);
-        uses("storage.directory", "storage.log", "storage.io").check(MAIN);
-        uses("storage.remote", "storage.log", "storage.io").check(MAIN);
+        uses("storage.io").check(brokerClasses);
+        uses("storage.disk", "storage.io").check(brokerClasses);
+        uses("storage.log", "storage.io").check(brokerClasses);
+        uses("storage.directory", "storage.log", "storage.io").check(brokerClasses);
+        uses("storage.remote", "storage.log", "storage.io").check(brokerClasses);
         uses("storage.compaction", "storage.remote", "storage.directory", "storage.log", "storage.io")
-                .check(MAIN);
-        uses("storage.scrub", "storage.compaction", "storage.log", "storage.io").check(MAIN);
-        uses("security.access").check(MAIN);
-        uses("security.login").check(MAIN);
-        uses("controllers", "core.replica").check(MAIN);
-        uses("controllers.link", "controllers").check(MAIN);
-        uses("partition.traffic", "core.replica", "storage.log").check(MAIN);
+                .check(brokerClasses);
+        uses("storage.scrub", "storage.compaction", "storage.log", "storage.io").check(brokerClasses);
+        uses("security.access").check(brokerClasses);
+        uses("security.login").check(brokerClasses);
+        uses("controllers", "core.replica").check(brokerClasses);
+        uses("controllers.link", "controllers").check(brokerClasses);
+        uses("partition.traffic", "core.replica", "storage.log").check(brokerClasses);
         uses("partition.remote", "partition.traffic", "core.tier", "storage.remote", "storage.log", "storage.io")
-                .check(MAIN);
-        uses("partition.work", "core.replica").check(MAIN);
+                .check(brokerClasses);
+        uses("partition.work", "core.replica").check(brokerClasses);
         uses("partition", with(PARTITIONS, "partition.work", "storage.scrub", "storage.compaction"))
-                .check(MAIN);
-        uses("partition.tier", with(PARTITIONS, "storage.compaction")).check(MAIN);
-        uses("partition.loop", with(PARTITIONS)).check(MAIN);
-        uses("disks", with(PARTITIONS)).check(MAIN);
+                .check(brokerClasses);
+        uses("partition.tier", with(PARTITIONS, "storage.compaction")).check(brokerClasses);
+        uses("partition.loop", with(PARTITIONS)).check(brokerClasses);
+        uses("disks", with(PARTITIONS)).check(brokerClasses);
         uses("disks.drive", "disks", "partition.loop", "storage.directory", "storage.log", "storage.disk", "storage.io")
-                .check(MAIN);
-        onlyIn(BROKER + "disks.drive", BROKER + "disks.drive", BROKER + "app").check(MAIN);
+                .check(brokerClasses);
+        onlyIn(BROKER + "disks.drive", BROKER + "disks.drive", BROKER + "app").check(brokerClasses);
         onlyIn(
                         BROKER + "partition.loop",
                         BROKER + "partition.loop",
@@ -290,34 +291,34 @@ class ArchitectureTest {
                         BROKER + "api..",
                         BROKER + "health..",
                         BROKER + "app..")
-                .check(MAIN);
+                .check(brokerClasses);
         uses("net", "latency", "security.access", "security.login", "partition.loop", "storage.log", "storage.io")
-                .check(MAIN);
-        uses("net.source", with(PARTITIONS, "net", "net.peer", "core.mirror")).check(MAIN);
-        uses("net.quota", "net").check(MAIN);
-        uses("net.relay", "net", "net.peer", "security.login").check(MAIN);
-        uses("health.charts", with(PARTITIONS, "net", "net.relay")).check(MAIN);
+                .check(brokerClasses);
+        uses("net.source", with(PARTITIONS, "net", "net.peer", "core.mirror")).check(brokerClasses);
+        uses("net.quota", "net").check(brokerClasses);
+        uses("net.relay", "net", "net.peer", "security.login").check(brokerClasses);
+        uses("health.charts", with(PARTITIONS, "net", "net.relay")).check(brokerClasses);
         uses("health.tier", with(PARTITIONS, "core.tier", "partition.remote", "net.relay"))
-                .check(MAIN);
-        uses("latency", "storage.log").check(MAIN);
-        uses("health.latency", "latency", "api", "net.relay", "security.access").check(MAIN);
+                .check(brokerClasses);
+        uses("latency", "storage.log").check(brokerClasses);
+        uses("health.latency", "latency", "api", "net.relay", "security.access").check(brokerClasses);
         uses("health.lag", with(PARTITIONS, "health", "net.relay", "coordinator.group", "api", "security.access"))
-                .check(MAIN);
+                .check(brokerClasses);
         // Both ends of a connection share one transport, and the core's types that it carries.
         uses("net.peer", with(PARTITIONS, "net", "security.login", "storage.scrub"))
-                .check(MAIN);
-        uses("coordinator.state", with(PARTITIONS)).check(MAIN);
+                .check(brokerClasses);
+        uses("coordinator.state", with(PARTITIONS)).check(brokerClasses);
         // The only adapter to Kafka's group coordinator.
         uses("coordinator.group", with(PARTITIONS, "core.driver", "coordinator.state"))
-                .check(MAIN);
+                .check(brokerClasses);
         uses("coordinator.transaction", with(PARTITIONS, "coordinator.state", "net.peer"))
-                .check(MAIN);
+                .check(brokerClasses);
         uses("coordinator.share", with(PARTITIONS, "coordinator.state", "coordinator.group", "net", "net.peer"))
-                .check(MAIN);
-        uses("coordinator.cut", with(PARTITIONS, "core.cut", "coordinator.*")).check(MAIN);
+                .check(brokerClasses);
+        uses("coordinator.cut", with(PARTITIONS, "core.cut", "coordinator.*")).check(brokerClasses);
         for (String api : List.of("api", "api.records", "api.admin", "api.groups", "api.transactions", "api.share")) {
             uses(api, with(PARTITIONS, "api", "security.access", "net", "disks", "mirror", "coordinator.*"))
-                    .check(MAIN);
+                    .check(brokerClasses);
         }
         // Reads the state of running parts, and changes nothing.
         uses(
@@ -335,19 +336,19 @@ class ArchitectureTest {
                                 "coordinator.transaction",
                                 "storage.compaction",
                                 "storage.scrub"))
-                .check(MAIN);
+                .check(brokerClasses);
     }
 
     @Test
     void toolsUseOnlyTheStorageOfABroker() {
         onlyIn(TOOLS + "..", TOOLS + "..", BROKER + "inspect", BROKER + "secure")
-                .check(MAIN);
+                .check(brokerClasses);
         noClasses()
                 .that()
                 .resideInAPackage(TOOLS + "..")
                 .should()
                 .dependOnClassesThat(resideInAPackage(BROKER + "*..").and(not(resideInAPackage(BROKER + "storage.."))))
-                .check(MAIN);
+                .check(brokerClasses);
         // Reaches a cluster only as a client does.
         noClasses()
                 .that()
@@ -355,122 +356,122 @@ class ArchitectureTest {
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage(BROKER + "*..")
-                .check(MAIN);
+                .check(brokerClasses);
     }
 
     @Test
     void noPartOfAPartitionKnowsTheDoor() {
-        noPartKnows(PartitionHost.class).check(MAIN);
+        noPartKnows(PartitionHost.class).check(brokerClasses);
     }
 
     @Test
     void apiPackagesDoNotUseEachOther() {
-        usesBelow(API, "records").check(MAIN);
-        usesBelow(API, "admin").check(MAIN);
-        usesBelow(API, "groups").check(MAIN);
-        usesBelow(API, "transactions").check(MAIN);
-        usesNothingBelow(BROKER + "api").check(MAIN);
+        usesBelow(API, "records").check(brokerClasses);
+        usesBelow(API, "admin").check(brokerClasses);
+        usesBelow(API, "groups").check(brokerClasses);
+        usesBelow(API, "transactions").check(brokerClasses);
+        usesNothingBelow(BROKER + "api").check(brokerClasses);
     }
 
     @Test
     void sharedPackagesDependOneWay() {
-        assertThat(SHARED).isNotEmpty();
-        usesBelow(ALL, "config").check(SHARED);
-        usesBelow(ALL, "model", "config").check(SHARED);
-        usesBelow(ALL, "tls", "config").check(SHARED);
-        usesBelow(ALL, "node", "config", "model", "tls").check(SHARED);
+        assertThat(sharedClasses).isNotEmpty();
+        usesBelow(ALL, "config").check(sharedClasses);
+        usesBelow(ALL, "model", "config").check(sharedClasses);
+        usesBelow(ALL, "tls", "config").check(sharedClasses);
+        usesBelow(ALL, "node", "config", "model", "tls").check(sharedClasses);
     }
 
     @Test
     void quorumPackagesDependOneWay() {
-        assertThat(CONTROLLERS).isNotEmpty();
-        usesBelow(QUORUM, "core").check(CONTROLLERS);
-        usesBelow(QUORUM, "files").check(CONTROLLERS);
-        usesBelow(QUORUM, "ratis", "core", "files").check(CONTROLLERS);
-        usesBelow(QUORUM, "status", "ratis").check(CONTROLLERS);
-        usesBelow(QUORUM, "inspect", "status", "ratis", "files", "core").check(CONTROLLERS);
-        usesBelow(QUORUM, "app", "ratis", "core").check(CONTROLLERS);
+        assertThat(controllerClasses).isNotEmpty();
+        usesBelow(QUORUM, "core").check(controllerClasses);
+        usesBelow(QUORUM, "files").check(controllerClasses);
+        usesBelow(QUORUM, "ratis", "core", "files").check(controllerClasses);
+        usesBelow(QUORUM, "status", "ratis").check(controllerClasses);
+        usesBelow(QUORUM, "inspect", "status", "ratis", "files", "core").check(controllerClasses);
+        usesBelow(QUORUM, "app", "ratis", "core").check(controllerClasses);
     }
 
     @Test
     void onlyTheSingleProcessNodeTheConsoleAndBackupsUseTheQuorumModule() {
         onlyIn("io.tidemark.quorum..", BROKER + "app..", CONSOLE + "..", ALL + "backup.create")
-                .check(MAIN);
+                .check(brokerClasses);
     }
 
     @Test
     void onlyTheAppKnowsTheConsoleWhichReachesRecordsOnlyByRequests() {
-        onlyIn(CONSOLE + "..", CONSOLE + "..", BROKER + "app").check(MAIN);
+        onlyIn(CONSOLE + "..", CONSOLE + "..", BROKER + "app").check(brokerClasses);
         noClasses()
                 .that()
                 .resideInAPackage(CONSOLE + "..")
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage(BROKER + "app", BROKER + "partition..", BROKER + "storage..")
-                .check(MAIN);
+                .check(brokerClasses);
         List<String> layers = List.of("api", "records", "cluster", "login", "http");
         for (int i = 0; i < layers.size(); i++) {
             usesBelow(CONSOLE + ".", layers.get(i), with(layers.subList(i + 1, layers.size())))
-                    .check(MAIN);
+                    .check(brokerClasses);
         }
     }
 
     @Test
     void commandIsOnlyAClientAndTheTestLibraryNeedsOnlyJunit() {
         usesBelow(ALL, "cli", "config", "model", "node", "tls", "store", "backup", "mirror", "schema")
-                .check(MAIN);
-        usesBelow(ALL, "mirror", "model", "node", "backup").check(MAIN);
-        onlyIn(ALL + "cli..", ALL + "cli..").check(MAIN);
-        onlyIn(ALL + "junit..", ALL + "junit..").check(MAIN);
-        onlyIn("org.junit..", ALL + "junit").check(MAIN);
+                .check(brokerClasses);
+        usesBelow(ALL, "mirror", "model", "node", "backup").check(brokerClasses);
+        onlyIn(ALL + "cli..", ALL + "cli..").check(brokerClasses);
+        onlyIn(ALL + "junit..", ALL + "junit..").check(brokerClasses);
+        onlyIn("org.junit..", ALL + "junit").check(brokerClasses);
         classes()
                 .that()
                 .resideInAPackage(ALL + "junit")
                 .should()
                 .onlyDependOnClassesThat()
                 .resideInAnyPackage(ALL + "junit", "java..", "org.junit..", "org.opentest4j")
-                .check(MAIN);
+                .check(brokerClasses);
     }
 
     /** No subject uses another one or a main class, and neither does {@code common}, so there is no circle. */
     @Test
     void subjectsOfTheCommandShareOnlyCommon() {
-        assertThat(MAIN.getPackage(ALL + "cli").getSubpackages())
+        assertThat(brokerClasses.getPackage(ALL + "cli").getSubpackages())
                 .isNotEmpty()
                 .allSatisfy(subject -> usesBelow(ALL + "cli.", subject.getRelativeName(), "common")
-                        .check(MAIN));
-        onlyIn(ALL + "cli", ALL + "cli").check(MAIN);
+                        .check(brokerClasses));
+        onlyIn(ALL + "cli", ALL + "cli").check(brokerClasses);
     }
 
     @Test
     void schemasStandAlone() {
-        usesBelow(ALL, "schema", "config", "model", "tls").check(MAIN);
-        onlyIn("org.apache.avro..", ALL + "schema").check(MAIN);
-        onlyIn("com.squareup..", ALL + "schema").check(MAIN);
+        usesBelow(ALL, "schema", "config", "model", "tls").check(brokerClasses);
+        onlyIn("org.apache.avro..", ALL + "schema").check(brokerClasses);
+        onlyIn("com.squareup..", ALL + "schema").check(brokerClasses);
     }
 
     @Test
     void storesStandAlone() {
-        usesBelow(ALL, "store").check(MAIN);
-        onlyIn("software.amazon..", ALL + "store").check(MAIN);
+        usesBelow(ALL, "store").check(brokerClasses);
+        onlyIn("software.amazon..", ALL + "store").check(brokerClasses);
     }
 
     @Test
     void nothingUsesTheDrills() {
-        onlyIn(DRILL + "..", DRILL + "..", BROKER + "drill..").check(MAIN);
+        onlyIn(DRILL + "..", DRILL + "..", BROKER + "drill..").check(brokerClasses);
     }
 
     @Test
     void eachVendorIsUsedInOnePlace() {
-        onlyIn("org.rocksdb..", BROKER + "storage.disk..").check(MAIN);
+        onlyIn("org.rocksdb..", BROKER + "storage.disk..").check(brokerClasses);
         onlyIn("io.netty..", BROKER + "net", BROKER + "net.peer", CONSOLE + ".http")
-                .check(MAIN);
-        onlyIn("org.apache.ratis..", BROKER + "controllers.link..").check(MAIN);
+                .check(brokerClasses);
+        onlyIn("org.apache.ratis..", BROKER + "controllers.link..").check(brokerClasses);
         onlyIn("org.apache.kafka.coordinator..", BROKER + "coordinator..", API + "groups..")
-                .check(MAIN);
+                .check(brokerClasses);
         onlyIn("org.apache.kafka.metadata.authorizer..", BROKER + "security.access..", BROKER + "app..")
-                .check(MAIN);
-        onlyIn("org.apache.kafka.image..", BROKER + "coordinator..").check(MAIN);
+                .check(brokerClasses);
+        onlyIn("org.apache.kafka.image..", BROKER + "coordinator..").check(brokerClasses);
     }
 
     @Test
@@ -485,12 +486,13 @@ class ArchitectureTest {
                 .isTrue();
         assertThat(onlyIn(DRILL + "..", DRILL + "..").evaluate(impure).hasViolation())
                 .isTrue();
-        assertThat(uses("app").evaluate(MAIN).hasViolation()).isTrue();
-        assertThat(noPartKnows(Turn.class).evaluate(MAIN).hasViolation())
+        assertThat(uses("app").evaluate(brokerClasses).hasViolation()).isTrue();
+        assertThat(noPartKnows(Turn.class).evaluate(brokerClasses).hasViolation())
                 .as("the door knows its parts")
                 .isTrue();
         assertThat(usesNothingBelow(here).evaluate(impure).hasViolation()).isTrue();
-        assertThat(usesBelow(ALL, "node").evaluate(SHARED).hasViolation()).isTrue();
+        assertThat(usesBelow(ALL, "node").evaluate(sharedClasses).hasViolation())
+                .isTrue();
     }
 
     /** A class that breaks the rules. */
@@ -501,5 +503,13 @@ class ArchitectureTest {
                 io.tidemark.broker.api.ApiHandler handler) {
             return options.hashCode() + verdict.hashCode() + handler.hashCode() + System.nanoTime();
         }
+    }
+
+    /** The classes take hundreds of megabytes, which the next tests in this JVM need. */
+    @AfterAll
+    static void releaseClasses() {
+        brokerClasses = null;
+        sharedClasses = null;
+        controllerClasses = null;
     }
 }

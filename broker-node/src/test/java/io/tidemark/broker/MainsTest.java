@@ -16,6 +16,7 @@ import io.tidemark.node.ProcessStart;
 import io.tidemark.quorum.status.StatusMain;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -26,12 +27,12 @@ import org.junit.jupiter.api.Test;
 @Tag("cluster")
 class MainsTest {
     /** Classes of all modules, with tests, but without the generated messages, which are most of them. */
-    private static final JavaClasses ALL = new ClassFileImporter()
+    private static JavaClasses imported = new ClassFileImporter()
             .withImportOption(location -> !location.contains("/codec/proto/"))
             .importPackages("io.tidemark");
 
     private static List<JavaMethod> mains() {
-        return ALL.stream()
+        return imported.stream()
                 .map(type -> type.tryGetMethod("main", String[].class))
                 .flatMap(Optional::stream)
                 .toList();
@@ -56,5 +57,11 @@ class MainsTest {
         assertThat(mains())
                 .allSatisfy(main ->
                         assertThat(first(main).getFullName()).isEqualTo(ProcessStart.class.getName() + ".begin()"));
+    }
+
+    /** The classes take hundreds of megabytes, which the next tests in this JVM need. */
+    @AfterAll
+    static void releaseClasses() {
+        imported = null;
     }
 }

@@ -22,6 +22,7 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import net.jqwik.api.Property;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.platform.commons.annotation.Testable;
@@ -49,7 +50,7 @@ class RingsTest {
     /**
      * Classes of all modules, without the generated messages, which are most of them, and without the examples below.
      */
-    private static final JavaClasses ALL = new ClassFileImporter()
+    private static JavaClasses imported = new ClassFileImporter()
             .withImportOption(location -> !location.contains("/codec/proto/") && !location.contains("/RingsTest$"))
             .importPackages("io.tidemark");
 
@@ -98,9 +99,9 @@ class RingsTest {
                     return way;
                 }
                 if (isTest(type)
-                        && ALL.contain(used.getName())
-                        && ways.putIfAbsent(ALL.get(used.getName()), way) == null) {
-                    next.add(ALL.get(used.getName()));
+                        && imported.contain(used.getName())
+                        && ways.putIfAbsent(imported.get(used.getName()), way) == null) {
+                    next.add(imported.get(used.getName()));
                 }
             }
         }
@@ -116,7 +117,7 @@ class RingsTest {
     @Test
     void everyTestClassIsInOneRing() {
         Map<String, Set<Set<String>>> rings = new HashMap<>();
-        for (JavaClass type : ALL) {
+        for (JavaClass type : imported) {
             if (isTest(type) && !Modifier.isAbstract(type.reflect().getModifiers())) {
                 rings.put(type.getName(), rings(type.reflect()));
             }
@@ -132,7 +133,7 @@ class RingsTest {
 
     @Test
     void coreStartsNoProcessUsesNoSocketAndDoesNotWait() {
-        List<JavaClass> core = ALL.stream()
+        List<JavaClass> core = imported.stream()
                 .filter(type -> isTest(type) && rings(type.reflect()).contains(Set.of("core")))
                 .toList();
         assertThat(core).hasSizeGreaterThan(50);
@@ -177,5 +178,11 @@ class RingsTest {
     /** Starts a broker through another class. */
     private static final class Serves {
         static final Class<?> BROKER = io.tidemark.broker.api.TestBroker.class;
+    }
+
+    /** The classes take hundreds of megabytes, which the next tests in this JVM need. */
+    @AfterAll
+    static void releaseClasses() {
+        imported = null;
     }
 }
