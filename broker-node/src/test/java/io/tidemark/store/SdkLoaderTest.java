@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.net.httpserver.HttpServer;
 import io.tidemark.broker.app.ProcessCluster;
 import io.tidemark.drill.run.SeaweedFs;
+import io.tidemark.node.ProcessStart;
 import io.tidemark.quorum.FreePorts;
 import java.io.File;
 import java.net.InetSocketAddress;
@@ -35,6 +36,7 @@ class SdkLoaderTest {
 
     static final class Client {
         public static void main(String[] arguments) {
+            ProcessStart.begin();
             try (Store store = Store.open("s3://bucket")) {
                 System.out.println(store.list(""));
                 store.get("gone");
