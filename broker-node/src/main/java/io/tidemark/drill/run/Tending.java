@@ -77,6 +77,9 @@ record Tending(DrillCluster cluster, Admins admins) {
                             .all());
         }
         settings.put("batch.size", 10 * RECORD_BYTES);
+        // A Kafka that is still creating a partition may refuse its first batch, take the second, and never take the
+        // first.
+        settings.put("max.in.flight.requests.per.connection", 1);
         RateLimiter pace = RateLimiter.create(RECORDS_PER_SECOND / 4);
         AtomicReference<Exception> failed = new AtomicReference<>();
         try (KafkaProducer<byte[], byte[]> producer =
