@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.IntFunction;
 
 /**
  * A store in a directory. A put writes a temporary file, syncs it, renames it and syncs the folder, so a crash leaves
@@ -98,8 +99,13 @@ final class DirectoryStore implements Store {
 
     @Override
     public ByteBuffer get(String name, long position, int length) throws StoreException {
+        return get(name, position, length, ByteBuffer::allocate);
+    }
+
+    @Override
+    public ByteBuffer get(String name, long position, int length, IntFunction<ByteBuffer> buffers) throws StoreException {
         try (FileChannel channel = FileChannel.open(resolve(Names.file(name), false), NOFOLLOW_LINKS)) {
-            ByteBuffer content = ByteBuffer.allocate((int) Math.max(0, Math.min(length, channel.size() - position)));
+            ByteBuffer content = buffers.apply((int) Math.max(0, Math.min(length, channel.size() - position)));
             int done = 0;
             while (done < content.limit()) {
                 int read = channel.read(chunk(content, done), position + done);

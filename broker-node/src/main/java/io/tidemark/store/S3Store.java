@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.IntFunction;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.awscore.AwsRequestOverrideConfiguration;
 import software.amazon.awssdk.core.sync.RequestBody;
@@ -110,6 +111,11 @@ final class S3Store implements Store {
 
     @Override
     public ByteBuffer get(String name, long position, int length) throws StoreException {
+        return get(name, position, length, ByteBuffer::allocate);
+    }
+
+    @Override
+    public ByteBuffer get(String name, long position, int length, IntFunction<ByteBuffer> buffers) throws StoreException {
         String key = prefix + Names.file(name);
         String range = position == 0 && length == Integer.MAX_VALUE
                 ? null
@@ -118,7 +124,7 @@ final class S3Store implements Store {
             try {
                 return client.getObject(
                         get -> get.bucket(bucket).key(key).range(range).overrideConfiguration(deadline),
-                        (answer, body) -> read(answer, body, position, length));
+                        (answer, body) -> read(answer, body, position, length, buffers));
             } catch (S3Exception e) {
                 if (e.statusCode() == RANGE_BEHIND_THE_END) {
                     return ByteBuffer.allocate(0);
@@ -130,16 +136,16 @@ final class S3Store implements Store {
         });
     }
 
-    private static ByteBuffer read(GetObjectResponse answer, InputStream body, long position, int length)
+    private static ByteBuffer read(GetObjectResponse answer, InputStream body, long position, int length, IntFunction<ByteBuffer> buffers)
             throws IOException {
         // HTTP lets a server ignore the range, and send the whole file.
         long unwanted = answer.contentRange() == null ? ByteStreams.exhaust(ByteStreams.limit(body, position)) : 0;
         if (answer.contentLength() == null) {
             return ByteBuffer.wrap(body.readNBytes(length));
         }
-        byte[] content = new byte[(int) Math.min(length, answer.contentLength() - unwanted)];
-        ByteStreams.readFully(body, content);
-        return ByteBuffer.wrap(content);
+        ByteBuffer content = buffers.apply((int) Math.min(length, answer.contentLength() - unwanted));
+        ByteStreams.readFully(body, content.array(), content.arrayOffset(), content.capacity());
+        return content;
     }
 
     @Override

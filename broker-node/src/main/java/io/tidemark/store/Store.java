@@ -3,6 +3,7 @@ package io.tidemark.store;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntFunction;
 
 /**
  * A directory or a part of a bucket that holds named files, such as those of backups. It offers only what every S3
@@ -58,6 +59,11 @@ public interface Store extends AutoCloseable {
      * file ends before. The length must be positive.
      */
     ByteBuffer get(String name, long position, int length) throws StoreException;
+
+    /** Like the other ranged read, but may ask {@code buffers} for a heap buffer with a given capacity. */
+    default ByteBuffer get(String name, long position, int length, IntFunction<ByteBuffer> buffers) throws StoreException {
+        return get(name, position, length);
+    }
 
     /** Reads a whole file. */
     default ByteBuffer get(String name) throws StoreException {

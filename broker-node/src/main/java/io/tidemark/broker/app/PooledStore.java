@@ -19,6 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.IntFunction;
 
 /**
  * Runs the blocking calls of a {@link Store} on a bounded pool for each lane, and fails each call at its deadline (H19). The
@@ -94,11 +95,11 @@ final class PooledStore implements RemoteStore, AutoCloseable {
     }
 
     @Override
-    public CompletableFuture<ByteBuffer> get(Lane lane, String name, long position, int length) {
+    public CompletableFuture<ByteBuffer> get(Lane lane, String name, long position, int length, IntFunction<ByteBuffer> buffers) {
         long ms = patienceMs + (length == Integer.MAX_VALUE ? 0 : length / BYTES_PER_MS);
         return call(lane, "read " + name, ms, store -> {
             try {
-                return store.get(name, position, length);
+                return store.get(name, position, length, buffers);
             } catch (StoreException e) {
                 // Readers do not check the store's id, so an empty mount point looks like a lost file to them.
                 throw lane == Lane.READ && e.kind() == StoreException.Kind.NO_FILE

@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntFunction;
 
 /**
  * The store of a cluster's cold tier. While the faults go on, a call may hang, fail before or after its effect, take
@@ -94,14 +95,14 @@ final class SimBucket {
         }
 
         @Override
-        public CompletableFuture<ByteBuffer> get(Lane lane, String name, long position, int length) {
+        public CompletableFuture<ByteBuffer> get(Lane lane, String name, long position, int length, IntFunction<ByteBuffer> buffers) {
             return call(OF_GETS, name, fate -> {
                 ByteBuffer bytes = visible(fate).get(name, position, length);
                 if (fate == Fate.FLIPS && bytes.hasRemaining()) {
                     int at = chance.between(0, bytes.limit() - 1);
                     bytes.put(at, (byte) (bytes.get(at) ^ (1 << chance.between(0, 7))));
                 }
-                return bytes;
+                return buffers.apply(bytes.remaining()).put(bytes).flip();
             });
         }
 

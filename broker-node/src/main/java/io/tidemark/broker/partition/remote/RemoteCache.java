@@ -5,6 +5,7 @@ import io.tidemark.broker.partition.traffic.ReplicationQuota;
 import io.tidemark.broker.storage.remote.RemoteFolder;
 import io.tidemark.broker.storage.remote.RemoteName;
 import io.tidemark.broker.storage.remote.RemoteStore;
+import io.tidemark.broker.storage.remote.SpareBuffers;
 import io.tidemark.model.metadata.ErrorCode;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -12,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
+import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
 
 /**
@@ -66,6 +68,7 @@ public final class RemoteCache {
     private volatile long searchMs;
 
     private final Map<Piece.Key, Load> loads = new HashMap<>();
+    private final SpareBuffers spares = new SpareBuffers();
     private final Shelf blocks;
 
     /** Manifests, pages and footers have room of their own, so that unsent blocks can always be found. */
@@ -87,8 +90,8 @@ public final class RemoteCache {
         this.limits = limits;
         this.clockMs = clockMs;
         this.searchMs = limits.patienceMs();
-        this.indexes = new Shelf(limits.cacheBytes() / 8, limits.patienceMs());
-        this.blocks = new Shelf(limits.cacheBytes() - indexes.capacity, limits.patienceMs());
+        this.indexes = new Shelf(limits.cacheBytes() / 8, limits.patienceMs(), spares);
+        this.blocks = new Shelf(limits.cacheBytes() - indexes.capacity, limits.patienceMs(), spares);
     }
 
     public ReadLimits limits() {
@@ -238,15 +241,17 @@ public final class RemoteCache {
         underWay++;
         gets++;
         String path = new RemoteFolder(clusterId, first.partition()).path(first.file());
-        store.get(RemoteStore.Lane.READ, path, first.position(), length).whenComplete((content, thrown) -> {
+        IntFunction<ByteBuffer> buffers = last.isBlock() ? spares::take : ByteBuffer::allocate;
+        store.get(RemoteStore.Lane.READ, path, first.position(), length, buffers).whenComplete((content, thrown) -> {
             Throwable problem = thrown instanceof CompletionException ? thrown.getCause() : thrown;
             answered(content, problem);
-            for (Piece<?> piece : run) {
-                if (problem == null) {
-                    check(piece, content, piece.key().position() - first.position());
-                } else {
-                    failed(piece, problem, false);
-                }
+            if (problem != null) {
+                run.forEach(piece -> failed(piece, problem, false));
+            } else if (run.size() == 1) {
+                check(last, content);
+            } else {
+                run.forEach(block -> check(block, copy(content, block.key().position() - first.position(), block.bytes())));
+                spares.give(content);
             }
         });
     }
@@ -264,18 +269,18 @@ public final class RemoteCache {
         }
     }
 
-    private void check(Piece<?> piece, ByteBuffer content, int at) {
-        int from = Math.min(content.limit(), content.position() + at);
-        int size = Math.min(piece.bytes(), content.limit() - from);
-        ByteBuffer part = content.slice(from, size);
+    /** A slice would keep the bytes of its neighbours in memory. The copy is shorter if the content ends early. */
+    private ByteBuffer copy(ByteBuffer content, int at, int length) {
+        int from = Math.min(content.limit(), at);
+        int size = Math.min(length, content.limit() - from);
+        return spares.take(size).put(0, content, from, size);
+    }
+
+    private void check(Piece<?> piece, ByteBuffer content) {
+        int size = content.remaining();
         Object value;
         try {
-            // A slice would keep the bytes of its neighbours in memory.
-            value = piece.decoder()
-                    .decode(
-                            size == content.capacity()
-                                    ? part
-                                    : ByteBuffer.allocate(size).put(part).flip());
+            value = piece.decoder().decode(content);
         } catch (IOException | RuntimeException e) {
             failed(piece, e, true);
             return;

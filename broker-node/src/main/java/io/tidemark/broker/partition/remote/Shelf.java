@@ -1,6 +1,7 @@
 package io.tidemark.broker.partition.remote;
 
 import io.tidemark.broker.storage.log.CachedBlock;
+import io.tidemark.broker.storage.remote.SpareBuffers;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -19,6 +20,7 @@ final class Shelf {
 
     final long capacity;
     private final long patienceMs;
+    private final SpareBuffers spares;
 
     /** The piece that was used longest ago comes first. */
     private final Map<Piece.Key, Item> items = new LinkedHashMap<>(16, 0.75f, true);
@@ -26,9 +28,10 @@ final class Shelf {
     /** Includes the room that is reserved for calls under way. */
     private long bytes;
 
-    Shelf(long capacity, long patienceMs) {
+    Shelf(long capacity, long patienceMs, SpareBuffers spares) {
         this.capacity = capacity;
         this.patienceMs = patienceMs;
+        this.spares = spares;
     }
 
     long bytes() {
@@ -102,7 +105,7 @@ final class Shelf {
         at.remove();
         bytes -= item.bytes;
         if (item.value instanceof CachedBlock block) {
-            block.close();
+            spares.give(block.vacate());
         }
     }
 }

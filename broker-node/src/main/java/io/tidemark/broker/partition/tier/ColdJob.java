@@ -20,6 +20,7 @@ import io.tidemark.broker.storage.remote.Rewrite;
 import io.tidemark.model.metadata.TierPointer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -107,7 +108,7 @@ final class ColdJob {
             return CompletableFuture.completedFuture(null);
         }
         String path = tier.folder(led.id).path(range.file());
-        return tier.atHome(tier.ports.store().get(RemoteStore.Lane.UPLOAD, path, range.position(), range.length()))
+        return tier.atHome(tier.ports.store().get(RemoteStore.Lane.UPLOAD, path, range.position(), range.length(), ByteBuffer::allocate))
                 .thenApply(bytes -> unchecked(() -> {
                     round.give(bytes);
                     return null;

@@ -10,6 +10,7 @@ import io.tidemark.broker.storage.log.SealedSegment;
 import io.tidemark.broker.storage.remote.ObjectWriter;
 import io.tidemark.broker.storage.remote.RemoteName;
 import io.tidemark.broker.storage.remote.RemoteSizes;
+import io.tidemark.broker.storage.remote.SpareBuffers;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
@@ -21,16 +22,18 @@ final class SegmentObjects {
     private final LogTier.Look look;
     private final SealedSegment segment;
     private final RemoteSizes sizes;
+    private final SpareBuffers spares;
     private final long from;
     /** The offset and the position of the next batch. */
     private long offset;
 
     private int position;
 
-    SegmentObjects(LogTier.Look look, SealedSegment segment, RemoteSizes sizes) {
+    SegmentObjects(LogTier.Look look, SealedSegment segment, RemoteSizes sizes, SpareBuffers spares) {
         this.look = look;
         this.segment = segment;
         this.sizes = sizes;
+        this.spares = spares;
         this.from = look.view().uploadFrom();
         this.offset = segment.base();
         for (Gap gap : segment.gaps()) {
@@ -79,7 +82,7 @@ final class SegmentObjects {
     private ObjectWriter begin(BatchHeader batch, ByteBuffer bytes) throws IOException {
         boolean overlaps = batch.baseOffset() < from && look.view().remoteStart(from) < from;
         ByteBuffer first = overlaps ? BatchBuilder.rest(bytes, from) : bytes;
-        ObjectWriter object = new ObjectWriter(sizes, overlaps ? from : batch.baseOffset(), nextBytes());
+        ObjectWriter object = new ObjectWriter(sizes, overlaps ? from : batch.baseOffset(), nextBytes(), spares::take);
         object.append(first, first.position());
         return object;
     }

@@ -46,7 +46,7 @@ final class StoreIdentity {
     }
 
     private CompletableFuture<Void> find(String id) {
-        return tier.atHome(tier.ports.store().get(RemoteStore.Lane.UPLOAD, path(id), 0, 1))
+        return tier.atHome(tier.ports.store().get(RemoteStore.Lane.UPLOAD, path(id), 0, 1, ByteBuffer::allocate))
                 .handle((content, failure) -> {
                     if (TierFailure.unwrapped(failure) instanceof StoreException e
                             && e.kind() == StoreException.Kind.NO_FILE) {

@@ -6,6 +6,7 @@ import io.tidemark.broker.core.tier.TierStatus;
 import io.tidemark.broker.storage.remote.RemoteFolder;
 import io.tidemark.broker.storage.remote.RemoteSizes;
 import io.tidemark.broker.storage.remote.RemoteStore;
+import io.tidemark.broker.storage.remote.SpareBuffers;
 import io.tidemark.config.TierConfig;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.BrokerKeys;
@@ -30,6 +31,7 @@ final class TierContext {
     /** A partition holds the only one while it compacts its objects, because the keys take much memory. */
     final Permits compactions;
 
+    final SpareBuffers spares = new SpareBuffers();
     final CopyQuota quota = new CopyQuota();
     final StoreIdentity identity = new StoreIdentity(this);
     final CommitSender commits = new CommitSender(this);

@@ -18,8 +18,8 @@ public final class CachedBlock extends ReadOnlyFile {
     private final Segment segment;
     private final long end;
 
-    /** Null after {@link #close}. */
-    private volatile ByteBuffer batches;
+    /** Null after {@link #vacate}. It is read under the lock only, because another block then gets the memory. */
+    private ByteBuffer batches;
 
     /** @param batches have the offsets from {@code first} to {@code end}, exclusive, and begin at position 0 */
     public CachedBlock(long first, long end, ByteBuffer batches) {
@@ -50,7 +50,7 @@ public final class CachedBlock extends ReadOnlyFile {
         TimestampLookup.Found best = null;
         long toBeat = timestamp - 1;
         for (RecordBatch batch :
-                MemoryRecords.readableRecords(batches().duplicate()).batches()) {
+                MemoryRecords.readableRecords(copy()).batches()) {
             if (batch.maxTimestamp() <= toBeat || batch.nextOffset() <= from) {
                 continue;
             }
@@ -73,18 +73,20 @@ public final class CachedBlock extends ReadOnlyFile {
         return segment.hasReaders();
     }
 
-    private ByteBuffer batches() throws LogChangedException {
-        ByteBuffer bytes = batches;
-        if (bytes == null) {
-            throw new LogChangedException(segment.path());
-        }
-        return bytes;
+    /** A search takes long, and must not keep the lock from a partition loop. */
+    private ByteBuffer copy() throws IOException {
+        ByteBuffer copy = ByteBuffer.allocate(segment.size);
+        read(copy, 0);
+        return copy.flip();
     }
 
     @Override
-    public int read(ByteBuffer target, long position) throws IOException {
+    public synchronized int read(ByteBuffer target, long position) throws IOException {
+        if (batches == null) {
+            throw new LogChangedException(segment.path());
+        }
         int length = (int) Math.min(target.remaining(), size() - position);
-        target.put(batches().slice((int) position, length));
+        target.put(batches.slice((int) position, length));
         return length;
     }
 
@@ -93,9 +95,15 @@ public final class CachedBlock extends ReadOnlyFile {
         return segment.size;
     }
 
-    /** Frees the memory. A slice that is still unsent then fails, as after a truncation. */
+    /** Gives up the memory, and returns it. A slice that is still unsent then fails, as after a truncation. */
+    public synchronized ByteBuffer vacate() {
+        ByteBuffer memory = batches;
+        batches = null;
+        return memory;
+    }
+
     @Override
     public void close() {
-        batches = null;
+        vacate();
     }
 }

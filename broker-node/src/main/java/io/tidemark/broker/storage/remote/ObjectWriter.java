@@ -6,6 +6,7 @@ import io.tidemark.model.Check;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntFunction;
 
 /** Builds one object on the heap, from batches that the caller has checked. Not thread-safe. */
 public final class ObjectWriter {
@@ -25,13 +26,18 @@ public final class ObjectWriter {
 
     /** @param expectedBytes the size of the batches that wait; a wrong value only costs memory or a copy */
     public ObjectWriter(RemoteSizes sizes, long first, long expectedBytes) {
+        this(sizes, first, expectedBytes, ByteBuffer::allocate);
+    }
+
+    /** @param buffers returns a heap buffer with a given capacity */
+    public ObjectWriter(RemoteSizes sizes, long first, long expectedBytes, IntFunction<ByteBuffer> buffers) {
         this.sizes = sizes;
         this.first = first;
         this.end = first;
         this.blockFirst = first;
         int batchBytes = (int) Math.min(expectedBytes, sizes.objectBytes());
         int usualFooterBytes = 256 + batchBytes / 1024;
-        this.content = ByteBuffer.allocate(batchBytes + usualFooterBytes);
+        this.content = buffers.apply(batchBytes + usualFooterBytes);
     }
 
     public long first() {

@@ -5,6 +5,7 @@ import io.tidemark.store.StoreException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntFunction;
 
 /**
  * The port through which a broker reaches the {@link Store} of the tier. Any thread may call it, and no call blocks or
@@ -20,15 +21,15 @@ public interface RemoteStore {
         DELETE
     }
 
-    /** Writes a file in the lane of uploads. The caller must not change the buffer afterwards. */
+    /** Writes a file in the lane of uploads. The caller may reuse the buffer only after a success. */
     CompletableFuture<Void> put(String name, ByteBuffer content);
 
-    /** Reads a range into a new heap buffer, which is shorter only if the file ends before. */
-    CompletableFuture<ByteBuffer> get(Lane lane, String name, long position, int length);
+    /** Reads a range into a heap buffer from {@code buffers} or a new one, which is shorter only if the file ends before. */
+    CompletableFuture<ByteBuffer> get(Lane lane, String name, long position, int length, IntFunction<ByteBuffer> buffers);
 
     /** Reads a whole file. */
     default CompletableFuture<ByteBuffer> get(Lane lane, String name) {
-        return get(lane, name, 0, Integer.MAX_VALUE);
+        return get(lane, name, 0, Integer.MAX_VALUE, ByteBuffer::allocate);
     }
 
     /** Lists the files below a folder, at any depth and in any order. */

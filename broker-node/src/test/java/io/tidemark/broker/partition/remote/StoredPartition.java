@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntFunction;
 import java.util.function.LongUnaryOperator;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -82,7 +83,7 @@ final class StoredPartition implements RemoteStore {
     }
 
     @Override
-    public CompletableFuture<ByteBuffer> get(Lane lane, String name, long position, int length) {
+    public CompletableFuture<ByteBuffer> get(Lane lane, String name, long position, int length, IntFunction<ByteBuffer> buffers) {
         CompletableFuture<ByteBuffer> answer = new CompletableFuture<>();
         calls.add(() -> {
             if (down || !files.containsKey(name)) {

@@ -16,6 +16,7 @@ import io.tidemark.broker.storage.remote.ObjectWriter;
 import io.tidemark.broker.storage.remote.RemoteName;
 import io.tidemark.broker.storage.remote.RemoteObject;
 import io.tidemark.broker.storage.remote.RemoteSizes;
+import io.tidemark.broker.storage.remote.SpareBuffers;
 import io.tidemark.model.EpochAndOffset;
 import io.tidemark.model.EpochHistory;
 import io.tidemark.model.PartitionId;
@@ -74,7 +75,7 @@ class SegmentObjectsTest {
         LeaderView view = new LeaderView(
                 pointer, null, new LeaderView.Offsets(logStart, logStart, 30, 30, 0, 30), List.of(), 0, 0);
         SegmentObjects objects = new SegmentObjects(
-                new LogTier.Look(null, view, log, null), segment, new RemoteSizes(segment.size() - 1, 100, 2));
+                new LogTier.Look(null, view, log, null), segment, new RemoteSizes(segment.size() - 1, 100, 2), new SpareBuffers());
 
         List<String> ranges = new ArrayList<>();
         while (objects.hasNext()) {
