@@ -82,7 +82,7 @@ public record Leaders(Brokers brokers, Map<String, Site.Layout> layout) {
     }
 
     /** Returns the log end offsets. ListOffsets would hide the records above the high watermark, which may yet be acknowledged (M26). */
-    Map<TopicPartition, Long> logEnds(List<TopicPartition> partitions) {
+    public Map<TopicPartition, Long> logEnds(List<TopicPartition> partitions) {
         Map<TopicPartition, Long> ends = new HashMap<>();
         for (AbstractResponse response : ask(partitions, this::endsOfCurrentEpochs)) {
             for (var topic : ((OffsetsForLeaderEpochResponse) response).data().topics()) {

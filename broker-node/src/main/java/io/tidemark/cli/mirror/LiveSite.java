@@ -38,6 +38,7 @@ import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ListTransactionsOptions;
 import org.apache.kafka.clients.admin.TransactionListing;
 import org.apache.kafka.clients.admin.TransactionState;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
@@ -135,6 +136,16 @@ final class LiveSite implements Site, AutoCloseable {
                                 .map(TopicPartition::topic)
                                 .anyMatch(topics::contains))
                 .keySet());
+    }
+
+    /** Asks this source the questions of a switch once, so that no producer waits for logins and for classes to load. */
+    void rehearse(List<MirrorView.Topic> copied) {
+        try {
+            transactions(Set.of());
+            new Leaders(brokers, topics()).logEnds(Leaders.partitionsOf(copied));
+        } catch (KafkaException e) {
+            // The switch repeats the question, and reports a failure that lasts.
+        }
     }
 
     @Override

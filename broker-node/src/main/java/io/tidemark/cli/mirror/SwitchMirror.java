@@ -77,6 +77,9 @@ final class SwitchMirror extends MirrorCommand {
         try (LiveSite source = connect(ClientFile.read(admin))) {
             terminal.note(
                     "waiting until the copy has caught up; 'tidemark mirror status " + name + "' shows how far it is");
+            if (local.exists() && local.mirror().copiesSettings()) {
+                source.rehearse(local.topics());
+            }
             OptionalLong refusedMs =
                     back == null ? new Switch(local, source, this::report).run() : changeSides(local, source);
             List<String> lines =
