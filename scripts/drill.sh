@@ -145,6 +145,8 @@ export TIDEMARK_NAMED=yes
 [[ $target == tidemark ]] || "$ROOT/scripts/kafka.sh" --fetch
 export KAFKA_BROKER_HEAP_OPTS=${KAFKA_BROKER_HEAP_OPTS:--Xmx512m}
 export KAFKA_CONTROLLER_HEAP_OPTS=${KAFKA_CONTROLLER_HEAP_OPTS:--Xmx256m}
+# A drill's logs are read before the optimizing compiler would pay off.
+export TIDEMARK_TOOL_HEAP_OPTS=${TIDEMARK_TOOL_HEAP_OPTS:--Xmx1g -XX:TieredStopAtLevel=1 -XX:MetaspaceSize=128m}
 # The cluster's script must not build anything during a drill.
 export TIDEMARK_BUILT=yes
 

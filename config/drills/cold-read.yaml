@@ -1,4 +1,4 @@
-# The store is a SeaweedFS. The drill needs 3 GB of free disk.
+# The store is a SeaweedFS. The drill needs 3 GB of free disk. The load runs alone at first, while Java compiles its code.
 name: cold-read
 promise: >
   With 30 ms for each GET, the first cold record arrives within 200 ms, and one partition gives 150 MB/s.
@@ -17,7 +17,7 @@ workload:
   consumers:
     - {name: reader}
 steps:
-  - {at: 1s, do: read-cold, mb: 1070, delay: 30ms}
+  - {at: 30s, do: read-cold, mb: 1070, delay: 30ms}
 length: 5s
 expect:
   changes: 0

@@ -1,6 +1,7 @@
 package io.tidemark.store;
 
 import com.fasterxml.jackson.databind.util.ByteBufferBackedInputStream;
+import com.google.common.hash.Hashing;
 import com.google.common.io.ByteStreams;
 import io.tidemark.store.StoreException.Kind;
 import java.io.IOException;
@@ -9,6 +10,7 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -101,12 +103,9 @@ final class S3Store implements Store {
                         put -> put.bucket(bucket).key(key).contentMD5(md5).overrideConfiguration(deadline), body));
     }
 
+    @SuppressWarnings("deprecation") // S3 prescribes MD5, which only has to detect damage here.
     private static String md5(ByteBuffer content) {
-        try {
-            return Md5Utils.md5AsBase64(new ByteBufferBackedInputStream(content.duplicate()));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return Base64.getEncoder().encodeToString(Hashing.md5().hashBytes(content.duplicate()).asBytes());
     }
 
     @Override

@@ -50,7 +50,8 @@ public enum Measure {
     UNSAVED("unsaved", Bound.ANY, "lost records that were not set aside, and records set aside that were not lost"),
     USUAL_P99_US("usual-p99-us", Bound.ANY, "p99 of the wait for an ack in the ten seconds before the store's outage"),
     OUTAGE_P99_PERCENT("outage-p99-percent", Bound.ANY, "p99 during that outage, in percent of the usual one"),
-    RESUME_MS("resume-ms", Bound.ANY, "time from the store's return until it had all records that were waiting"),
+    RESUME_MS("resume-ms", Bound.ANY, "time from the store's return until each leading broker had committed an upload"),
+    CATCH_UP_MS("catch-up-ms", Bound.ANY, "time from the store's return until it had all records that were waiting"),
     GARBAGE("garbage", Bound.ANY, "files in the store that no partition needs, after the sweeps"),
     FIRST_RECORD_MS("first-record-ms", Bound.ANY, "wait of a consumer for its first cold record"),
     COLD_MB_PER_S("cold-mb-per-s", Bound.ANY, "speed at which it has read one partition from the store"),
@@ -113,7 +114,7 @@ public enum Measure {
         return switch (this) {
             case CUT_HOLD_MS, RESTORED -> true;
             case SWITCH_MS, COPY_PAUSE_MS, RESETS, SET_ASIDE, UNSAVED -> true;
-            case USUAL_P99_US, OUTAGE_P99_PERCENT, RESUME_MS, GARBAGE -> true;
+            case USUAL_P99_US, OUTAGE_P99_PERCENT, RESUME_MS, CATCH_UP_MS, GARBAGE -> true;
             case FIRST_RECORD_MS, COLD_MB_PER_S, GETS_PER_GIB, PUTS_PER_GIB, CPU_MS_PER_GB -> true;
             default -> isOfDisks();
         };

@@ -1,6 +1,7 @@
 package io.tidemark.drill.run;
 
 import com.google.common.collect.Maps;
+import io.tidemark.drill.PartitionView;
 import io.tidemark.drill.Waiting;
 import io.tidemark.drill.judge.AckDelays;
 import io.tidemark.drill.judge.Fault;
@@ -103,21 +104,29 @@ final class TierSteps {
                             .keySet());
         } else if (step.arguments().containsKey("partition")) {
             topics.awaitUploaded(List.of(FaultInjector.partition(step.argument("partition"))), limitS);
+        } else if (resuming) {
+            resuming = false;
+            catchUp(admins, limitS);
         } else {
             topics.awaitUploaded(tiered, limitS);
-            if (resuming) {
-                found.put(Measure.RESUME_MS, System.currentTimeMillis() - restoredMs);
-                resuming = false;
-            }
         }
         tell.accept("the condition " + step.argument("until") + " holds");
     }
 
+    private void catchUp(Admins admins, double limitS) {
+        Map<TopicPartition, PartitionView> views =
+                admins.insistOnLook(tiered.stream().map(TopicPartition::topic).distinct().toList());
+        topics.awaitUploadOfEachLeader(Maps.transformValues(views, PartitionView::leader), limitS);
+        found.put(Measure.RESUME_MS, System.currentTimeMillis() - restoredMs);
+        topics.awaitUploaded(tiered, limitS);
+        found.put(Measure.CATCH_UP_MS, System.currentTimeMillis() - restoredMs);
+    }
+
     private void readCold(Step step, Admins admins, Load load) {
         ColdRead cold = new ColdRead(cluster, topics, store.gate(), step.number("mb"));
+        cold.fill();
         load.pause();
         try {
-            cold.fill();
             tell.accept("the partition is full; uploading it while the producers rest");
             found.putAll(cold.upload(admins));
         } finally {

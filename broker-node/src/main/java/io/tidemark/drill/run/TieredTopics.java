@@ -10,7 +10,9 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -55,6 +57,21 @@ final class TieredTopics {
     void awaitUploaded(Collection<TopicPartition> partitions, double limitS) {
         // This offset is that of the last remote record.
         awaitEnds("the uploads", partitions, OffsetSpec.latestTiered(), 1, limitS);
+    }
+
+    /** Waits until each broker whose partitions have waiting records has committed a further upload. */
+    void awaitUploadOfEachLeader(Map<TopicPartition, Integer> leaders, double limitS) {
+        Map<TopicPartition, Long> ends = offsets(leaders.keySet(), OffsetSpec.latest());
+        Map<TopicPartition, Long> waiting = offsets(leaders.keySet(), OffsetSpec.latestTiered());
+        waiting.entrySet().removeIf(last -> last.getValue() + 1 >= ends.get(last.getKey()));
+        await("a first upload by the leaders", limitS, () -> {
+            Set<Integer> resumed = offsets(waiting.keySet(), OffsetSpec.latestTiered()).entrySet().stream()
+                    .filter(last -> last.getValue() > waiting.get(last.getKey()))
+                    .map(last -> leaders.get(last.getKey()))
+                    .collect(Collectors.toSet());
+            waiting.keySet().removeIf(partition -> resumed.contains(leaders.get(partition)));
+            return waiting.keySet();
+        });
     }
 
     /** Waits until the leaders have deleted these records from their disks too. */
