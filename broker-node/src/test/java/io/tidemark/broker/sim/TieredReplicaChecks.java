@@ -5,7 +5,10 @@ import io.tidemark.broker.core.replica.Replica;
 import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.storage.log.LogBase;
 import io.tidemark.broker.storage.log.ProducerState;
+import io.tidemark.broker.storage.log.ReadResult;
 import io.tidemark.model.metadata.TierPointer;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +28,7 @@ final class TieredReplicaChecks {
     void seen(int broker, PartitionHost host, PartitionHistory history) {
         long logStart = host.replica().logStart();
         if (logStart > history.deletedBelow()) {
-            if (history.mirrored == null && !hasExpired(history, logStart)) {
+            if (history.mirrored == null && !hasExpired(host, history, logStart)) {
                 throw breach(
                         "retention",
                         broker,
@@ -57,9 +60,10 @@ final class TieredReplicaChecks {
     }
 
     /** H11: the records below that offset are too old, or enough bytes were written behind them. */
-    private boolean hasExpired(PartitionHistory history, long logStart) {
+    private boolean hasExpired(PartitionHost host, PartitionHistory history, long logStart) {
         long bytes = sim.profile().log().retention().bytes();
-        if (bytes >= 0 && (history.isCopy() || history.bytesWrittenFrom(logStart) >= bytes)) {
+        long known = history.bytesWrittenFrom(logStart);
+        if (bytes >= 0 && (history.isCopy() || known >= bytes || known + unsyncedBytes(host) >= bytes)) {
             sim.tier().saw("retention by size");
             return true;
         }
@@ -73,6 +77,20 @@ final class TieredReplicaChecks {
                         || history.records(history.deletedBelow(), logStart).stream()
                                 .allMatch(
                                         record -> record.marker() != null || record.timestamp() <= sim.wallMs() - ms));
+    }
+
+    /** A log counts the batches that await their sync, which its replica and the history do not have yet. */
+    private static long unsyncedBytes(PartitionHost host) {
+        try {
+            if (!(host.log().read(host.replica().logEnd(), Long.MAX_VALUE, 1, true) instanceof ReadResult.Slice first)) {
+                return 0;
+            }
+            long bytes = first.slice().length() + host.log().bytesBehind(first.slice());
+            first.slice().release();
+            return bytes;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** H9, H10: a replica without the older segments has the epochs and producers of one that has copied everything. */
