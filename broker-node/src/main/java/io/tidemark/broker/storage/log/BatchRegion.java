@@ -110,7 +110,18 @@ record BatchRegion(int start, int end, long firstBatchBase, long nextOffset, Lis
             throws IOException {
         BatchScanner scanner =
                 new BatchScanner(file, from.position(), query.size(), BUFFER.get(), query.offset(), List.of());
-        long next = from.offset();
+        return scan(segment, scanner, from.offset(), query, epochs);
+    }
+
+    /** Like {@link #findVerified}, for a file in memory that was checked as a whole. It begins at the offset {@code base}. */
+    static BatchRegion findInChecked(Path name, Disk.File file, long base, Query query) throws IOException {
+        BatchScanner scanner = new BatchScanner(file, 0, query.size(), NEAR_BUFFER.get(), Long.MAX_VALUE, List.of());
+        return scan(name, scanner, base, query, EpochHistory.EMPTY);
+    }
+
+    private static BatchRegion scan(Path segment, BatchScanner scanner, long from, Query query, EpochHistory epochs)
+            throws IOException {
+        long next = from;
         BatchHeader header = scanner.next();
         while (follows(header, next, epochs)
                 && (header.nextOffset() <= query.offset() || query.skipEmpty() && isSkipped(header, query))) {

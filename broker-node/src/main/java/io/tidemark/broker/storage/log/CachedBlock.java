@@ -31,12 +31,11 @@ public final class CachedBlock extends ReadOnlyFile {
     /** See {@link SegmentLog#read}; the offset lies in this block. */
     public ReadResult read(long offset, long bound, int maxBytes, boolean atLeastOneBatch, boolean skipEmpty)
             throws IOException {
-        BatchRegion region = BatchRegion.findVerified(
+        BatchRegion region = BatchRegion.findInChecked(
                 segment.path(),
                 this,
-                new IndexEntry(segment.base(), 0, -1),
-                new BatchRegion.Query(segment.size, end, offset, bound, maxBytes, atLeastOneBatch, skipEmpty),
-                EpochHistory.EMPTY);
+                segment.base(),
+                new BatchRegion.Query(segment.size, end, offset, bound, maxBytes, atLeastOneBatch, skipEmpty));
         return LogReader.slice(segment, region, true);
     }
 
