@@ -23,6 +23,7 @@ expect:
   changes: 0
   first-record-ms: {most: 200}
   cold-mb-per-s: {least: 150}
+  local-mb-per-s: any
   puts-per-gib: {least: 16, most: 35}
   gets-per-gib: {least: 16, most: 160}
   cpu-ms-per-gb: {most: 4000}

@@ -1,4 +1,5 @@
 # The clusters change roles eleven times. Six times the tool is killed, each time at another step, and runs again.
+# The twin follows for a minute first, because six new brokers take half of two cores to compile their code.
 name: twin-switch
 promise: >
   A planned switch between twins loses and repeats nothing under running clients, and takes less than three seconds.
@@ -17,7 +18,7 @@ workload:
     - {name: billing, from: orders, to: [invoices], abort-every: 5}
 steps:
   - {at: 0s, do: start-mirror}
-  - {after: 0s, do: switch}
+  - {after: 60s, do: switch}
   - {after: 0s, do: await, until: commits}
   - {after: 0s, do: switch}
   - {after: 0s, do: await, until: commits}

@@ -1,8 +1,16 @@
 package io.tidemark.drill.plan;
 
-/** The range that a measured number must be in, both ends inclusive. */
-public record Bound(long least, long most) {
+/**
+ * The range that a measured number must be in, both ends inclusive.
+ *
+ * @param advisory true if the report only marks a number outside the range, and the drill holds
+ */
+public record Bound(long least, long most, boolean advisory) {
     public static final Bound ANY = new Bound(Long.MIN_VALUE, Long.MAX_VALUE);
+
+    public Bound(long least, long most) {
+        this(least, most, false);
+    }
 
     public static Bound exactly(long value) {
         return new Bound(value, value);

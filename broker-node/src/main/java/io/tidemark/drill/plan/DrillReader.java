@@ -397,8 +397,8 @@ public final class DrillReader {
 
     private static Bound bound(YamlNode node) {
         if (node.isFields()) {
-            Map<String, YamlNode> fields = node.fields(Set.of("least", "most"));
-            if (fields.isEmpty()) {
+            Map<String, YamlNode> fields = node.fields(Set.of("least", "most", "advisory"));
+            if (!fields.containsKey("least") && !fields.containsKey("most")) {
                 throw node.wrong("an expectation needs least, most, or both");
             }
             long least = fields.containsKey("least") ? fields.get("least").number(0, Long.MAX_VALUE) : 0;
@@ -406,7 +406,7 @@ public final class DrillReader {
             if (least > most) {
                 throw node.wrong("no number is at least " + least + " and at most " + most);
             }
-            return new Bound(least, most);
+            return new Bound(least, most, fields.containsKey("advisory") && fields.get("advisory").flag());
         }
         return node.text().equals("any") ? Bound.ANY : Bound.exactly(node.number(0, Long.MAX_VALUE));
     }

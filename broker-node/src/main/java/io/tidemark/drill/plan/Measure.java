@@ -55,6 +55,7 @@ public enum Measure {
     GARBAGE("garbage", Bound.ANY, "files in the store that no partition needs, after the sweeps"),
     FIRST_RECORD_MS("first-record-ms", Bound.ANY, "wait of a consumer for its first cold record"),
     COLD_MB_PER_S("cold-mb-per-s", Bound.ANY, "speed at which it has read one partition from the store"),
+    LOCAL_MB_PER_S("local-mb-per-s", Bound.ANY, "speed of the same read from the broker's disk"),
     GETS_PER_GIB("gets-per-gib", Bound.ANY, "GET requests for that read"),
     PUTS_PER_GIB("puts-per-gib", Bound.ANY, "PUT requests for the upload of that partition"),
     CPU_MS_PER_GB("cpu-ms-per-gb", Bound.ANY, "CPU time of all brokers during that upload");
@@ -115,7 +116,7 @@ public enum Measure {
             case CUT_HOLD_MS, RESTORED -> true;
             case SWITCH_MS, COPY_PAUSE_MS, RESETS, SET_ASIDE, UNSAVED -> true;
             case USUAL_P99_US, OUTAGE_P99_PERCENT, RESUME_MS, CATCH_UP_MS, GARBAGE -> true;
-            case FIRST_RECORD_MS, COLD_MB_PER_S, GETS_PER_GIB, PUTS_PER_GIB, CPU_MS_PER_GB -> true;
+            case FIRST_RECORD_MS, COLD_MB_PER_S, LOCAL_MB_PER_S, GETS_PER_GIB, PUTS_PER_GIB, CPU_MS_PER_GB -> true;
             default -> isOfDisks();
         };
     }

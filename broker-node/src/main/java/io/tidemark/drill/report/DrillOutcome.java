@@ -97,6 +97,10 @@ public record DrillOutcome(
         public boolean holds() {
             return value.map(expected::holds).orElse(expected.equals(Bound.ANY));
         }
+
+        boolean failsTheDrill() {
+            return !holds() && !(expected.advisory() && value.isPresent());
+        }
     }
 
     /** Returns the measures for which the file sets ranges in single partitions, by partition. */
@@ -140,8 +144,8 @@ public record DrillOutcome(
     public boolean held() {
         return problems.isEmpty()
                 && acked > 0
-                && lines().stream().allMatch(Line::holds)
-                && linesByPartition().values().stream().flatMap(List::stream).allMatch(Line::holds);
+                && lines().stream().noneMatch(Line::failsTheDrill)
+                && linesByPartition().values().stream().flatMap(List::stream).noneMatch(Line::failsTheDrill);
     }
 
     /**

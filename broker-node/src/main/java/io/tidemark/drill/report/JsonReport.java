@@ -63,6 +63,7 @@ public final class JsonReport {
         Map<String, Object> row = new LinkedHashMap<>();
         row.put("value", line.value().orElse(null));
         row.put("expected", line.expected().toString());
+        row.put("advisory", line.expected().advisory());
         row.put("holds", line.holds());
         row.put("examples", examples.getOrDefault(line.measure(), List.of()));
         return row;

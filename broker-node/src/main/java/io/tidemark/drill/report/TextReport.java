@@ -97,7 +97,14 @@ public final class TextReport {
                 outcome.found().getOrDefault(Measure.ACKS_ONE_LOST, 0L),
                 figure(outcome, Measure.UNAVAILABLE_MS),
                 figure(outcome, Measure.FULL_ISR_MS),
-                furtherClients(outcome));
+                furtherClients(outcome) + missedAdvice(outcome));
+    }
+
+    private static String missedAdvice(DrillOutcome outcome) {
+        return outcome.lines().stream()
+                .filter(line -> !line.holds() && !line.failsTheDrill())
+                .map(line -> "  MISSED " + line.measure().key())
+                .collect(Collectors.joining());
     }
 
     private static String furtherClients(DrillOutcome outcome) {

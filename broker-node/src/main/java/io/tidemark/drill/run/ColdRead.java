@@ -26,6 +26,8 @@ final class ColdRead {
     private static final TopicPartition PARTITION = new TopicPartition("drill.cold", 0);
     private static final int RECORD_BYTES = 10_000;
 
+    private record Pace(long firstMs, long mbPerS) {}
+
     private final DrillCluster cluster;
     private final TieredTopics topics;
     private final StoreGate gate;
@@ -79,9 +81,26 @@ final class ColdRead {
                 Measure.PUTS_PER_GIB, perGib(requests("PUT")));
     }
 
+    /** Reads the partition before its upload, and returns the MB/s that this machine gives without the store. */
+    long localSpeed() {
+        return consume().mbPerS;
+    }
+
     Map<Measure, Long> read(long delayMs) {
         long getsBefore = requests("GET");
         gate.delayGets(delayMs);
+        try {
+            Pace pace = consume();
+            return Map.of(
+                    Measure.FIRST_RECORD_MS, pace.firstMs,
+                    Measure.COLD_MB_PER_S, pace.mbPerS,
+                    Measure.GETS_PER_GIB, perGib(requests("GET") - getsBefore));
+        } finally {
+            gate.delayGets(0);
+        }
+    }
+
+    private Pace consume() {
         try (KafkaConsumer<ByteBuffer, ByteBuffer> consumer = new KafkaConsumer<>(
                 ClientSettings.withLogin(Map.of("bootstrap.servers", cluster.bootstrap(), "auto.offset.reset", "none")),
                 new ByteBufferDeserializer(),
@@ -96,15 +115,7 @@ final class ColdRead {
             while (next < bytes / RECORD_BYTES) {
                 next = poll(consumer, next);
             }
-            return Map.of(
-                    Measure.FIRST_RECORD_MS,
-                    firstMs,
-                    Measure.COLD_MB_PER_S,
-                    bytes * 1_000 / (System.nanoTime() - start),
-                    Measure.GETS_PER_GIB,
-                    perGib(requests("GET") - getsBefore));
-        } finally {
-            gate.delayGets(0);
+            return new Pace(firstMs, bytes * 1_000 / (System.nanoTime() - start));
         }
     }
 

@@ -125,6 +125,7 @@ final class TierSteps {
     private void readCold(Step step, Admins admins, Load load) {
         ColdRead cold = new ColdRead(cluster, topics, store.gate(), step.number("mb"));
         cold.fill();
+        found.put(Measure.LOCAL_MB_PER_S, cold.localSpeed());
         load.pause();
         try {
             tell.accept("the partition is full; uploading it while the producers rest");

@@ -115,6 +115,7 @@ class DrillReaderTest {
             'set: {x: 1}'               | 'set: {}'               | 22 | a key and a value
             'set: {x: 1}'               | 'set: {x: 1}, as: y'    | 22 | has no nodes
             'lost: {least: 1}'          | 'lost: {least: 2, most: 1}' | 30 | no number is at least 2 and at most 1
+            'lost: {least: 1}'          | 'lost: {advisory: true}' | 30 | least, most, or both
             'lost: {least: 1}'          | 'lost: {}'              | 30 | least, most, or both
             'given-up: any'             | 'orders-2: {lost: 0}'   | 28 | no partition orders-2
             'given-up: any'             | 'orders-1: {died: 0}'   | 28 | not for a partition

@@ -47,7 +47,7 @@ class ReportsTest {
               queues: [{name: q}]
             steps: []
             length: 1s
-            expect: {t-0: {repeated: {most: 3}}}
+            expect: {full-isr-ms: {most: 9, advisory: true}, t-0: {repeated: {most: 3}}}
             """);
     private static final PartitionStateView WHOLE = state(1, 1, 2, 3);
 
@@ -66,7 +66,7 @@ class ReportsTest {
     void missingValueDoesNotHoldIfAnythingIsExpected(Measure measure) {
         EnumMap<Measure, Long> found = new EnumMap<>(all(Map.of()));
         found.remove(measure);
-        boolean anything = measure.usual().equals(Bound.ANY) && measure != Measure.REPEATED;
+        boolean anything = measure.usual().equals(Bound.ANY) && measure != Measure.REPEATED && measure != Measure.FULL_ISR_MS;
         assertThat(outcome(found, 5, List.of(), false).held()).isEqualTo(anything);
         assertThat(outcome(found, 5, List.of(), true).held())
                 .as("on Kafka")
@@ -114,6 +114,14 @@ class ReportsTest {
                         .at("/measures/torn/value")
                         .asLong())
                 .isEqualTo(2);
+    }
+
+    @Test
+    void aMissedAdvisoryBoundIsMarkedAndTheDrillHolds() {
+        DrillOutcome missed = outcome(all(Map.of(Measure.FULL_ISR_MS, 10L)), 5, List.of());
+
+        assertThat(TextReport.summary(missed)).startsWith("HELD").endsWith("MISSED full-isr-ms");
+        assertThat(TextReport.of(missed)).containsPattern("NOT full-isr-ms +10 +expected at most 9");
     }
 
     @Test
