@@ -57,6 +57,13 @@ abstract class StoreContract {
     }
 
     @Test
+    void aReadShowsNothingOfAUsedBuffer() throws Exception {
+        store.put("digits", bytes("0123456789"));
+
+        assertThat(store.get("digits", 7, 5, size -> bytes("used before").slice(2, size))).isEqualTo(bytes("789"));
+    }
+
+    @Test
     void rangeEndsWithTheFile() throws Exception {
         store.put("digits", bytes("0123456789"));
         assertThat(store.get("digits", 0, 1)).isEqualTo(bytes("0"));

@@ -42,6 +42,8 @@ final class PartitionHistory {
     long purgedRemotelyTo;
     /** Below this offset, a replica of a seed with a cold tier may have compacted its segments. */
     long compactedLocallyTo;
+    /** True if an unclean election has lost the marker of uploaded records, which keep their former outcome. */
+    private boolean lostOutcome;
 
     private final PartitionId id;
     private final Map<Place, Long> written = new HashMap<>();
@@ -132,9 +134,9 @@ final class PartitionHistory {
         return mirrored != null ? mirrored.floor() : losses > 0 ? deletedBelow : 0;
     }
 
-    /** True if records may be lost for which compaction of the segments has removed others. */
+    /** True if records may be lost for which compaction has removed others, or may do so. */
     boolean mayLackValues() {
-        return (losses > 0 && compactedLocallyTo > 0)
+        return (losses > 0 && compactedLocallyTo > 0) || lostOutcome
                 || compaction.hadIncompleteLeader()
                 || (mirrored != null && mirrored.mayLackValues);
     }
@@ -408,6 +410,9 @@ final class PartitionHistory {
         abandoned.addAll(exposed.tailMap(end, true).values());
         exposed.tailMap(end, true).clear();
         sequences.clear();
+        lostOutcome |= uploadedTo > 0
+                && mirrored == null
+                && StoredRecord.open(records(0, end)).values().stream().anyMatch(first -> first < uploadedTo);
         // The new leader may have been away when records were deleted.
         deletedTo = 0;
     }

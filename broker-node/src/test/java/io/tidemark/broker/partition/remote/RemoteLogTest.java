@@ -93,6 +93,28 @@ class RemoteLogTest {
     }
 
     @Test
+    void aLongReadReusesTheBuffersOfItsCalls() {
+        open(16, 128);
+        for (long offset = 0; offset < store.pointer.remoteEnd(); offset += 2) {
+            slice(offset, true).release();
+        }
+        assertThat(store.filled.stream().mapToLong(array -> array.length).sum())
+                .isLessThan(cache.figures().bytes() / 10);
+    }
+
+    @Test
+    void anUnsentSliceNeverGetsTheBlockThatHasTakenItsMemory() {
+        open(1, 2);
+        FileSlice unsent = slice(0, false);
+        nowMs += PATIENCE_MS;
+
+        slice(2, false).release();
+
+        assertThat(store.filled).filteredOn(array -> array.length >= BLOCK).hasSize(1);
+        assertThrows(IOException.class, () -> unsent.copyTo(ByteBuffer.allocate(BLOCK)));
+    }
+
+    @Test
     void aLookOfTheBrokerLoadsTheManifestAFooterAndOneBlock() {
         open(2, 128);
         slice(131, false).release();

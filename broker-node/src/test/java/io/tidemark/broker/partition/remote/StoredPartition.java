@@ -2,6 +2,7 @@ package io.tidemark.broker.partition.remote;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
+import com.google.common.collect.Sets;
 import io.tidemark.broker.storage.compaction.BatchBuilder;
 import io.tidemark.broker.storage.io.AbortedTransaction;
 import io.tidemark.broker.storage.remote.Manifest;
@@ -22,6 +23,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
@@ -38,6 +40,9 @@ final class StoredPartition implements RemoteStore {
 
     final List<Runnable> calls = new ArrayList<>();
     final Map<String, ByteBuffer> files = new HashMap<>();
+    /** The arrays that calls have read into. */
+    final Set<byte[]> filled = Sets.newIdentityHashSet();
+
     TierPointer pointer = TierPointer.NONE;
     boolean down;
     int wrongAnswers;
@@ -93,11 +98,12 @@ final class StoredPartition implements RemoteStore {
                                 : new StoreException(StoreException.Kind.NO_FILE, "missing"));
                 return;
             }
-            byte[] bytes = new byte[(int) Math.min(length, files.get(name).limit() - position)];
-            files.get(name).get((int) position, bytes);
+            ByteBuffer bytes = buffers.apply((int) Math.min(length, files.get(name).limit() - position));
+            bytes.put(0, files.get(name), (int) position, bytes.limit());
+            filled.add(bytes.array());
             // The checksum of a batch does not cover this byte of its leader epoch.
-            bytes[15] ^= (byte) (wrongAnswers-- > 0 ? 1 : 0);
-            answer.complete(ByteBuffer.wrap(bytes));
+            bytes.array()[15] ^= (byte) (wrongAnswers-- > 0 ? 1 : 0);
+            answer.complete(bytes);
         });
         return answer;
     }
