@@ -46,14 +46,14 @@ public final class LostRecords {
         this.files = files;
     }
 
-    /** Reads all objects that have left the brokers' disks. Only the batches before a loss show which transactions are open there. */
+    /** Reads all objects that end at or below the offset {@code to}. Only the batches before a loss show which transactions are open there. */
     public static LostRecords find(
-            Store store, String clusterId, PartitionId id, TierPointer pointer, LongConsumer bytesRead)
+            Store store, String clusterId, PartitionId id, TierPointer pointer, long to, LongConsumer bytesRead)
             throws IOException {
         LostRecords lost = new LostRecords(new RemoteFiles(store, new RemoteFolder(clusterId, id)));
         if (!pointer.isEmpty()) {
             List<RemoteObject> all = lost.load(pointer).objects();
-            lost.search(all.subList(0, Span.indexFrom(all, pointer.localStart())), bytesRead);
+            lost.search(all.subList(0, Span.indexFrom(all, to)), bytesRead);
         }
         return lost;
     }

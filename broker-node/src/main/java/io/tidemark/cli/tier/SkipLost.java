@@ -38,6 +38,9 @@ final class SkipLost extends TierCommand {
     @Option(names = "--dry-run", description = "only shows the offsets that it would give up")
     private boolean dryRun;
 
+    @Option(names = "--local", description = "also gives up such records that the brokers' disks still have")
+    private boolean local;
+
     @Mixin
     private Confirmation confirmation;
 
@@ -55,9 +58,10 @@ final class SkipLost extends TierCommand {
             String storeId = StoredPartition.storeId(store, view.clusterId(), view.storeId());
             Meter meter = new Meter(() -> MonoClock.SYSTEM.now().ms());
             meter.begin("reading", row.pointer().sizeBytes());
+            long to = local ? row.pointer().remoteEnd() : row.pointer().localStart();
             LostRecords lost;
             try (Progress progress = cluster.progress(meter::text)) {
-                lost = LostRecords.find(store, view.clusterId(), row.id(), row.pointer(), meter::add);
+                lost = LostRecords.find(store, view.clusterId(), row.id(), row.pointer(), to, meter::add);
             }
             if (!dryRun && !lost.offsets().isEmpty()) {
                 List<String> loss = lines("this gives up", row, lost);
@@ -72,7 +76,7 @@ final class SkipLost extends TierCommand {
                     Table.object("dryRun", dryRun, "offsets", table.rows()),
                     lost.offsets().isEmpty()
                             ? List.of("nothing to skip: all objects of " + row.name()
-                                    + " that have left the brokers' disks are sound")
+                                    + (local ? " are sound" : " that have left the brokers' disks are sound; --local reads the others too"))
                             : lines(dryRun ? "would skip" : "skipped", row, lost));
         } catch (IOException e) {
             throw new Failure(row.name() + ": " + e.getMessage());

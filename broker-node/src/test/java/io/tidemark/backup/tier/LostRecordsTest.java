@@ -141,7 +141,7 @@ class LostRecordsTest {
     }
 
     private LostRecords find(long localStart) throws IOException {
-        return LostRecords.find(store, "c", folder.partition(), manifest.pointer(localStart), bytes -> {});
+        return LostRecords.find(store, "c", folder.partition(), manifest.pointer(localStart), localStart, bytes -> {});
     }
 
     @Test

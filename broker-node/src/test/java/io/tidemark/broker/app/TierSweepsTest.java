@@ -3,10 +3,12 @@ package io.tidemark.broker.app;
 import static io.tidemark.broker.app.StoredPartition.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.backup.restore.Shell;
 import io.tidemark.broker.core.tier.TierStatus;
 import io.tidemark.broker.storage.remote.Page;
 import io.tidemark.broker.storage.remote.RemoteFolder;
 import io.tidemark.broker.storage.remote.RemoteName;
+import io.tidemark.broker.storage.remote.RemoteObject;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.Deletion;
 import io.tidemark.model.metadata.ErrorCode;
@@ -53,6 +55,27 @@ class TierSweepsTest {
                 .containsExactly(lost.toString());
         eventually(() -> assertThat(List.of(dead, undecided)).noneMatch(Files::exists));
         assertThat(foreign).exists();
+    }
+
+    @Test
+    void disksKeepTheRecordsOfAMissingObjectUntilTheyAreGivenUp() throws Exception {
+        StoredPartition log = StoredPartition.create(cluster, "spared", Map.of("segment.ms", "100", "local.retention.ms", "3600000", "local.retention.bytes", "-2"), 1);
+        log.upload(10);
+        RemoteObject lost = log.manifest().objects().get(0);
+        Files.delete(log.path(lost.name()));
+        log.awaitStatus(status -> !status.missing().isEmpty());
+
+        log.set(Map.of("local.retention.ms", "1"));
+        log.upload(10);
+        long end = log.upload(10);
+
+        assertThat(log.pointer().localStart()).isZero();
+        cluster.assertReads(log.name(), 0, end);
+        Shell shell = Shell.of(cluster.brokers());
+        assertThat(shell.run(0, "tier skip spared --partition 0 --yes").out()).contains("nothing to skip", "--local");
+        shell.run(0, "tier skip spared --partition 0 --local --yes");
+        cluster.awaitCold(log.name(), end);
+        cluster.assertReads(log.name(), lost.end(), end);
     }
 
     /** Each batch of at most three records becomes an object, so the manifest has at least two pages. */

@@ -40,6 +40,15 @@ public record LeaderView(
         return uploadFrom() < offsets.localStart;
     }
 
+    /** Returns a view without local retention, if the disks have records below the end of an object that the store lacks (H12). */
+    public LeaderView sparing(long missingTo) {
+        if (missingTo <= Math.max(pointer.localStart(), offsets.logStart)) {
+            return this;
+        }
+        Policy keeping = new Policy(policy.uploads, policy.copyLag, new Horizon(-1, -1), policy.retention);
+        return new LeaderView(pointer, keeping, offsets, segments, logBytes, nowMs);
+    }
+
     /** Returns the segments that are due for the store. The first one may be there in part. */
     public List<Stretch> waiting() {
         long due = policy.copyLag.ms() == 0

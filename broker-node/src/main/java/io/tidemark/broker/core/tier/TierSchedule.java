@@ -23,6 +23,8 @@ public final class TierSchedule {
 
     /** A contradiction lasts until an operator acts, and listings cost money. So the pause is this many times as long. */
     private static final int CONTRADICTION_FACTOR = 12;
+    /** The same for missing files, which stop no upload. */
+    private static final int MISSING_FACTOR = 120;
 
     private final TierLimits limits;
     private boolean trusted;
@@ -75,8 +77,9 @@ public final class TierSchedule {
         undecidedFiles = inventory.hasUndecided();
     }
 
-    public void swept(long nowMs) {
-        sweepAtMs = nowMs + limits.sweepMs();
+    /** @param whole false if files are missing; the next sweep then comes soon, to see them return */
+    public void swept(boolean whole, long nowMs) {
+        sweepAtMs = nowMs + (whole ? limits.sweepMs() : Math.min(limits.sweepMs(), limits.retryMs() * MISSING_FACTOR));
     }
 
     /** A failed round may leave garbage, so a sweep follows. Further rounds come before it, also if the sweep has failed. */

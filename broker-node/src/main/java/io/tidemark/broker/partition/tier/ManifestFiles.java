@@ -40,6 +40,7 @@ final class ManifestFiles implements Page.Source {
     private final RemoteStore.Lane lane;
     private final Map<RemoteName, Page> pages = new HashMap<>();
     private final Map<String, Long> sizes = new HashMap<>();
+    private final Map<String, Long> ends = new HashMap<>();
 
     private interface Decoder<T> {
         T decode(ByteBuffer content) throws IOException;
@@ -111,6 +112,11 @@ final class ManifestFiles implements Page.Source {
         return sizes;
     }
 
+    /** Returns the end offset of the last object among these files; 0 if there is none. */
+    long endOf(List<String> names) {
+        return names.stream().mapToLong(name -> ends.getOrDefault(name, 0L)).max().orElse(0);
+    }
+
     /** Returns the first objects of a manifest. Those of a page that is not loaded count as one. */
     List<Stretch> oldest(Manifest manifest) {
         if (!manifest.pages().isEmpty() && !has(manifest.pages().get(0))) {
@@ -162,7 +168,11 @@ final class ManifestFiles implements Page.Source {
     }
 
     private void noteSizes(List<RemoteObject> objects) {
-        objects.forEach(object -> sizes.put(object.name().toString(), object.fileBytes()));
+        for (RemoteObject object : objects) {
+            String name = object.name().toString();
+            sizes.put(name, object.fileBytes());
+            ends.put(name, object.end());
+        }
     }
 
     private <T> CompletableFuture<T> read(RemoteName name, Decoder<T> decoder) {

@@ -16,9 +16,10 @@ import java.util.function.Consumer;
  * The result of comparing a partition's files with a pointer (H12).
  *
  * @param missing the first files that the pointer leads to, and that the store lacks
+ * @param missingTo the end offset of the last missing object; 0 if there is none
  * @param oldest the first objects of the pointer's manifest
  */
-record Sweep(List<String> missing, List<Stretch> oldest) {
+record Sweep(List<String> missing, long missingTo, List<Stretch> oldest) {
     private static final int MISSING_NAMED = 100;
 
     /**
@@ -44,11 +45,8 @@ record Sweep(List<String> missing, List<Stretch> oldest) {
                         inventory
                                 .dead(live.sizes().keySet())
                                 .forEach(file -> garbage.add(folder.path() + file.name(), file.bytes()));
-                        return new Sweep(
-                                inventory.missing(live.sizes()).stream()
-                                        .limit(MISSING_NAMED)
-                                        .toList(),
-                                oldest);
+                        List<String> missing = inventory.missing(live.sizes());
+return new Sweep(missing.stream().limit(MISSING_NAMED).toList(), live.endOf(missing), oldest);
                     });
         });
     }

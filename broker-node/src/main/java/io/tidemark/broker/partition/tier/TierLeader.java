@@ -47,6 +47,9 @@ final class TierLeader {
     private List<Stretch> oldest = List.of();
 
     private List<String> missing = List.of();
+    /** See {@link Sweep#missingTo}. It outlasts a new pointer, until that is swept. */
+    private long missingTo;
+
     private long waitingOffset = -1;
     private long waitingBytes;
     private int waitingSegments;
@@ -133,7 +136,7 @@ final class TierLeader {
             cleaner.stop();
             return led.supplyBase();
         }
-        LeaderView view = look.view();
+        LeaderView view = look.view().sparing(missingTo);
         long nowMs = tier.nowMs();
         if (!view.pointer().equals(pointer)) {
             committed(view.pointer());
@@ -150,7 +153,7 @@ final class TierLeader {
         if (running.isDone() && proposal == null) {
             cleaner.beginIfDue();
             schedule.replaces(cleaner.waiting() != null);
-            begin(schedule.next(view, turn != Turn.GRANTED && tier.turns.exhausted(), nowMs), look);
+            begin(schedule.next(view, turn != Turn.GRANTED && tier.turns.exhausted(), nowMs), new LogTier.Look(look.log(), view, look.segments(), look.compaction()));
         }
         return CompletableFuture.completedFuture(null);
     }
@@ -246,10 +249,12 @@ final class TierLeader {
     }
 
     private void swept(Sweep sweep) {
-        schedule.swept(tier.nowMs());
+        schedule.swept(sweep.missing().isEmpty(), tier.nowMs());
         oldest = sweep.oldest();
+        boolean known = missing.equals(sweep.missing());
         missing = sweep.missing();
-        if (!missing.isEmpty() && !led.ended()) {
+        missingTo = sweep.missingTo();
+        if (!missing.isEmpty() && !known && !led.ended()) {
             LOG.warn(
                     "[{}] the file {} is missing in the store, or has a wrong size; tidemark tier verify lists all such files",
                     led.name(),

@@ -53,6 +53,14 @@ class LeaderViewTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"0, 0, 40", "20, 0, 40", "21, 0, 20", "40, 0, 20", "30, 30, 40"})
+    void disksKeepTheRecordsOfAMissingObject(long missingTo, long logStart, long localStart) {
+        log.local = new Horizon(0, 0);
+        log.logStart = logStart;
+        assertThat(log.view().sparing(missingTo).localStart(40)).isEqualTo(localStart);
+    }
+
+    @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             at most three segments        | 40 | 0  | 85 | 99 | 0  | -1 | 40 | 70
             a segment is there in part    | 45 | 0  | 85 | 99 | 0  | -1 | 40 | 70

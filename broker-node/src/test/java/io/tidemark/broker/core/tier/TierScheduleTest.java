@@ -19,7 +19,7 @@ class TierScheduleTest {
 
     private void swept(String... files) {
         schedule.listed(listing(files));
-        schedule.swept(0);
+        schedule.swept(true, 0);
     }
 
     @Test
@@ -30,6 +30,13 @@ class TierScheduleTest {
         schedule.failed(Step.SWEEP, 0);
         assertThat(at(59)).isEqualTo(Step.NONE);
         assertThat(at(60)).isEqualTo(Step.SWEEP);
+    }
+
+    @Test
+    void missingFilesAreSoughtAgainSooner() {
+        schedule.listed(listing("m7"));
+        schedule.swept(false, 0);
+        assertThat(List.of(at(599), at(600))).containsExactly(Step.ROUND, Step.SWEEP);
     }
 
     @Test
