@@ -103,7 +103,8 @@ final class DirectoryStore implements Store {
     }
 
     @Override
-    public ByteBuffer get(String name, long position, int length, IntFunction<ByteBuffer> buffers) throws StoreException {
+    public ByteBuffer get(String name, long position, int length, IntFunction<ByteBuffer> buffers)
+            throws StoreException {
         try (FileChannel channel = FileChannel.open(resolve(Names.file(name), false), NOFOLLOW_LINKS)) {
             ByteBuffer content = buffers.apply((int) Math.max(0, Math.min(length, channel.size() - position)));
             int done = 0;

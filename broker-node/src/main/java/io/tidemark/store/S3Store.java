@@ -6,7 +6,6 @@ import com.google.common.io.ByteStreams;
 import io.tidemark.store.StoreException.Kind;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,7 +22,6 @@ import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 import software.amazon.awssdk.services.s3.model.S3Exception;
-import software.amazon.awssdk.utils.Md5Utils;
 
 /**
  * A store in an S3 bucket, below a prefix. It uses only four plain requests, which also weak servers implement: no
@@ -105,7 +103,8 @@ final class S3Store implements Store {
 
     @SuppressWarnings("deprecation") // S3 prescribes MD5, which only has to detect damage here.
     private static String md5(ByteBuffer content) {
-        return Base64.getEncoder().encodeToString(Hashing.md5().hashBytes(content.duplicate()).asBytes());
+        return Base64.getEncoder()
+                .encodeToString(Hashing.md5().hashBytes(content.duplicate()).asBytes());
     }
 
     @Override
@@ -114,7 +113,8 @@ final class S3Store implements Store {
     }
 
     @Override
-    public ByteBuffer get(String name, long position, int length, IntFunction<ByteBuffer> buffers) throws StoreException {
+    public ByteBuffer get(String name, long position, int length, IntFunction<ByteBuffer> buffers)
+            throws StoreException {
         String key = prefix + Names.file(name);
         String range = position == 0 && length == Integer.MAX_VALUE
                 ? null
@@ -135,7 +135,8 @@ final class S3Store implements Store {
         });
     }
 
-    private static ByteBuffer read(GetObjectResponse answer, InputStream body, long position, int length, IntFunction<ByteBuffer> buffers)
+    private static ByteBuffer read(
+            GetObjectResponse answer, InputStream body, long position, int length, IntFunction<ByteBuffer> buffers)
             throws IOException {
         // HTTP lets a server ignore the range, and send the whole file.
         long unwanted = answer.contentRange() == null ? ByteStreams.exhaust(ByteStreams.limit(body, position)) : 0;

@@ -61,7 +61,8 @@ public interface Store extends AutoCloseable {
     ByteBuffer get(String name, long position, int length) throws StoreException;
 
     /** Like the other ranged read, but may ask {@code buffers} for a heap buffer with a given capacity. */
-    default ByteBuffer get(String name, long position, int length, IntFunction<ByteBuffer> buffers) throws StoreException {
+    default ByteBuffer get(String name, long position, int length, IntFunction<ByteBuffer> buffers)
+            throws StoreException {
         return get(name, position, length);
     }
 

@@ -60,7 +60,8 @@ abstract class StoreContract {
     void aReadShowsNothingOfAUsedBuffer() throws Exception {
         store.put("digits", bytes("0123456789"));
 
-        assertThat(store.get("digits", 7, 5, size -> bytes("used before").slice(2, size))).isEqualTo(bytes("789"));
+        assertThat(store.get("digits", 7, 5, size -> bytes("used before").slice(2, size)))
+                .isEqualTo(bytes("789"));
     }
 
     @Test

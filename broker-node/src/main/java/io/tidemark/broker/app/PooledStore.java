@@ -95,7 +95,8 @@ final class PooledStore implements RemoteStore, AutoCloseable {
     }
 
     @Override
-    public CompletableFuture<ByteBuffer> get(Lane lane, String name, long position, int length, IntFunction<ByteBuffer> buffers) {
+    public CompletableFuture<ByteBuffer> get(
+            Lane lane, String name, long position, int length, IntFunction<ByteBuffer> buffers) {
         long ms = patienceMs + (length == Integer.MAX_VALUE ? 0 : length / BYTES_PER_MS);
         return call(lane, "read " + name, ms, store -> {
             try {

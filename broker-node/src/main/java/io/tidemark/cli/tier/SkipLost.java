@@ -75,8 +75,11 @@ final class SkipLost extends TierCommand {
             print(
                     Table.object("dryRun", dryRun, "offsets", table.rows()),
                     lost.offsets().isEmpty()
-                            ? List.of("nothing to skip: all objects of " + row.name()
-                                    + (local ? " are sound" : " that have left the brokers' disks are sound; --local reads the others too"))
+                            ? List.of(
+                                    "nothing to skip: all objects of " + row.name()
+                                            + (local
+                                                    ? " are sound"
+                                                    : " that have left the brokers' disks are sound; --local reads the others too"))
                             : lines(dryRun ? "would skip" : "skipped", row, lost));
         } catch (IOException e) {
             throw new Failure(row.name() + ": " + e.getMessage());

@@ -406,7 +406,10 @@ public final class DrillReader {
             if (least > most) {
                 throw node.wrong("no number is at least " + least + " and at most " + most);
             }
-            return new Bound(least, most, fields.containsKey("advisory") && fields.get("advisory").flag());
+            return new Bound(
+                    least,
+                    most,
+                    fields.containsKey("advisory") && fields.get("advisory").flag());
         }
         return node.text().equals("any") ? Bound.ANY : Bound.exactly(node.number(0, Long.MAX_VALUE));
     }

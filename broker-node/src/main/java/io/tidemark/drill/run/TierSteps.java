@@ -114,8 +114,8 @@ final class TierSteps {
     }
 
     private void catchUp(Admins admins, double limitS) {
-        Map<TopicPartition, PartitionView> views =
-                admins.insistOnLook(tiered.stream().map(TopicPartition::topic).distinct().toList());
+        Map<TopicPartition, PartitionView> views = admins.insistOnLook(
+                tiered.stream().map(TopicPartition::topic).distinct().toList());
         topics.awaitUploadOfEachLeader(Maps.transformValues(views, PartitionView::leader), limitS);
         found.put(Measure.RESUME_MS, System.currentTimeMillis() - restoredMs);
         topics.awaitUploaded(tiered, limitS);

@@ -59,7 +59,11 @@ class TierSweepsTest {
 
     @Test
     void disksKeepTheRecordsOfAMissingObjectUntilTheyAreGivenUp() throws Exception {
-        StoredPartition log = StoredPartition.create(cluster, "spared", Map.of("segment.ms", "100", "local.retention.ms", "3600000", "local.retention.bytes", "-2"), 1);
+        StoredPartition log = StoredPartition.create(
+                cluster,
+                "spared",
+                Map.of("segment.ms", "100", "local.retention.ms", "3600000", "local.retention.bytes", "-2"),
+                1);
         log.upload(10);
         RemoteObject lost = log.manifest().objects().get(0);
         Files.delete(log.path(lost.name()));

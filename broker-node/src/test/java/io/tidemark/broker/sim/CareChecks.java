@@ -1,6 +1,8 @@
 package io.tidemark.broker.sim;
 
+import com.google.common.collect.HashBasedTable;
 import com.google.common.collect.Multiset;
+import com.google.common.collect.Table;
 import com.google.common.collect.TreeMultiset;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.BrokerDisks;
@@ -19,6 +21,14 @@ import org.apache.kafka.common.requests.FetchResponse;
 final class CareChecks {
     final Multiset<String> seen = TreeMultiset.create();
 
+    /** The partition epoch at which a broker last began a replica anew, because its disk had failed. */
+    private final Table<Integer, PartitionId, Integer> renewals = HashBasedTable.create();
+
+    /** True if the broker has given up the log that it had in that state. */
+    boolean renewedSince(int broker, PartitionState state) {
+        return renewals.row(broker).getOrDefault(state.id(), -1) > state.partitionEpoch();
+    }
+
     void applied(ClusterImage before, ClusterImage after, MetadataEntry entry) {
         for (MetadataRecord record : entry.records()) {
             if (record instanceof MetadataRecord.PartitionChanged change) {
@@ -33,6 +43,11 @@ final class CareChecks {
                                 .target()
                                 .equals(placed.site().directory());
                 seen.add(entry.cause().kind() + (arrived ? " arrived" : "") + (placed.renewed() ? " renewed" : ""));
+                if (placed.renewed()) {
+                    placed.partitions()
+                            .forEach(id -> renewals.put(
+                                    placed.brokerId(), id, after.partition(id).partitionEpoch()));
+                }
             } else if (record instanceof MetadataRecord.OfUndo
                     || entry.cause().kind().equals("PurgeTopics")) {
                 seen.add(record.getClass().getSimpleName());

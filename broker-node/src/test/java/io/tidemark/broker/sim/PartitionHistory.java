@@ -136,7 +136,8 @@ final class PartitionHistory {
 
     /** True if records may be lost for which compaction has removed others, or may do so. */
     boolean mayLackValues() {
-        return (losses > 0 && compactedLocallyTo > 0) || lostOutcome
+        return (losses > 0 && compactedLocallyTo > 0)
+                || lostOutcome
                 || compaction.hadIncompleteLeader()
                 || (mirrored != null && mirrored.mayLackValues);
     }

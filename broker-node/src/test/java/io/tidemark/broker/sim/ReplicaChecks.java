@@ -277,7 +277,7 @@ final class ReplicaChecks {
                         "I1", describe(process, host) + ": the mark rises under the min ISR of " + state.minIsr());
             }
             for (int member : state.isr()) {
-                if (before.state().isr().contains(member)) {
+                if (before.state().isr().contains(member) && !checks.care.renewedSince(member, state)) {
                     holds(member, host.id(), host.highWatermark(), one.ledSince, describe(process, host));
                 }
             }

@@ -95,7 +95,8 @@ final class SimBucket {
         }
 
         @Override
-        public CompletableFuture<ByteBuffer> get(Lane lane, String name, long position, int length, IntFunction<ByteBuffer> buffers) {
+        public CompletableFuture<ByteBuffer> get(
+                Lane lane, String name, long position, int length, IntFunction<ByteBuffer> buffers) {
             return call(OF_GETS, name, fate -> {
                 ByteBuffer bytes = visible(fate).get(name, position, length);
                 if (fate == Fate.FLIPS && bytes.hasRemaining()) {

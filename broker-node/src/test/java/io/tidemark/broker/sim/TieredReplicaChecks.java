@@ -82,7 +82,8 @@ final class TieredReplicaChecks {
     /** A log counts the batches that await their sync, which its replica and the history do not have yet. */
     private static long unsyncedBytes(PartitionHost host) {
         try {
-            if (!(host.log().read(host.replica().logEnd(), Long.MAX_VALUE, 1, true) instanceof ReadResult.Slice first)) {
+            if (!(host.log().read(host.replica().logEnd(), Long.MAX_VALUE, 1, true)
+                    instanceof ReadResult.Slice first)) {
                 return 0;
             }
             long bytes = first.slice().length() + host.log().bytesBehind(first.slice());

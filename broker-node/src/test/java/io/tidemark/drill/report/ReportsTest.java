@@ -66,7 +66,8 @@ class ReportsTest {
     void missingValueDoesNotHoldIfAnythingIsExpected(Measure measure) {
         EnumMap<Measure, Long> found = new EnumMap<>(all(Map.of()));
         found.remove(measure);
-        boolean anything = measure.usual().equals(Bound.ANY) && measure != Measure.REPEATED && measure != Measure.FULL_ISR_MS;
+        boolean anything =
+                measure.usual().equals(Bound.ANY) && measure != Measure.REPEATED && measure != Measure.FULL_ISR_MS;
         assertThat(outcome(found, 5, List.of(), false).held()).isEqualTo(anything);
         assertThat(outcome(found, 5, List.of(), true).held())
                 .as("on Kafka")

@@ -242,18 +242,20 @@ public final class RemoteCache {
         gets++;
         String path = new RemoteFolder(clusterId, first.partition()).path(first.file());
         IntFunction<ByteBuffer> buffers = last.isBlock() ? spares::take : ByteBuffer::allocate;
-        store.get(RemoteStore.Lane.READ, path, first.position(), length, buffers).whenComplete((content, thrown) -> {
-            Throwable problem = thrown instanceof CompletionException ? thrown.getCause() : thrown;
-            answered(content, problem);
-            if (problem != null) {
-                run.forEach(piece -> failed(piece, problem, false));
-            } else if (run.size() == 1) {
-                check(last, content);
-            } else {
-                run.forEach(block -> check(block, copy(content, block.key().position() - first.position(), block.bytes())));
-                spares.give(content);
-            }
-        });
+        store.get(RemoteStore.Lane.READ, path, first.position(), length, buffers)
+                .whenComplete((content, thrown) -> {
+                    Throwable problem = thrown instanceof CompletionException ? thrown.getCause() : thrown;
+                    answered(content, problem);
+                    if (problem != null) {
+                        run.forEach(piece -> failed(piece, problem, false));
+                    } else if (run.size() == 1) {
+                        check(last, content);
+                    } else {
+                        run.forEach(block ->
+                                check(block, copy(content, block.key().position() - first.position(), block.bytes())));
+                        spares.give(content);
+                    }
+                });
     }
 
     private synchronized void answered(ByteBuffer content, Throwable problem) {

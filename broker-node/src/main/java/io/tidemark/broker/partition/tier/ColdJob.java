@@ -108,7 +108,9 @@ final class ColdJob {
             return CompletableFuture.completedFuture(null);
         }
         String path = tier.folder(led.id).path(range.file());
-        return tier.atHome(tier.ports.store().get(RemoteStore.Lane.UPLOAD, path, range.position(), range.length(), ByteBuffer::allocate))
+        return tier.atHome(tier.ports
+                        .store()
+                        .get(RemoteStore.Lane.UPLOAD, path, range.position(), range.length(), ByteBuffer::allocate))
                 .thenApply(bytes -> unchecked(() -> {
                     round.give(bytes);
                     return null;

@@ -114,7 +114,10 @@ final class ManifestFiles implements Page.Source {
 
     /** Returns the end offset of the last object among these files; 0 if there is none. */
     long endOf(List<String> names) {
-        return names.stream().mapToLong(name -> ends.getOrDefault(name, 0L)).max().orElse(0);
+        return names.stream()
+                .mapToLong(name -> ends.getOrDefault(name, 0L))
+                .max()
+                .orElse(0);
     }
 
     /** Returns the first objects of a manifest. Those of a page that is not loaded count as one. */

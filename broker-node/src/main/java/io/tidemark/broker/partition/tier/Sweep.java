@@ -46,7 +46,7 @@ record Sweep(List<String> missing, long missingTo, List<Stretch> oldest) {
                                 .dead(live.sizes().keySet())
                                 .forEach(file -> garbage.add(folder.path() + file.name(), file.bytes()));
                         List<String> missing = inventory.missing(live.sizes());
-return new Sweep(missing.stream().limit(MISSING_NAMED).toList(), live.endOf(missing), oldest);
+                        return new Sweep(missing.stream().limit(MISSING_NAMED).toList(), live.endOf(missing), oldest);
                     });
         });
     }

@@ -153,7 +153,9 @@ final class TierLeader {
         if (running.isDone() && proposal == null) {
             cleaner.beginIfDue();
             schedule.replaces(cleaner.waiting() != null);
-            begin(schedule.next(view, turn != Turn.GRANTED && tier.turns.exhausted(), nowMs), new LogTier.Look(look.log(), view, look.segments(), look.compaction()));
+            begin(
+                    schedule.next(view, turn != Turn.GRANTED && tier.turns.exhausted(), nowMs),
+                    new LogTier.Look(look.log(), view, look.segments(), look.compaction()));
         }
         return CompletableFuture.completedFuture(null);
     }

@@ -75,7 +75,8 @@ final class UploadRound {
         }
         return led.read(look, () -> look.segments().baseAt(end)).thenCompose(base -> {
             edit.endsWith(base.producers(), base.epochs());
-            return TierContext.inOrder(segments, segment -> upload(new SegmentObjects(look, segment, tier.sizes, tier.spares)));
+            return TierContext.inOrder(
+                    segments, segment -> upload(new SegmentObjects(look, segment, tier.sizes, tier.spares)));
         });
     }
 
@@ -96,7 +97,8 @@ final class UploadRound {
         long wallMs = tier.wallMs();
         return led.read(look, () -> objects.next(name, wallMs)).thenCompose(written -> {
             edit.append(written.object());
-            return tier.put(tier.folder(led.id).path(name), written.content()).thenRun(() -> tier.spares.give(written.content()));
+            return tier.put(tier.folder(led.id).path(name), written.content())
+                    .thenRun(() -> tier.spares.give(written.content()));
         });
     }
 }

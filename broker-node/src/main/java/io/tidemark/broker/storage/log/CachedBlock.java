@@ -1,9 +1,7 @@
 package io.tidemark.broker.storage.log;
 
-import io.tidemark.broker.storage.io.IndexEntry;
 import io.tidemark.broker.storage.io.LogChangedException;
 import io.tidemark.broker.storage.io.ReadOnlyFile;
-import io.tidemark.model.EpochHistory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -48,8 +46,7 @@ public final class CachedBlock extends ReadOnlyFile {
     public Optional<TimestampLookup.Found> find(long timestamp, long from, boolean largest) throws IOException {
         TimestampLookup.Found best = null;
         long toBeat = timestamp - 1;
-        for (RecordBatch batch :
-                MemoryRecords.readableRecords(copy()).batches()) {
+        for (RecordBatch batch : MemoryRecords.readableRecords(copy()).batches()) {
             if (batch.maxTimestamp() <= toBeat || batch.nextOffset() <= from) {
                 continue;
             }

@@ -25,7 +25,8 @@ public interface RemoteStore {
     CompletableFuture<Void> put(String name, ByteBuffer content);
 
     /** Reads a range into a heap buffer from {@code buffers} or a new one, which is shorter only if the file ends before. */
-    CompletableFuture<ByteBuffer> get(Lane lane, String name, long position, int length, IntFunction<ByteBuffer> buffers);
+    CompletableFuture<ByteBuffer> get(
+            Lane lane, String name, long position, int length, IntFunction<ByteBuffer> buffers);
 
     /** Reads a whole file. */
     default CompletableFuture<ByteBuffer> get(Lane lane, String name) {

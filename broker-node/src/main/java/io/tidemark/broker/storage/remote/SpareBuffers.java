@@ -25,7 +25,8 @@ public final class SpareBuffers {
         int step = Integer.highestOneBit(bytes + HEADER_BYTES) / STEPS;
         int length = bytes + Math.floorMod(-bytes - HEADER_BYTES, step);
         byte[] spare = poll(length);
-        return ByteBuffer.wrap(spare == null ? new byte[length] : spare, 0, bytes).slice();
+        return ByteBuffer.wrap(spare == null ? new byte[length] : spare, 0, bytes)
+                .slice();
     }
 
     private synchronized byte[] poll(int length) {

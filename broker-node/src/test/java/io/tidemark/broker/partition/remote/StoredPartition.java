@@ -88,7 +88,8 @@ final class StoredPartition implements RemoteStore {
     }
 
     @Override
-    public CompletableFuture<ByteBuffer> get(Lane lane, String name, long position, int length, IntFunction<ByteBuffer> buffers) {
+    public CompletableFuture<ByteBuffer> get(
+            Lane lane, String name, long position, int length, IntFunction<ByteBuffer> buffers) {
         CompletableFuture<ByteBuffer> answer = new CompletableFuture<>();
         calls.add(() -> {
             if (down || !files.containsKey(name)) {
@@ -98,7 +99,8 @@ final class StoredPartition implements RemoteStore {
                                 : new StoreException(StoreException.Kind.NO_FILE, "missing"));
                 return;
             }
-            ByteBuffer bytes = buffers.apply((int) Math.min(length, files.get(name).limit() - position));
+            ByteBuffer bytes =
+                    buffers.apply((int) Math.min(length, files.get(name).limit() - position));
             bytes.put(0, files.get(name), (int) position, bytes.limit());
             filled.add(bytes.array());
             // The checksum of a batch does not cover this byte of its leader epoch.

@@ -75,7 +75,10 @@ class SegmentObjectsTest {
         LeaderView view = new LeaderView(
                 pointer, null, new LeaderView.Offsets(logStart, logStart, 30, 30, 0, 30), List.of(), 0, 0);
         SegmentObjects objects = new SegmentObjects(
-                new LogTier.Look(null, view, log, null), segment, new RemoteSizes(segment.size() - 1, 100, 2), new SpareBuffers());
+                new LogTier.Look(null, view, log, null),
+                segment,
+                new RemoteSizes(segment.size() - 1, 100, 2),
+                new SpareBuffers());
 
         List<String> ranges = new ArrayList<>();
         while (objects.hasNext()) {
