@@ -165,6 +165,10 @@ final class TierReader {
 
     /** H20: a record that compaction has removed from the store could outlive its tombstone. */
     private void isFromStore(List<StoredRecord> read, TierPointer pointer) {
+        if (history.mirrored != null && pointer.compactedTo() == 0) {
+            // Only the source has removed records so far, and a former leader may have fetched them before.
+            return;
+        }
         Set<Long> stored =
                 sim.tier().checks.content(history.id(), pointer).records(offset, pointer.localStart()).stream()
                         .map(StoredRecord::offset)
