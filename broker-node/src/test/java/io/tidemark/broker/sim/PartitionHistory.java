@@ -36,6 +36,8 @@ final class PartitionHistory {
     final CompactionChecks compaction = new CompactionChecks();
     /** Null unless the topic is one that mirrors copy. Each of its offsets then counts as one batch. */
     MirroredRecords mirrored;
+    /** A leader of a copy has committed and deleted the offsets below this one, perhaps in one turn, unseen by the checks. */
+    long skippedTo;
     /** The highest remote end of the cold tier so far. */
     long uploadedTo;
     /** Below this offset, compaction may have removed tombstones and markers from the store. */
@@ -339,6 +341,9 @@ final class PartitionHistory {
             if (!batch.equals(known)) {
                 throw new Violation("I13", "broker " + broker + " exposes " + at(batch) + " where there was " + known);
             }
+            return;
+        }
+        if (!leads && batch.next() <= skippedTo) {
             return;
         }
         if (!leads) {
