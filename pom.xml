@@ -519,6 +519,27 @@
 
   <profiles>
     <profile>
+      <!-- The build that the scripts run. With maven.test.skip, the modules would miss each other's jars of tests. -->
+      <id>without-tests</id>
+      <properties>
+        <skipTests>true</skipTests>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default-testCompile</id>
+                <phase>none</phase>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
       <!-- "mvn -Dtest=NAME test" runs that class whichever its ring is. Only one module has it, so the others may find none. -->
       <id>named-tests</id>
       <activation>
