@@ -1,7 +1,10 @@
 package io.tidemark.backup.format;
 
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.util.ByteBufferBackedInputStream;
 import com.google.common.io.ByteStreams;
 import io.tidemark.model.Check;
@@ -44,9 +47,10 @@ final class CatalogFile {
     private static final int FIRST_READ = 4096;
 
     private static final long MAX_JSON_BYTES = 1L << 30;
-    private static final ObjectMapper JSON = new ObjectMapper()
+    private static final ObjectMapper JSON = JsonMapper.builder()
+            .withConfigOverride(List.class, lists -> lists.setSetterInfo(JsonSetter.Value.forContentNulls(Nulls.FAIL)))
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-            .enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES);
+            .enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES).build();
 
     private final Store store;
     private final String name;
@@ -130,12 +134,20 @@ final class CatalogFile {
                         && head.parent().compareTo(id) < 0,
                 "it holds another catalog than its name says");
         require(head.packs().keySet().stream().allMatch(run -> run.matches(Listing.RUN)), "it names an illegal file");
+        require(
+                head.packs().values().stream().allMatch(numbers -> numbers != null && !numbers.contains(null)),
+                "a pack has no number");
         return head;
     }
 
     /** Returns the contents, and checks that the pieces cover each of their logs. */
     Contents contents(Map<PartitionId, Pieces> pieces) throws IOException {
         Contents contents = unpacked(CONTENTS, Contents.class);
+        try {
+            contents.topics().forEach(topic -> TopicId.parse(topic.id()));
+        } catch (IllegalArgumentException e) {
+            throw damaged("a topic has an illegal id");
+        }
         for (Map.Entry<PartitionId, Contents.Log> entry : contents.logs().entrySet()) {
             Contents.Log log = entry.getValue();
             Pieces own = pieces.getOrDefault(entry.getKey(), Pieces.NONE);
@@ -185,11 +197,14 @@ final class CatalogFile {
 
     private <T> T unpacked(int section, Class<T> type) throws IOException {
         InputStream packed = new ByteBufferBackedInputStream(section(section));
+        T value;
         try (InputStream text = new GZIPInputStream(packed)) {
-            return JSON.readValue(ByteStreams.limit(text, MAX_JSON_BYTES), type);
+            value = JSON.readValue(ByteStreams.limit(text, MAX_JSON_BYTES), type);
         } catch (IOException e) {
             throw damaged("its JSON cannot be read");
         }
+        require(value != null, "a section is empty");
+        return value;
     }
 
     private ByteBuffer section(int index) throws IOException {
