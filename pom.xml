@@ -519,7 +519,7 @@
 
   <profiles>
     <profile>
-      <!-- The build that the scripts run. With maven.test.skip, the modules would miss each other's jars of tests. -->
+      <!-- The scripts build a new clone with this. With maven.test.skip, the modules would miss each other's jars of tests. -->
       <id>without-tests</id>
       <properties>
         <skipTests>true</skipTests>

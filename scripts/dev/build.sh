@@ -3,7 +3,7 @@
 #
 # usage: scripts/dev/build.sh [--force]
 #
-# The log of the build is target/build.log. Tests are neither compiled nor run; "mvn -B verify" does that.
+# The log of the build is target/build.log. Tests are not run; "mvn -B verify" does that.
 set -euo pipefail
 # shellcheck source-path=SCRIPTDIR source=../lib.sh
 source "$(dirname "$(readlink -f "$0")")/../lib.sh"
@@ -35,7 +35,10 @@ rm -f "$stamp"
 rm -f broker-node/target/broker-node-*.jar broker-node/target/lib/{shared-model,metadata-quorum}-*.jar
 started=$(mktemp target/.started.XXXXXX)
 trap 'rm -f "$started"' EXIT
-if ! mvn -B -Dstyle.color=never -Pwithout-tests package 2>&1 | tee target/build.log | awk '
+# Tests that were compiled once must follow the sources now, because a later run of Maven would take them for current.
+tests=-DskipTests
+[[ -d shared-model/target/maven-status/maven-compiler-plugin/testCompile ]] || tests=-Pwithout-tests
+if ! mvn -B -Dstyle.color=never "$tests" package 2>&1 | tee target/build.log | awk '
     /^\[INFO\] Building (Tidemark|jar)/ { sub(/^\[INFO\] /, "  "); print; fflush() }
     /Downloaded from/ && ++downloads % 50 == 0 { print "  " downloads " files downloaded"; fflush() }
     /^\[ERROR\]/ && ++errors <= 20 { print; fflush() }'; then
