@@ -44,7 +44,9 @@ class SchemaFuzzTest {
         byte[] message = {0, 10, 5, 10, 1, 'k', 18, 0, 18, 2, 1, 2, 26, 2, 8, 1, 34, 5, 10, 1, 7, 24, 2, 48, 1};
         assertThat(parse(AVRO).json(datum)).contains("2.58");
         assertThat(parse(PROTOBUF).json(message)).contains("0.07");
-        return Stream.of(Bytes.concat((AVRO + '\0').getBytes(UTF_8), datum), Bytes.concat((PROTOBUF + '\0').getBytes(UTF_8), message));
+        return Stream.of(
+                Bytes.concat((AVRO + '\0').getBytes(UTF_8), datum),
+                Bytes.concat((PROTOBUF + '\0').getBytes(UTF_8), message));
     }
 
     private static SchemaRegistry.Reader parse(String text) throws IOException {

@@ -73,7 +73,8 @@ class CatalogFuzzTest {
                 return;
             }
             CLUSTER.backups().write(catalog, null);
-            assertThat(CLUSTER.backups().load(id).contents().logs()).isEqualTo(catalog.contents().logs());
+            assertThat(CLUSTER.backups().load(id).contents().logs())
+                    .isEqualTo(catalog.contents().logs());
         });
     }
 
@@ -88,7 +89,9 @@ class CatalogFuzzTest {
     }
 
     private static String unpacked(int from, int to) throws IOException {
-        return new String(new GZIPInputStream(new ByteArrayInputStream(sound.array(), from, to - from)).readAllBytes(), ISO_8859_1);
+        return new String(
+                new GZIPInputStream(new ByteArrayInputStream(sound.array(), from, to - from)).readAllBytes(),
+                ISO_8859_1);
     }
 
     private static byte[] packed(String json) throws IOException {

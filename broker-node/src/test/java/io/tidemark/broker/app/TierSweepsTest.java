@@ -71,6 +71,7 @@ class TierSweepsTest {
 
         log.set(Map.of("local.retention.ms", "1"));
         log.upload(10);
+        restartWithAFailingSweep(log);
         long end = log.upload(10);
 
         assertThat(log.pointer().localStart()).isZero();
@@ -80,6 +81,16 @@ class TierSweepsTest {
         shell.run(0, "tier skip spared --partition 0 --local --yes");
         cluster.awaitCold(log.name(), end);
         cluster.assertReads(log.name(), lost.end(), end);
+    }
+
+    private static void restartWithAFailingSweep(StoredPartition log) throws IOException {
+        Path manifest = log.path(log.manifest().name());
+        cluster.brokers().stop(1);
+        byte[] sound = Files.readAllBytes(manifest);
+        Files.write(manifest, new byte[sound.length]);
+        cluster.brokers().start(1);
+        log.awaitProblem(TierStatus.Reason.STORE);
+        Files.write(manifest, sound);
     }
 
     /** Each batch of at most three records becomes an object, so the manifest has at least two pages. */

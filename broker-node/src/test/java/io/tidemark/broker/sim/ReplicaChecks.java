@@ -438,7 +438,9 @@ final class ReplicaChecks {
                 : replica.state() == null ? Integer.MAX_VALUE : replica.state().leaderEpoch();
         long mark = host.highWatermark();
         long endBefore = history.end();
-        if (history.mirrored != null && replica.leads() && replica.state().copy().copied()) {
+        if (history.mirrored != null
+                && replica.leads()
+                && replica.state().copy().copied()) {
             history.skippedTo = Math.max(history.skippedTo, Math.min(mark, replica.logStart()));
         }
         if (!led && !replica.leads()) {

@@ -46,7 +46,10 @@ public record LeaderView(
             return this;
         }
         Policy keeping = new Policy(policy.uploads, policy.copyLag, new Horizon(-1, -1), policy.retention);
-        return new LeaderView(pointer, keeping, offsets, segments, logBytes, nowMs);
+        // The local start must not pass a damaged segment either, since all earlier ones would go with it.
+        Offsets kept = new Offsets(
+                offsets.logStart, offsets.localStart, offsets.decided, offsets.undamaged, 0, offsets.retentionLimit);
+        return new LeaderView(pointer, keeping, kept, segments, logBytes, nowMs);
     }
 
     /** Returns the segments that are due for the store. The first one may be there in part. */

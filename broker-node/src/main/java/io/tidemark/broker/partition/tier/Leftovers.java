@@ -64,9 +64,14 @@ final class Leftovers {
         rounds.keySet().removeIf(round -> tier.nowMs() > round.untilMs || image.partition(round.id) == null);
         rounds.forEach((round, job) -> {
             if (image.tier().pointer(round.id).number() >= round.commit) {
-                job.tick(
-                        () -> Sweep.run(tier, round.id, tier.image.tier().pointer(round.id), listing -> {}, job.garbage)
-                                .thenAccept(sweep -> {}));
+                job.tick(() -> Sweep.run(
+                                tier,
+                                round.id,
+                                tier.image.tier().pointer(round.id),
+                                listing -> {},
+                                end -> {},
+                                job.garbage)
+                        .thenAccept(sweep -> {}));
             }
         });
         Map<TopicId, Long> notes = erases(image) ? image.tier().erased() : Map.of();

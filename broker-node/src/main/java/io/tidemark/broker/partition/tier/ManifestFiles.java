@@ -29,6 +29,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.stream.LongStream;
 
 /** Reads and writes the manifests and pages of one partition, and remembers them for the length of one step. */
 final class ManifestFiles implements Page.Source {
@@ -112,10 +113,11 @@ final class ManifestFiles implements Page.Source {
         return sizes;
     }
 
-    /** Returns the end offset of the last object among these files; 0 if there is none. */
-    long endOf(List<String> names) {
-        return names.stream()
-                .mapToLong(name -> ends.getOrDefault(name, 0L))
+    /** Returns the end offset of the last of these objects, or of a later page that is not loaded; 0 if there is neither. */
+    long endOfLost(Manifest manifest, List<String> names) {
+        return LongStream.concat(
+                        names.stream().mapToLong(name -> ends.getOrDefault(name, 0L)),
+                        unloaded(manifest, Long.MAX_VALUE).stream().mapToLong(Page.Ref::end))
                 .max()
                 .orElse(0);
     }

@@ -2,6 +2,7 @@ package io.tidemark.broker.partition.tier;
 
 import io.tidemark.broker.core.tier.Inventory;
 import io.tidemark.broker.core.tier.Stretch;
+import io.tidemark.broker.storage.remote.Manifest;
 import io.tidemark.broker.storage.remote.RemoteFolder;
 import io.tidemark.broker.storage.remote.RemoteName;
 import io.tidemark.broker.storage.remote.RemoteStore;
@@ -11,24 +12,30 @@ import io.tidemark.store.Store;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 
 /**
  * The result of comparing a partition's files with a pointer (H12).
  *
  * @param missing the first files that the pointer leads to, and that the store lacks
- * @param missingTo the end offset of the last missing object; 0 if there is none
  * @param oldest the first objects of the pointer's manifest
  */
-record Sweep(List<String> missing, long missingTo, List<Stretch> oldest) {
+record Sweep(List<String> missing, List<Stretch> oldest) {
     private static final int MISSING_NAMED = 100;
 
     /**
      * Passes the dead files to {@code garbage}. Fails without that if the store contradicts the pointer (H15).
      *
      * @param listed receives the listing, before the manifest and its pages are read
+     * @param missingTo receives the end offset of the last missing object or 0, even if a lost page then fails the sweep
      */
     static CompletableFuture<Sweep> run(
-            TierContext tier, PartitionId id, TierPointer pointer, Consumer<Inventory> listed, Garbage garbage) {
+            TierContext tier,
+            PartitionId id,
+            TierPointer pointer,
+            Consumer<Inventory> listed,
+            LongConsumer missingTo,
+            Garbage garbage) {
         RemoteFolder folder = tier.folder(id);
         ManifestFiles live = new ManifestFiles(tier, id, RemoteStore.Lane.UPLOAD);
         return tier.list(folder.path()).thenCompose(entries -> {
@@ -38,17 +45,33 @@ record Sweep(List<String> missing, long missingTo, List<Stretch> oldest) {
                 throw TierFailure.outdated(evidence);
             });
             return live.manifest(pointer)
-                    .thenCompose(manifest -> manifest == null
-                            ? CompletableFuture.completedFuture(List.<Stretch>of())
-                            : live.loadPages(manifest, Long.MAX_VALUE).thenApply(all -> live.oldest(manifest)))
+                    .thenCompose(manifest -> readPages(live, manifest, inventory, missingTo))
                     .thenApply(oldest -> {
                         inventory
                                 .dead(live.sizes().keySet())
                                 .forEach(file -> garbage.add(folder.path() + file.name(), file.bytes()));
-                        List<String> missing = inventory.missing(live.sizes());
-                        return new Sweep(missing.stream().limit(MISSING_NAMED).toList(), live.endOf(missing), oldest);
+                        return new Sweep(
+                                inventory.missing(live.sizes()).stream()
+                                        .limit(MISSING_NAMED)
+                                        .toList(),
+                                oldest);
                     });
         });
+    }
+
+    /** Completes with the first objects of the manifest, which may be null. */
+    private static CompletableFuture<List<Stretch>> readPages(
+            ManifestFiles live, Manifest manifest, Inventory inventory, LongConsumer missingTo) {
+        if (manifest == null) {
+            missingTo.accept(0);
+            return CompletableFuture.completedFuture(List.of());
+        }
+        // The second attempt fails at a page that the first has left out.
+        return live.loadReadablePages(manifest, Long.MAX_VALUE)
+                .thenCompose(readable -> live.loadPages(manifest, Long.MAX_VALUE)
+                        .whenComplete((all, failure) ->
+                                missingTo.accept(live.endOfLost(manifest, inventory.missing(live.sizes())))))
+                .thenApply(all -> live.oldest(manifest));
     }
 
     /** Leaves out the files whose names the tier does not write. */

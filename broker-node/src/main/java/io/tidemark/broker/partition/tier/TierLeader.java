@@ -47,8 +47,8 @@ final class TierLeader {
     private List<Stretch> oldest = List.of();
 
     private List<String> missing = List.of();
-    /** See {@link Sweep#missingTo}. It outlasts a new pointer, until that is swept. */
-    private long missingTo;
+    /** The end offset of the last object that may be missing. Any may, until a sweep has read the manifest. */
+    private long missingTo = Long.MAX_VALUE;
 
     private long waitingOffset = -1;
     private long waitingBytes;
@@ -215,7 +215,7 @@ final class TierLeader {
                 look();
             });
         } else if (step == Step.SWEEP && turn == Turn.GRANTED) {
-            run(step, Sweep.run(tier, led.id, pointer, schedule::listed, garbage), this::swept);
+            run(step, Sweep.run(tier, led.id, pointer, schedule::listed, end -> missingTo = end, garbage), this::swept);
         } else if (step == Step.ROUND && turn == Turn.GRANTED) {
             aimedAt = pointer.number() + 1;
             run(step, new UploadRound(tier, led, look).run(), this::propose);
@@ -255,7 +255,6 @@ final class TierLeader {
         oldest = sweep.oldest();
         boolean known = missing.equals(sweep.missing());
         missing = sweep.missing();
-        missingTo = sweep.missingTo();
         if (!missing.isEmpty() && !known && !led.ended()) {
             LOG.warn(
                     "[{}] the file {} is missing in the store, or has a wrong size; tidemark tier verify lists all such files",

@@ -57,6 +57,7 @@ class LeaderViewTest {
     void disksKeepTheRecordsOfAMissingObject(long missingTo, long logStart, long localStart) {
         log.local = new Horizon(0, 0);
         log.logStart = logStart;
+        log.lostTo = 40;
         assertThat(log.view().sparing(missingTo).localStart(40)).isEqualTo(localStart);
     }
 
