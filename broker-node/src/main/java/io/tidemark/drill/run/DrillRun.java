@@ -221,7 +221,7 @@ final class DrillRun {
             } else if (step.action().isForMirror()) {
                 return mirror.run(step, load);
             } else if (step.isForTier()) {
-                tier.run(step, admins, load);
+                tier.run(step, admins, load, injector);
                 return () -> {};
             }
             return step.action().isForProcessor() ? processors.run(step, journal::tell) : injector.run(step);

@@ -497,6 +497,11 @@ final class FaultInjector {
         return new TreeSet<>(allDied);
     }
 
+    /** Notes that the wiped brokers have all their replicas again. Until then, the copying can make them slow followers. */
+    void refilled() {
+        faults.prolong(Action.WIPE);
+    }
+
     /** Returns all faults so far, in order. */
     List<Fault> faults() {
         return faults.all();

@@ -59,6 +59,15 @@ final class FaultLog {
         }
     }
 
+    /** Lets the faults of this kind that have ended last until now. */
+    void prolong(Action action) {
+        for (Open fault : faults) {
+            if (fault.action == action && fault.endMs > 0) {
+                fault.endMs = System.currentTimeMillis();
+            }
+        }
+    }
+
     /** Returns all faults; those still in effect end now. */
     List<Fault> all() {
         return faults.stream().map(Open::fault).toList();

@@ -61,7 +61,7 @@ final class TierSteps {
         ballast.start(topics);
     }
 
-    void run(Step step, Admins admins, Load load) {
+    void run(Step step, Admins admins, Load load, FaultInjector injector) {
         tell.accept(step.words());
         switch (step.action()) {
             case FAIL_STORE, HANG_STORE -> {
@@ -72,7 +72,7 @@ final class TierSteps {
             case RETURN_STORE -> heal();
             case HOLD_UPLOAD -> hold(FaultInjector.partition(step.argument("partition")));
             case READ_COLD -> readCold(step, admins, load);
-            case AWAIT -> await(step, admins);
+            case AWAIT -> await(step, admins, injector);
             default -> throw new IllegalStateException(step.words() + " does not apply to the tier");
         }
     }
@@ -93,7 +93,7 @@ final class TierSteps {
         tell.accept("the store holds " + held.join());
     }
 
-    private void await(Step step, Admins admins) {
+    private void await(Step step, Admins admins, FaultInjector injector) {
         double limitS = Conditions.limitS(step);
         if (step.argument("until").equals("ballast-in-sync")) {
             TieredTopics.await(
@@ -102,6 +102,7 @@ final class TierSteps {
                     () -> Maps.filterValues(
                                     admins.insistOnLook(List.of(TierBallast.TOPIC)), view -> !view.isFullyInSync())
                             .keySet());
+            injector.refilled();
         } else if (step.arguments().containsKey("partition")) {
             topics.awaitUploaded(List.of(FaultInjector.partition(step.argument("partition"))), limitS);
         } else if (resuming) {
