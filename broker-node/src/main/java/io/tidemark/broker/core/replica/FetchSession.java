@@ -235,11 +235,17 @@ public final class FetchSession {
      */
     public List<Partition> update(List<Row> rows, List<Name> forgotten, List<Partition> dropped) {
         List<Partition> added = new ArrayList<>();
+        boolean opening = partitions.isEmpty();
         for (Row row : rows) {
-            Partition known = partitions.get(row.name());
+            // A search among names that collide is slow, so the rows that open a session take only one (X22).
+            Partition known = opening ? null : partitions.get(row.name());
+            Partition fresh = null;
             if (known == null) {
-                known = new Partition(row.name(), row.want());
-                partitions.put(row.name(), known);
+                fresh = new Partition(row.name(), row.want());
+                known = partitions.putIfAbsent(row.name(), fresh);
+            }
+            if (known == null) {
+                known = fresh;
                 added.add(known);
                 mostRows = Math.max(mostRows, partitions.size());
                 nameBytes += bytesOf(row.name());
