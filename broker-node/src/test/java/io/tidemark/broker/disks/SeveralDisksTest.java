@@ -9,12 +9,15 @@ import com.google.common.io.MoreFiles;
 import com.google.common.io.Resources;
 import io.tidemark.broker.app.BrokerCluster;
 import io.tidemark.broker.app.GroupClients;
+import io.tidemark.broker.storage.directory.LogDirectory;
 import io.tidemark.broker.storage.disk.HangingFile;
 import io.tidemark.config.DiskConfig;
 import io.tidemark.model.metadata.DiskState;
 import io.tidemark.model.metadata.OwnResource;
 import io.tidemark.node.OwnAdmin;
 import java.io.IOException;
+import java.lang.ref.Reference;
+import java.lang.ref.WeakReference;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -173,6 +176,25 @@ class SeveralDisksTest {
         assertWhole(3);
         assertThat(partitionsOn("a")).containsExactlyInAnyOrderElementsOf(lost);
         assertThat(cluster.image().broker(1).epoch()).isEqualTo(epoch);
+    }
+
+    /** A directory keeps all its logs, so each replacement would cost their heap until the next restart. */
+    @Test
+    void replacedDiskLeavesTheHeap() throws Exception {
+        start(2, "a", "b");
+        CompletableFuture<Reference<LogDirectory>> replaced = new CompletableFuture<>();
+        cluster.onLoop(
+                1, TOPIC, partitionsOn("b").get(0), host -> replaced.complete(new WeakReference<>(host.directory())));
+        unmount("b");
+        awaitOffline();
+
+        order(OwnResource.DISK_FORMAT, "b");
+
+        assertWhole(2);
+        await().pollInterval(Duration.ofSeconds(1)).until(() -> {
+            System.gc();
+            return replaced.get().refersTo(null);
+        });
     }
 
     @Test

@@ -42,8 +42,12 @@ public final class LogDirectories {
                         .toList();
     }
 
-    /** Call this only when no loop acts any more on metadata from before the disk's failure. */
+    /**
+     * Call this only when no loop acts any more on metadata from before the disk's failure. Drops the failed
+     * directories, which keep all their logs: a disk that replaces one has another id.
+     */
     public void add(LogDirectory directory) {
+        byId.values().removeIf(LogDirectory::failed);
         byId.put(directory.id(), directory);
     }
 
