@@ -51,7 +51,8 @@ public final class BrokerShares {
         for (Integer broker : partition.replicas()) {
             if (!partition.removing().contains(broker)) {
                 Share old = of(broker);
-                counted = counted.assoc(broker, new Share(old.replicas() + sign, old.leaders() + leads));
+                Share share = new Share(old.replicas() + sign, old.leaders() + leads);
+                counted = share.equals(NONE) ? counted.without(broker) : counted.assoc(broker, share);
                 leads = 0;
             }
         }

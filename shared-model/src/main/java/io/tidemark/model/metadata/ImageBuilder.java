@@ -526,7 +526,9 @@ public final class ImageBuilder {
         if (value != null) {
             valueDigest += StateDigest.of(resource, key, value);
         }
-        configs = configs.assoc(resource, value == null ? base.without(key) : base.assoc(key, value));
+        ImMap<String, String> after = value == null ? base.without(key) : base.assoc(key, value);
+        // Neither the digest nor a snapshot has a resource without values, so nodes that keep one agree with this one.
+        configs = after.isEmpty() ? configs.without(resource) : configs.assoc(resource, after);
     }
 
     /** B3: a change of the effective min ISR changes every partition that it applies to. */

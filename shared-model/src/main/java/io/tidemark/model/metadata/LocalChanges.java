@@ -1,5 +1,6 @@
 package io.tidemark.model.metadata;
 
+import com.google.common.collect.Iterables;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
 import java.util.ArrayList;
@@ -87,11 +88,8 @@ public record LocalChanges(
         ConfigResource own = ConfigResource.broker(brokerId);
         Set<TopicId> topics = new HashSet<>();
         boolean all = false;
-        for (Map.Entry<ConfigResource, ? extends Map<String, String>> config : after.configMap()) {
-            ConfigResource resource = config.getKey();
-            if (before.configMap().get(resource) == config.getValue()) {
-                continue;
-            }
+        // Only the older image has a resource that has lost its last value.
+        for (ConfigResource resource : Iterables.concat(differing(after, before), differing(before, after))) {
             TopicState topic = resource.type() == ConfigResource.Type.TOPIC ? after.topic(resource.name()) : null;
             if (topic != null) {
                 topics.add(topic.id());
@@ -105,6 +103,17 @@ public record LocalChanges(
             }
         }
         return result;
+    }
+
+    /** Returns the resources of an image that have other values in the other one, or none. */
+    private static List<ConfigResource> differing(ClusterImage image, ClusterImage other) {
+        List<ConfigResource> resources = new ArrayList<>();
+        for (Map.Entry<ConfigResource, ? extends Map<String, String>> config : image.configMap()) {
+            if (other.configMap().get(config.getKey()) != config.getValue()) {
+                resources.add(config.getKey());
+            }
+        }
+        return resources;
     }
 
     private static List<PartitionState> eligibilityChanges(

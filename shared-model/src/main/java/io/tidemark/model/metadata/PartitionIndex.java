@@ -26,7 +26,9 @@ record PartitionIndex(
     }
 
     PartitionIndex withoutReplica(int broker, PartitionId id) {
-        return new PartitionIndex(byBroker.assoc(broker, of(broker).without(id)), leaderless, reassigning);
+        ImSet<PartitionId> left = of(broker).without(id);
+        return new PartitionIndex(
+                left.isEmpty() ? byBroker.without(broker) : byBroker.assoc(broker, left), leaderless, reassigning);
     }
 
     /** Records whether the partition has a leader, and whether it is being reassigned. */

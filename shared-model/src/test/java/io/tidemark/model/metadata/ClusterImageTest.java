@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.tidemark.model.Check;
 import io.tidemark.model.EpochHistory;
 import io.tidemark.model.PartitionId;
+import io.tidemark.model.Reachable;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.codec.SnapshotCodec;
 import java.util.ArrayList;
@@ -13,6 +14,8 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Checks the fold: chain rule, min ISR, indexes, digest, snapshots, and the changes that matter to one broker. */
 @Tag("core")
@@ -442,6 +445,39 @@ class ClusterImageTest {
                     .isNotNull()
                     .isEqualTo(image.disks().of(3));
             assertThat(restored.digest()).isEqualTo(image.digest());
+        }
+    }
+
+    @Test
+    void imageKeepsNothingOfABrokerThatIsGone() {
+        int id = 4711;
+        ClusterImage before = after(cluster(), broker(id), partition(new PartitionId(U, 1), id, 1));
+        ClusterImage gone = after(
+                before,
+                new MetadataRecord.TopicDeleted(U),
+                new MetadataRecord.BrokerUnregistered(id, before.broker(id).epoch()));
+        assertThat(Reachable.from(before)).contains(id);
+        assertThat(Reachable.from(gone)).doesNotContain(id);
+    }
+
+    /** Groups come and go with their settings. A snapshot has never stored a resource without values. */
+    @ParameterizedTest
+    @EnumSource(ConfigResource.Type.class)
+    void resourceGoesWithItsLastValue(ConfigResource.Type type) {
+        ConfigResource resource = new ConfigResource(type, "t");
+        ClusterImage emptied = after(
+                after(cluster(), new MetadataRecord.ConfigSet(resource, "key", "1")),
+                new MetadataRecord.ConfigSet(resource, "key", null));
+        assertThat(emptied.configs().keySet()).containsExactly(ConfigResource.CLUSTER_DEFAULT);
+        assertThat(emptied.digest()).isEqualTo(after(after(cluster())).digest());
+    }
+
+    @Test
+    void removalOfTheLastValueReconfiguresPartitions() {
+        for (ConfigResource resource : List.of(ConfigResource.topic("t"), ConfigResource.broker(1))) {
+            ClusterImage before = after(cluster(), new MetadataRecord.ConfigSet(resource, "key", "1"));
+            ClusterImage after = after(before, new MetadataRecord.ConfigSet(resource, "key", null));
+            assertThat(LocalChanges.between(before, after, 1).reconfigured()).containsExactly(after.partition(P0));
         }
     }
 }

@@ -55,10 +55,9 @@ final class ListConfigResourcesHandler implements ApiHandler {
             case BROKER, BROKER_LOGGER ->
                 now.brokers().keySet().stream().sorted().map(String::valueOf).toList();
             case GROUP ->
-                now.configs().entrySet().stream()
-                        .filter(entry -> entry.getKey().type() == io.tidemark.model.metadata.ConfigResource.Type.GROUP
-                                && !entry.getValue().isEmpty())
-                        .map(entry -> entry.getKey().name())
+                now.configs().keySet().stream()
+                        .filter(resource -> resource.type() == io.tidemark.model.metadata.ConfigResource.Type.GROUP)
+                        .map(resource -> resource.name())
                         .sorted()
                         .toList();
             case CLIENT_METRICS -> Subscriptions.in(now).keySet();

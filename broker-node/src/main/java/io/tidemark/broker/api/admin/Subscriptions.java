@@ -25,7 +25,7 @@ final class Subscriptions {
     static Map<String, Map<String, String>> in(ClusterImage image) {
         Map<String, Map<String, String>> all = new TreeMap<>();
         image.configs().forEach((resource, values) -> {
-            if (resource.type() == ConfigResource.Type.CLIENT_METRICS && !values.isEmpty()) {
+            if (resource.type() == ConfigResource.Type.CLIENT_METRICS) {
                 all.put(resource.name(), Map.copyOf(values));
             }
         });

@@ -123,7 +123,7 @@ public final class GroupConfigs {
         last = newer.configs();
         Map<String, Map<String, String>> now = new HashMap<>();
         newer.configs().forEach((resource, values) -> {
-            if (resource.type() == ConfigResource.Type.GROUP && !values.isEmpty()) {
+            if (resource.type() == ConfigResource.Type.GROUP) {
                 now.put(resource.name(), Map.copyOf(values));
             }
         });
