@@ -41,7 +41,10 @@ final class LatencyWiring implements Part {
 
     @Override
     public void register(Registry registry) {
-        registry.jobs().every(TICK_MS, "add up the times of requests", () -> times.tick(System.nanoTime()));
+        registry.jobs().every(TICK_MS, "add up the times of requests", () -> {
+            times.tick(System.nanoTime());
+            times.history().keepFollowers(broker.image().get().brokers().keySet());
+        });
         registry.questions()
                 .answer(LatencySurvey.QUESTION, wanted -> CompletableFuture.completedFuture(report(wanted)));
         registry.health().add(new RequestMetrics(broker.id(), times));

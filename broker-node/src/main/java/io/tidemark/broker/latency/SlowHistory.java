@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -184,6 +185,11 @@ public final class SlowHistory {
                 keys.remove();
             }
         }
+    }
+
+    /** Ends the {@link #totals} of all other followers, so that an unregistered broker leaves no series behind. */
+    public synchronized void keepFollowers(Set<Integer> registered) {
+        totals.keySet().removeIf(label -> label.follower >= 0 && !registered.contains(label.follower));
     }
 
     /** Returns the slow nanoseconds since the start. */

@@ -11,6 +11,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 import java.util.stream.IntStream;
@@ -162,7 +163,7 @@ class StampsTest {
     }
 
     @Test
-    void commitNamesTheFollowerOfItsCoordinator() {
+    void commitNamesTheFollowerOfItsCoordinatorWhileThatIsRegistered() {
         RequestStamps commit = broker.receive(ApiKeys.OFFSET_COMMIT, "a");
         RequestStamps end = broker.receive(ApiKeys.END_TXN, "a");
         commit.handlerReturned(broker.now);
@@ -177,6 +178,12 @@ class StampsTest {
                 .containsOnlyKeys(
                         new SlowHistory.Label(Explained.OFFSET_COMMIT, Cause.FOLLOWER, 3),
                         new SlowHistory.Label(Explained.END_TXN, Cause.COORDINATOR, -1));
+
+        broker.times.history().keepFollowers(Set.of(1, 2, 3));
+        assertThat(broker.times.history().totals()).hasSize(2);
+        broker.times.history().keepFollowers(Set.of(1, 2));
+        assertThat(broker.times.history().totals())
+                .containsOnlyKeys(new SlowHistory.Label(Explained.END_TXN, Cause.COORDINATOR, -1));
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.tidemark.quorum.core;
 
 import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.ConfigResource;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.FenceReasons;
 import io.tidemark.model.metadata.MetadataEntry.Cause;
@@ -10,6 +11,7 @@ import io.tidemark.model.metadata.MetadataRecord.BrokerFenced;
 import io.tidemark.model.metadata.MetadataRecord.BrokerShuttingDown;
 import io.tidemark.model.metadata.MetadataRecord.BrokerUnfenced;
 import io.tidemark.model.metadata.MetadataRecord.BrokerUnregistered;
+import io.tidemark.model.metadata.MetadataRecord.ConfigSet;
 import io.tidemark.model.metadata.MetadataRecord.PartitionChanged;
 import io.tidemark.model.metadata.QuorumCommand.BrokerRef;
 import io.tidemark.model.metadata.QuorumCommand.FenceBrokers;
@@ -144,7 +146,8 @@ final class BrokerLifecycle {
 
     /**
      * Removes the broker from every ISR and ELR first, then forgets it (R7.5). If that is too much for one entry, there
-     * are several, and the last one forgets the broker.
+     * are several, and the last one forgets the broker. Its settings go with it unless it has replicas: it may
+     * return with those, and must then keep their records as long as before.
      */
     static Decision unregister(
             ClusterImage image, UnregisterBroker command, OutOfService outOfService, EntryBound most) {
@@ -160,6 +163,18 @@ final class BrokerLifecycle {
             return Decision.firstPart(part, cause);
         }
         List<MetadataRecord> records = new ArrayList<>(changes);
+        if (image.partitionsOf(broker.id()).isEmpty()) {
+            ConfigResource own = ConfigResource.broker(broker.id());
+            long bytes = 0;
+            for (String key : new TreeSet<>(image.configs(own).keySet())) {
+                if (bytes >= most.bytes()) {
+                    return Decision.firstPart(records, cause);
+                }
+                ConfigSet removal = new ConfigSet(own, key, null);
+                records.add(removal);
+                bytes += EntryBound.size(removal);
+            }
+        }
         records.add(new BrokerUnregistered(broker.id(), broker.epoch()));
         return Decision.of(records, new QuorumReply.Done(), cause);
     }

@@ -42,7 +42,7 @@ public record Decision(
      * sender submits the command again until it is complete (B4, R7.98).
      */
     static Decision firstPart(List<? extends MetadataRecord> changes, MetadataEntry.Cause cause) {
-        String message = changes.size() + " partition changes are made, and more are needed";
+        String message = changes.size() + " changes are made, and more are needed";
         return of(changes, new QuorumReply.Refused(ErrorCode.UNFINISHED, message), cause);
     }
 

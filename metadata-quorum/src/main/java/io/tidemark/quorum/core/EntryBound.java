@@ -23,6 +23,9 @@ record EntryBound(int changes, int bytes) {
      */
     static final EntryBound USUAL = new EntryBound(5_000, 2 * 1024 * 1024);
 
+    /** The estimated size of a record without its texts. */
+    private static final int RECORD_BYTES = 24;
+
     /** Returns the first changes, as many as fit into one entry; at least one if there are any. */
     List<PartitionChanged> first(List<PartitionChanged> all) {
         Part part = part();
@@ -51,11 +54,7 @@ record EntryBound(int changes, int bytes) {
     EntryBound beside(List<MetadataRecord> records) {
         long left = bytes;
         for (MetadataRecord record : records) {
-            left -= 24;
-            if (record instanceof ConfigSet set) {
-                left -= set.resource().name().length() + set.key().length();
-                left -= set.value() == null ? 0 : set.value().length();
-            }
+            left -= record instanceof ConfigSet set ? size(set) : RECORD_BYTES;
         }
         return new EntryBound(changes, (int) Math.max(1, left));
     }
@@ -101,6 +100,13 @@ record EntryBound(int changes, int bytes) {
             }
         }
         return size;
+    }
+
+    static int size(ConfigSet set) {
+        return RECORD_BYTES
+                + set.resource().name().length()
+                + set.key().length()
+                + (set.value() == null ? 0 : set.value().length());
     }
 
     private static int count(Collection<Integer> ids) {

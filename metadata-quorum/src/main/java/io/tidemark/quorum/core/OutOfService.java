@@ -72,6 +72,7 @@ public final class OutOfService {
             failures.put(replica.id(), known != null ? known : judged(replica, command.brokerId(), now));
         }
         Map<Integer, Report> after = new HashMap<>(reports);
+        after.keySet().removeIf(id -> image.broker(id) == null);
         after.put(command.brokerId(), new Report(command.brokerEpoch(), command.revision(), failures));
         return new OutOfService(after);
     }

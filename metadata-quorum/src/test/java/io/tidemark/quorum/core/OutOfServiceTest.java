@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.model.MonoTime;
 import io.tidemark.model.PartitionId;
+import io.tidemark.model.Reachable;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.MetadataEntry;
 import io.tidemark.model.metadata.QuorumCommand.BalanceLeaders;
@@ -11,6 +12,7 @@ import io.tidemark.model.metadata.QuorumCommand.BalanceLeaders.Balance;
 import io.tidemark.model.metadata.QuorumCommand.ElectLeaders;
 import io.tidemark.model.metadata.QuorumCommand.FailedReplica;
 import io.tidemark.model.metadata.QuorumCommand.ReportOutOfService;
+import io.tidemark.model.metadata.QuorumCommand.UnregisterBroker;
 import io.tidemark.model.metadata.QuorumReply;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -68,6 +70,14 @@ class OutOfServiceTest {
         report(3, at(5));
         c.comeBack(3, TestCluster.Return.CLEAN);
         assertThat(c.alter(1, 0, 1, 1, 2, 3)).isEqualTo(ErrorCode.NONE);
+    }
+
+    @Test
+    void reportOfAnUnregisteredBrokerGoesWithTheNextReport() {
+        report(3, at(5));
+        c.run(new UnregisterBroker(3, "client"));
+        report(2);
+        assertThat(Reachable.from(c.context().outOfService())).doesNotContain(c.partition());
     }
 
     /** Only its seat in the ELR is left, and no kind of election chooses it. */

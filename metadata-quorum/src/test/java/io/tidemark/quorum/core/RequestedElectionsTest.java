@@ -2,8 +2,11 @@ package io.tidemark.quorum.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.config.DiskConfig;
 import io.tidemark.model.PartitionId;
+import io.tidemark.model.metadata.ConfigResource;
 import io.tidemark.model.metadata.ErrorCode;
+import io.tidemark.model.metadata.MetadataRecord.ConfigSet;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.QuorumCommand.ElectLeaders;
 import io.tidemark.model.metadata.QuorumCommand.UnregisterBroker;
@@ -102,6 +105,36 @@ class RequestedElectionsTest {
         assertThat(c.state().elr()).containsExactly(1);
         c.run(new UnregisterBroker(1, "client"));
         assertThat(c.state().elr()).isEmpty();
+    }
+
+    /** A later broker with that id would inherit the cordon, and get no replicas. */
+    @Test
+    void emptyBrokerIsUnregisteredWithItsSettings() {
+        c.start(4);
+        c.force(new ConfigSet(ConfigResource.broker(4), DiskConfig.CORDONED, "*"));
+        c.run(new UnregisterBroker(4, "client"));
+        assertThat(c.image.broker(4)).isNull();
+        assertThat(c.image.configs(ConfigResource.broker(4))).isEmpty();
+    }
+
+    @Test
+    void settingsTooLargeForOneEntryGoBeforeTheRegistration() {
+        c.start(4);
+        for (String key : List.of("a", "b")) {
+            c.force(new ConfigSet(ConfigResource.broker(4), key.repeat(EntryBound.USUAL.bytes()), ""));
+        }
+        assertThat(c.decide(new UnregisterBroker(4, "client"))).satisfies(first -> {
+            assertThat(first.records()).singleElement().isInstanceOf(ConfigSet.class);
+            assertThat(((QuorumReply.Refused) first.reply()).error()).isEqualTo(ErrorCode.UNFINISHED);
+        });
+    }
+
+    /** It may return with its logs, and would then delete records by the cluster's default. */
+    @Test
+    void unregisteredBrokerWithReplicasKeepsItsSettings() {
+        c.force(new ConfigSet(ConfigResource.broker(1), "log.retention.ms", "-1"));
+        c.run(new UnregisterBroker(1, "client"));
+        assertThat(c.image.configs(ConfigResource.broker(1))).containsOnlyKeys("log.retention.ms");
     }
 
     /** A member of the ELR cannot be elected while it is fenced (R7.30). */

@@ -28,6 +28,8 @@ public final class Departures {
                 left(registered.brokerId(), Departure.How.STARTED, entry);
             } else if (record instanceof MetadataRecord.BrokerUnfenced unfenced) {
                 last.remove(unfenced.brokerId());
+            } else if (record instanceof MetadataRecord.BrokerUnregistered gone) {
+                last.remove(gone.brokerId());
             }
         }
     }

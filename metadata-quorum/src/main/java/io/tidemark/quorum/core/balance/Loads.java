@@ -126,6 +126,7 @@ final class Loads {
     void forgetAllBut(ClusterImage image) {
         partitions.keySet().removeIf(id -> image.partition(id) == null);
         brokers.keySet().removeIf(id -> image.broker(id) == null);
+        unfinished.keySet().removeIf(id -> image.broker(id) == null);
     }
 
     /** Null unless this incarnation has reported lately. */

@@ -2,6 +2,8 @@ package io.tidemark.quorum.core.balance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.model.MonoTime;
+import io.tidemark.model.Reachable;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.WallTime;
 import io.tidemark.model.metadata.BalanceReport;
@@ -13,6 +15,7 @@ import io.tidemark.model.metadata.MoveReason;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.Placing;
 import io.tidemark.model.metadata.QuorumCommand;
+import io.tidemark.model.metadata.QuorumQuery;
 import io.tidemark.model.metadata.QuorumReply;
 import java.util.List;
 import java.util.Map;
@@ -420,6 +423,23 @@ class BalancerTest {
         c.unlisted = filesGo ? 0 : c.unlisted;
         c.minutes(2);
         assertThat(c.image.undo().deletions()).hasSize(filesGo ? 1 : 0);
+    }
+
+    @Test
+    void halfAReportGoesWithItsBroker() {
+        brokers("aaaa");
+        c.topic("t", 1, GIB, 1, 2, 3);
+        QuorumQuery.ReplicaLoad row = new QuorumQuery.ReplicaLoad(first().id(), 4711, 0, 0);
+        QuorumQuery.DiskLoad disk = new QuorumQuery.DiskLoad(GIB, GIB, false);
+        c.balancer.reported(
+                c.image,
+                new QuorumQuery.Load(1, c.image.broker(1).epoch(), disk, 0, false, 0, 2, List.of(row)),
+                new MonoTime(c.nowMs));
+        assertThat(Reachable.from(c.balancer)).contains(row);
+        c.lose(1);
+        c.run(new QuorumCommand.UnregisterBroker(1, ""));
+        c.minutes(1);
+        assertThat(Reachable.from(c.balancer)).doesNotContain(row);
     }
 
     @Test
