@@ -7,6 +7,7 @@ import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.MirrorProgress;
 import io.tidemark.model.metadata.MirrorStatus;
+import io.tidemark.model.metadata.Mirrors;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.TopicState;
 import java.util.ArrayList;
@@ -50,7 +51,7 @@ final class OffsetCopier {
 
     /** Returns a sentence for each reason why a group may lack its offsets. */
     List<String> commit(Round round, Reading reading, Map<PartitionId, MirrorProgress> progress) {
-        refreshIfDue(round.local().now(), reading);
+        refreshIfDue(round, reading);
         List<String> missing = new ArrayList<>(reading.groups().problems());
         List<GroupCommit> commits = new ArrayList<>();
         for (SourceCluster.Group group : reading.groups().groups()) {
@@ -81,7 +82,8 @@ final class OffsetCopier {
         return missing;
     }
 
-    private void refreshIfDue(MonoTime now, Reading reading) {
+    private void refreshIfDue(Round round, Reading reading) {
+        MonoTime now = round.local().now();
         boolean daily = refreshed == null || now.since(refreshed) >= REFRESH_MS;
         if (daily) {
             refreshed = now;
@@ -90,6 +92,8 @@ final class OffsetCopier {
                     .retainAll(reading.groups().groups().stream()
                             .map(SourceCluster.Group::id)
                             .collect(Collectors.toSet()));
+            Mirrors mirrors = round.local().image().mirrors();
+            positions.values().forEach(group -> group.keySet().removeIf(id -> mirrors.topic(id.topicId()) == null));
         }
         if (daily || !token.equals(reading.token())) {
             token = reading.token();

@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
@@ -68,6 +69,13 @@ final class SourceSession {
             members.remove(partition.id);
             changed.remove(partition.id);
             leaving.put(partition.id, partition.name.topic());
+            // The search waits until half of the names are unused, because partitions leave at every pause.
+            if (topicIds.size() > 2 * members.size()) {
+                topicIds.keySet()
+                        .retainAll(members.values().stream()
+                                .map(one -> one.partition().name.topic())
+                                .collect(Collectors.toSet()));
+            }
         }
     }
 

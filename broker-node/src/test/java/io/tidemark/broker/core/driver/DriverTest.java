@@ -3,6 +3,7 @@ package io.tidemark.broker.core.driver;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.model.EpochAndOffset;
+import io.tidemark.model.Reachable;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.Acl;
 import io.tidemark.model.metadata.ConfigResource;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -412,5 +414,17 @@ class DriverTest {
     void switchThatNobodyEndsIsReported() {
         order(new MirrorOrder.BeginSwitch("old", version(), "fence"));
         assertThat(round().obstacles()).singleElement().asString().contains("may refuse writes");
+    }
+
+    @Test
+    void droppedTopicIsForgotten() {
+        copied(5);
+        source.ends("in", 200);
+        roundAfter(TIMES.caughtUpMs());
+        TopicId dropped = copy.image().topic("in").id();
+        assertThat(Reachable.from(driver, source, copy)).contains(dropped);
+        order(new MirrorOrder.Drop("old", version(), List.of("in")));
+        roundAfter(TimeUnit.DAYS.toMillis(1));
+        assertThat(Reachable.from(driver, source, copy)).doesNotContain(dropped);
     }
 }

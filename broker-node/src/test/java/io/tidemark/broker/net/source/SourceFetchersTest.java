@@ -2,7 +2,9 @@ package io.tidemark.broker.net.source;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Iterables;
 import io.tidemark.broker.core.mirror.CopyLimits;
+import io.tidemark.broker.core.mirror.SourceQuestion;
 import io.tidemark.broker.core.replica.ReplicaEvent;
 import io.tidemark.broker.core.replica.ReplicaSettings;
 import io.tidemark.broker.partition.NoFetchers;
@@ -21,6 +23,7 @@ import io.tidemark.broker.storage.log.SimDisk;
 import io.tidemark.broker.storage.log.TopicSettings;
 import io.tidemark.model.MonoTime;
 import io.tidemark.model.PartitionId;
+import io.tidemark.model.Reachable;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ConfigResource;
@@ -145,6 +148,18 @@ class SourceFetchersTest {
                 .allMatch(fetch -> fetch.data().topics().isEmpty());
         source.open.forEach(link -> link.offset = -1);
         copiesNewRecordsWithin(600);
+    }
+
+    @Test
+    void sessionForgetsATopicThatHasLeft() {
+        copiesNewRecordsWithin(200);
+        SourcePartition partition =
+                Iterables.getOnlyElement(Iterables.filter(Reachable.from(loop), SourcePartition.class));
+        SourceSession session = new SourceSession();
+        session.ask(partition, new SourceQuestion.Records(0, -1));
+        session.leave(partition);
+        session.request(1);
+        assertThat(Reachable.from(session)).doesNotContain(ScriptedSource.TOPIC);
     }
 
     /** kafka 23091: a re-created source topic was appended to the old copy. Fetch 12 gets no error here. */
