@@ -38,6 +38,9 @@ final class DirectoryStore implements Store {
     /** The JDK copies a heap buffer through native memory of the same size, and keeps that for the thread. */
     private static final int CHUNK_BYTES = 1 << 20;
 
+    /** A put begins again if a deletion, perhaps in another process, removes its folder before it has a file there. */
+    private static final int PUT_ATTEMPTS = 100;
+
     private final Path root;
 
     private DirectoryStore(Path root) {
@@ -71,19 +74,27 @@ final class DirectoryStore implements Store {
 
     @Override
     public void put(String name, ByteBuffer content) throws StoreException {
-        try {
-            Path file = resolve(Names.file(name), true);
-            Path unfinished = file.resolveSibling(UNFINISHED + UUID.randomUUID());
+        for (int attempt = 1; ; attempt++) {
             try {
-                write(unfinished, content.slice());
-                Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
-            } finally {
-                Files.deleteIfExists(unfinished);
+                replace(resolve(Names.file(name), true), content.slice());
+                return;
+            } catch (IOException e) {
+                if (!(e instanceof NoSuchFileException) || attempt == PUT_ATTEMPTS) {
+                    throw failure("write", name, e);
+                }
             }
-            sync(file.getParent());
-        } catch (IOException e) {
-            throw failure("write", name, e);
         }
+    }
+
+    private void replace(Path file, ByteBuffer content) throws IOException {
+        Path unfinished = file.resolveSibling(UNFINISHED + UUID.randomUUID());
+        try {
+            write(unfinished, content);
+            Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
+        } finally {
+            Files.deleteIfExists(unfinished);
+        }
+        syncFolderOf(file);
     }
 
     private static void write(Path file, ByteBuffer content) throws IOException {
@@ -198,10 +209,35 @@ final class DirectoryStore implements Store {
         try {
             Path file = resolve(name, false);
             if (Files.deleteIfExists(file)) {
-                sync(file.getParent());
+                syncFolderOf(file);
+                removeEmptyFolders(file.getParent());
             }
         } catch (IOException e) {
             throw failure("delete", name, e);
+        }
+    }
+
+    /** Spares the folders at the top, which are few. The system refuses to remove one in which a put has begun. */
+    private void removeEmptyFolders(Path deepest) {
+        try {
+            for (Path folder = deepest; folder.getNameCount() > root.getNameCount() + 1; folder = folder.getParent()) {
+                Files.deleteIfExists(folder);
+            }
+        } catch (IOException e) {
+            // The folder has other files, or is a mount point.
+        }
+    }
+
+    /** If another deletion has removed the folder meanwhile, this makes that removal durable instead. */
+    private void syncFolderOf(Path path) throws IOException {
+        Path folder = path.getParent();
+        try {
+            sync(folder);
+        } catch (NoSuchFileException e) {
+            if (folder.equals(root)) {
+                throw e;
+            }
+            syncFolderOf(folder);
         }
     }
 

@@ -8,6 +8,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -93,5 +98,40 @@ class DirectoryStoreTest extends StoreContract {
         assertThat(store.list("")).containsExactly(new Entry("a/1", 1));
         store.discardUnfinished();
         assertThat(root.resolve("a").toFile().list()).containsExactlyInAnyOrder("1", "my notes");
+    }
+
+    /** The tier has a folder for each partition, and topics come and go. */
+    @Test
+    void foldersGoWithTheirLastFile() throws Exception {
+        store.put("cluster/topic/0/a", bytes("x"));
+        store.put("cluster/topic/1/a", bytes("x"));
+        store.delete("cluster/topic/0/a");
+        assertThat(root.resolve("cluster/topic").toFile().list()).containsExactly("1");
+        store.delete("cluster/topic/1/a");
+        assertThat(root.resolve("cluster")).isEmptyDirectory();
+    }
+
+    @Test
+    void callsOutlastTheRemovalOfTheirFolder() throws Exception {
+        ExecutorService threads = Executors.newCachedThreadPool();
+        List<Callable<Void>> writers = Stream.of("0/a", "0/b", "1/a")
+                .map(file -> (Callable<Void>) () -> {
+                    String name = "cluster/topic/" + file;
+                    for (int i = 0; i < 100; i++) {
+                        store.put(name, bytes("x"));
+                        assertThat(store.list("cluster/")).contains(new Entry(name, 1));
+                        store.delete(name);
+                    }
+                    return null;
+                })
+                .toList();
+        try {
+            for (Future<Void> writer : threads.invokeAll(writers)) {
+                writer.get();
+            }
+        } finally {
+            threads.shutdown();
+        }
+        assertThat(root.resolve("cluster")).isEmptyDirectory();
     }
 }

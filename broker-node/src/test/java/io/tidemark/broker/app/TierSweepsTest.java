@@ -13,7 +13,9 @@ import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.Deletion;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.QuorumCommand;
+import io.tidemark.store.Store;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -142,11 +144,11 @@ class TierSweepsTest {
         Files.createFile(Files.createDirectories(unknown).resolve("file"));
         order(new QuorumCommand.PurgeTopics(List.of(delete(log)), "", "test"));
         eventually(() -> assertThat(log.files()).isEmpty());
-        Files.createFile(log.path(RemoteName.object(99, 1)));
+        Store.open(cluster.store().toString()).put(log.folder().path(RemoteName.object(99, 1)), ByteBuffer.allocate(0));
         assertThat(cluster.brokers().image().tier().erased())
                 .containsKey(log.id().topicId());
         eventually(() -> assertThat(cluster.brokers().image().tier().erased()).isEmpty());
-        assertThat(log.files()).isEmpty();
+        assertThat(cluster.store().resolve(log.folder().path()).getParent()).doesNotExist();
         assertThat(unknown).isNotEmptyDirectory();
     }
 
