@@ -60,10 +60,12 @@ public final class RocksDbIndex implements OffsetIndex {
     /** All databases of the process share it. */
     private static final Cache BLOCKS = new LRUCache(CACHE_BYTES);
 
+    // These are shared too, so that an index that fails to open holds no native memory.
+    private static final WriteOptions WITHOUT_WAL = new WriteOptions().setDisableWAL(true);
+    private static final FlushOptions WAITING = new FlushOptions().setWaitForFlush(true);
+
     private final Disk disk;
     private final Path directory;
-    private final WriteOptions writeOptions = new WriteOptions().setDisableWAL(true);
-    private final FlushOptions flushOptions = new FlushOptions().setWaitForFlush(true);
     /** Read lock: using the database. Write lock: replacing or closing it. */
     private final ReadWriteLock use = new ReentrantReadWriteLock();
 
@@ -126,8 +128,8 @@ public final class RocksDbIndex implements OffsetIndex {
             db = RocksDB.open(options, directory.toString());
             byte[] format = db.get(FORMAT_KEY);
             if (blank) {
-                db.put(writeOptions, FORMAT_KEY, FORMAT);
-                db.flush(flushOptions);
+                db.put(WITHOUT_WAL, FORMAT_KEY, FORMAT);
+                db.flush(WAITING);
             } else if (!Arrays.equals(format, FORMAT)) {
                 throw new RocksDBException(format == null ? "it has no format" : "it has an unknown format");
             }
@@ -473,7 +475,7 @@ public final class RocksDbIndex implements OffsetIndex {
     @Override
     public void flush() throws IOException {
         with(database -> {
-            database.flush(flushOptions);
+            database.flush(WAITING);
             return null;
         });
     }
@@ -482,11 +484,7 @@ public final class RocksDbIndex implements OffsetIndex {
     public void close() {
         use.writeLock().lock();
         try {
-            if (db != null) {
-                closeDatabase();
-                writeOptions.close();
-                flushOptions.close();
-            }
+            closeDatabase();
         } finally {
             use.writeLock().unlock();
         }
@@ -501,7 +499,7 @@ public final class RocksDbIndex implements OffsetIndex {
             try (WriteBatch batch = new WriteBatch()) {
                 changes.addTo(batch);
                 if (batch.count() > 0) {
-                    database.write(writeOptions, batch);
+                    database.write(WITHOUT_WAL, batch);
                 }
             }
             return null;
