@@ -53,8 +53,10 @@ public final class BlockReader implements Archive.Reader {
                 ahead = ByteBuffer.allocate(0);
             }
             Block block = read();
-            if (block.end() > from) {
-                return trimmed(block);
+            Block wanted = block.end() > from ? trimmed(block) : null;
+            done += block.size();
+            if (wanted != null) {
+                return wanted;
             }
         }
     }
@@ -70,10 +72,12 @@ public final class BlockReader implements Archive.Reader {
         if (!block.partition().equals(partition) || block.first() != offset) {
             throw damaged("a block has other records than the catalog says");
         }
+        if (!BatchHeader.cover(block.batches(), block.first(), block.end())) {
+            throw damaged("a block has other batches than its header says");
+        }
         ahead = ByteBuffer.allocate(ahead.limit() - size)
                 .put(ahead.position(size))
                 .flip();
-        done += size;
         offset = block.end();
         return block;
     }
@@ -101,17 +105,11 @@ public final class BlockReader implements Archive.Reader {
         int at = 0;
         while (at < batches.limit()) {
             BatchHeader header = BatchHeader.read(batches, at);
-            if (!header.isPlausible() || header.sizeInBytes() > batches.limit() - at) {
-                throw damaged("a batch has a wrong header");
-            }
             ByteBuffer batch = batches.slice(at, header.sizeInBytes());
             if (header.nextOffset() <= from) {
                 first = header.nextOffset();
             } else if (header.baseOffset() < piece.end()) {
-                kept.add(
-                        header.nextOffset() <= piece.end()
-                                ? batch
-                                : BatchBuilder.part(batch, header.baseOffset(), piece.end()));
+                kept.add(header.nextOffset() <= piece.end() ? batch : cut(batch, header));
             }
             at += header.sizeInBytes();
         }
@@ -119,6 +117,15 @@ public final class BlockReader implements Archive.Reader {
                 kept.stream().mapToInt(ByteBuffer::remaining).sum());
         kept.forEach(joined::put);
         return new Block(partition, first, Math.min(block.end(), piece.end()), block.maxTimestamp(), joined.flip());
+    }
+
+    /** Returns a batch up to the end of the piece. Each codec has its own exceptions for malformed records. */
+    private ByteBuffer cut(ByteBuffer batch, BatchHeader header) throws BackupException {
+        try {
+            return BatchBuilder.part(batch, header.baseOffset(), piece.end());
+        } catch (IOException | RuntimeException e) {
+            throw damaged("the records of a batch cannot be read (" + e + ")");
+        }
     }
 
     private BackupException damaged(String reason) {

@@ -49,6 +49,7 @@ final class CatalogFile {
     private static final long MAX_JSON_BYTES = 1L << 30;
     private static final ObjectMapper JSON = JsonMapper.builder()
             .withConfigOverride(List.class, lists -> lists.setSetterInfo(JsonSetter.Value.forContentNulls(Nulls.FAIL)))
+            .withConfigOverride(Map.class, maps -> maps.setSetterInfo(JsonSetter.Value.forContentNulls(Nulls.FAIL)))
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             .enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)
             .build();
@@ -135,9 +136,7 @@ final class CatalogFile {
                         && head.parent().compareTo(id) < 0,
                 "it holds another catalog than its name says");
         require(head.packs().keySet().stream().allMatch(run -> run.matches(Listing.RUN)), "it names an illegal file");
-        require(
-                head.packs().values().stream().allMatch(numbers -> numbers != null && !numbers.contains(null)),
-                "a pack has no number");
+        require(head.packs().values().stream().allMatch(numbers -> !numbers.contains(null)), "a pack has no number");
         return head;
     }
 
@@ -145,9 +144,9 @@ final class CatalogFile {
     Contents contents(Map<PartitionId, Pieces> pieces) throws IOException {
         Contents contents = unpacked(CONTENTS, Contents.class);
         try {
-            contents.topics().forEach(topic -> TopicId.parse(topic.id()));
+            contents.check();
         } catch (IllegalArgumentException e) {
-            throw damaged("a topic has an illegal id");
+            throw damaged("its contents are impossible (" + e.getMessage() + ")");
         }
         for (Map.Entry<PartitionId, Contents.Log> entry : contents.logs().entrySet()) {
             Contents.Log log = entry.getValue();
@@ -177,7 +176,10 @@ final class CatalogFile {
                 rows.get(own.encoded);
                 for (Piece piece : own) {
                     require(
-                            piece.pack() >= firstPack && piece.position() >= 0 && piece.end() > offset,
+                            piece.pack() >= firstPack
+                                    && piece.position() >= 0
+                                    && piece.length() > 0
+                                    && piece.end() > offset,
                             "a piece is impossible");
                     offset = piece.end();
                 }

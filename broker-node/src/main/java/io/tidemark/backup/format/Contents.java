@@ -1,5 +1,9 @@
 package io.tidemark.backup.format;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.AccessState;
@@ -11,9 +15,11 @@ import io.tidemark.model.metadata.ScramKeys;
 import io.tidemark.model.metadata.ScramUser;
 import java.util.Base64;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -129,7 +135,8 @@ public record Contents(
     }
 
     /** The quotas of an entity. As in Kafka's protocol, the name of a default entity is null. */
-    public record Quota(Map<String, String> entity, Map<String, Double> values) {
+    public record Quota(
+            @JsonSetter(contentNulls = Nulls.SET) Map<String, String> entity, Map<String, Double> values) {
         private static Quota of(QuotaEntity entity, Map<String, Double> values) {
             Map<String, String> names = new TreeMap<>(entity.parts());
             names.replaceAll((type, name) -> name.equals(QuotaEntity.DEFAULT) ? null : name);
@@ -159,6 +166,25 @@ public record Contents(
                                 resource.type().name(), resource.name(), new TreeMap<>(image.configs(resource))))
                         .sorted(Comparator.comparing(Settings::type).thenComparing(Settings::name))
                         .toList());
+    }
+
+    /** Throws IllegalArgumentException if a value would fail a restore, so that {@code verify} finds it before. */
+    void check() {
+        Set<TopicId> ids = new HashSet<>();
+        for (Topic topic : topics) {
+            checkArgument(ids.add(TopicId.parse(topic.id)), "two topics have the id %s", topic.id);
+            checkArgument(
+                    topic.partitions.stream().allMatch(log -> 0 <= log.start && log.start <= log.end),
+                    "a partition of %s has wrong offsets",
+                    topic.name);
+            checkArgument(
+                    topic.offsets.stream()
+                            .allMatch(one -> 0 <= one.partition && one.partition < topic.partitions.size()),
+                    "a group has an offset in a partition that %s lacks",
+                    topic.name);
+        }
+        users.forEach(User::keys);
+        settings.forEach(one -> ConfigResource.Type.valueOf(one.type));
     }
 
     /** Returns the copies of all partitions. */

@@ -21,6 +21,7 @@ import io.tidemark.broker.storage.remote.RemoteFolder;
 import io.tidemark.broker.storage.remote.RemoteObject;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
+import io.tidemark.model.metadata.BackupOrder;
 import io.tidemark.store.Store;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -101,6 +102,16 @@ public final class TierArchive implements Archive {
         PartitionId id = stored.files.folder().partition();
         NavigableMap<Long, String> unreadable = new TreeMap<>();
         List<Version> versions = stored.versions((name, damage) -> unreadable.put(name.commit(), damage));
+        for (Version version : List.copyOf(versions)) {
+            Manifest manifest = version.manifest();
+            int count = manifest.topic().partitions();
+            if (count <= id.partition() || count > BackupOrder.MAX_PARTITIONS) {
+                unreadable.put(
+                        manifest.name().commit(),
+                        manifest.name() + " says that the topic has " + count + " partitions");
+                versions.remove(version);
+            }
+        }
         if (versions.isEmpty()) {
             flaws.put(id, Iterables.getLast(unreadable.values(), "its files have no manifest") + ", so it stays empty");
             return;

@@ -4,14 +4,20 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
+import com.google.common.collect.Lists;
 import io.tidemark.backup.create.ScriptedCluster;
+import io.tidemark.backup.restore.RestoredTopic;
+import io.tidemark.backup.restore.Source;
 import io.tidemark.model.fuzz.Proportion;
+import io.tidemark.model.metadata.ConfigResource;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
@@ -20,8 +26,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Any catalog with right checksums is refused as damaged, or can be written and read again. An input has a line with the
- * JSON of the head, one with that of the contents, and then the pieces.
+ * Any catalog with right checksums is refused as damaged, or can be written and read again, verified, and made into the plan
+ * of a restore. An input has a line with the JSON of the head, one with that of the contents, and then the pieces. It stands
+ * for the second of two backups, and may build on the first.
  */
 @Tag("core")
 class CatalogFuzzTest {
@@ -29,31 +36,64 @@ class CatalogFuzzTest {
     private static final int PREFIX_BYTES = 40;
     private static final ScriptedCluster CLUSTER = new ScriptedCluster();
 
-    private static String id;
-    private static ByteBuffer sound;
+    private static Catalog first;
+    private static Catalog second;
 
     @BeforeAll
     static void backUp() throws IOException {
-        CLUSTER.topic("orders").append(2);
-        id = CLUSTER.backUp().id();
-        sound = CLUSTER.store.get(Listing.catalog(id, true));
+        ScriptedCluster.Log orders = CLUSTER.topic("orders").append(2);
+        CLUSTER.topic("empty");
+        first = CLUSTER.backups().load(CLUSTER.backUp().id());
+        orders.append(2).deleteBelow(2);
+        second = CLUSTER.backups().load(CLUSTER.backUp().id());
+    }
+
+    /** Returns the second backup with one entry of each kind. */
+    private static Catalog filled() {
+        Contents contents = new Contents(
+                second.contents().topicDefaults(),
+                Lists.transform(
+                        second.contents().topics(),
+                        topic -> new Contents.Topic(
+                                topic.name(),
+                                topic.id(),
+                                false,
+                                3,
+                                Map.of("retention.bytes", "7"),
+                                topic.partitions(),
+                                List.of(new Contents.GroupOffset("group", false, 0, 0, -1, "")))),
+                List.of(new Contents.User("ann", (byte) 1, 4096, "c2FsdA==", "b25l", "dHdv")),
+                List.of(new Contents.AclEntry((byte) 2, "orders", (byte) 3, "User:ann", "*", (byte) 3, (byte) 3)),
+                List.of(new Contents.Quota(Map.of("user", "ann"), Map.of("producer_byte_rate", 1e6))),
+                List.of(new Contents.Settings("GROUP", "group", Map.of("share.isolation.level", "read_committed"))));
+        return new Catalog(second.summary(), contents, second.pieces(), second.runs(), 0);
+    }
+
+    private static String input(ByteBuffer file) throws IOException {
+        int contentsAt = PREFIX_BYTES + file.getInt(12);
+        int piecesAt = contentsAt + file.getInt(20);
+        return String.join(
+                "\n",
+                unpacked(file, PREFIX_BYTES, contentsAt),
+                unpacked(file, contentsAt, piecesAt),
+                new String(file.array(), piecesAt, file.getInt(28), ISO_8859_1));
     }
 
     static Stream<byte[]> catalogs() throws IOException {
-        int contentsAt = PREFIX_BYTES + sound.getInt(12);
-        int piecesAt = contentsAt + sound.getInt(20);
-        String head = unpacked(PREFIX_BYTES, contentsAt);
-        String contents = unpacked(contentsAt, piecesAt);
-        String pieces = new String(sound.array(), piecesAt, sound.getInt(28), ISO_8859_1);
+        String full = input(CatalogFile.encode(filled(), null));
         return Stream.of(
-                        List.of(head, contents, pieces),
-                        List.of("null", contents, pieces),
-                        List.of(head, "null", pieces),
-                        List.of(head.replace("[1]", "[null]"), contents, pieces),
-                        List.of(head.replace("[1]", "null"), contents, pieces),
-                        List.of(head, contents.replace("\"id\":\"", "\"id\":\"?"), pieces),
-                        List.of(head, contents.replace("[{", "[null,{"), pieces))
-                .map(sections -> String.join("\n", sections).getBytes(ISO_8859_1));
+                        full,
+                        input(CatalogFile.encode(second, first)),
+                        full.replaceFirst(".*", "null"),
+                        full.replaceFirst("\n.*", "\nnull"),
+                        full.replace("[1]", "[null]"),
+                        full.replace("[1]", "null"),
+                        full.replace("\"orders\",\"id\":\"", "\"orders\",\"id\":\"?"),
+                        full.replace("[{", "[null,{"),
+                        full.replace("\"7\"", "null"),
+                        full.replace("\"1000\"", "null"),
+                        full.replace("1000000.0", "null"))
+                .map(input -> input.getBytes(ISO_8859_1));
     }
 
     @MethodSource("catalogs")
@@ -64,23 +104,55 @@ class CatalogFuzzTest {
             return;
         }
         ByteBuffer file = file(packed(sections[0]), packed(sections[1]), sections[2].getBytes(ISO_8859_1));
+        String id = second.summary().id();
+        boolean full = sections[0].contains("\"parent\":\"\"");
         Proportion.hold(input.length, BYTES_PER_BYTE, () -> {
-            CLUSTER.store.put(Listing.catalog(id, true), file);
+            CLUSTER.store.delete(Listing.catalog(id, !full));
+            CLUSTER.store.put(Listing.catalog(id, full), file);
             Catalog catalog;
             try {
                 catalog = CLUSTER.backups().load(id);
             } catch (BackupException refused) {
                 return;
             }
+            assertThat(CLUSTER.damaged()).isSubsetOf(id);
+            planRestores(catalog);
             CLUSTER.backups().write(catalog, null);
-            assertThat(CLUSTER.backups().load(id).contents().logs())
-                    .isEqualTo(catalog.contents().logs());
+            Catalog again = CLUSTER.backups().load(id);
+            assertThat(again.summary()).isEqualTo(catalog.summary());
+            assertThat(again.contents()).isEqualTo(catalog.contents());
+            catalog.pieces()
+                    .forEach((partition, pieces) ->
+                            assertThat(again.piecesOf(partition)).containsExactlyElementsOf(pieces));
         });
+    }
+
+    /** Uses the catalog as {@code backup restore} does before it asks the cluster. */
+    private static void planRestores(Catalog catalog) throws IOException {
+        Contents contents = catalog.contents();
+        contents.users().forEach(Contents.User::keys);
+        contents.settings().forEach(settings -> ConfigResource.Type.valueOf(settings.type()));
+        assertThat(contents.topicDefaults()).doesNotContainValue(null);
+        List<Source> sources = new ArrayList<>(Source.of(catalog, name -> true));
+        try {
+            CLUSTER.backups().requireFiles(List.of(catalog), contents.logs().keySet());
+            sources.addAll(Source.at(0, CLUSTER.backups(), first, catalog, name -> true, warning -> {}));
+            sources.addAll(Source.at(0, CLUSTER.backups(), catalog, second, name -> true, warning -> {}));
+        } catch (BackupException refused) {
+            // The topics of the catalog alone remain to be checked.
+        }
+        for (Source source : sources) {
+            Contents.Topic topic = source.topic();
+            RestoredTopic restored =
+                    new RestoredTopic(source, source.copy(topic.name(), 1, topic.settings()), topic.offsets());
+            assertThat(restored.localBytes()).isNotNegative();
+            assertThat(topic.partitions()).allMatch(log -> 0 <= log.start() && log.start() <= log.end());
+        }
     }
 
     private static ByteBuffer file(byte[] head, byte[] contents, byte[] pieces) {
         ByteBuffer file = ByteBuffer.allocate(PREFIX_BYTES + head.length + contents.length + pieces.length);
-        file.put(sound.slice(0, 12));
+        file.put("TMBACKUP".getBytes(ISO_8859_1)).putInt(1);
         for (byte[] section : List.of(head, contents, pieces)) {
             file.putInt(section.length).putInt(Block.checksum(ByteBuffer.wrap(section)));
         }
@@ -88,9 +160,9 @@ class CatalogFuzzTest {
         return file.put(head).put(contents).put(pieces).flip();
     }
 
-    private static String unpacked(int from, int to) throws IOException {
+    private static String unpacked(ByteBuffer file, int from, int to) throws IOException {
         return new String(
-                new GZIPInputStream(new ByteArrayInputStream(sound.array(), from, to - from)).readAllBytes(),
+                new GZIPInputStream(new ByteArrayInputStream(file.array(), from, to - from)).readAllBytes(),
                 ISO_8859_1);
     }
 

@@ -34,9 +34,6 @@ final class BackupDecisions {
     /** Leaves half of the leader epochs to the copy. */
     static final int MAX_SOURCE_EPOCH = Integer.MAX_VALUE / 2;
 
-    /** Keeps a wrong number from filling the heap of every node, entry after entry. */
-    static final int MAX_PARTITIONS = 200_000;
-
     /** This much text takes the {@link #room} of one partition, because an entry is limited in bytes too (R7.98). */
     private static final int CHARACTERS_PER_PARTITION = 100;
 
@@ -174,9 +171,9 @@ final class BackupDecisions {
                         + " needs a partition, a replica, and a leader epoch of at most " + MAX_SOURCE_EPOCH);
             }
         }
-        return partitions <= MAX_PARTITIONS
+        return partitions <= BackupOrder.MAX_PARTITIONS
                 ? null
-                : invalid("one order restores at most " + MAX_PARTITIONS + " partitions");
+                : invalid("one order restores at most " + BackupOrder.MAX_PARTITIONS + " partitions");
     }
 
     /** Returns null if this restore has created the hidden topic, and can go on with it. */

@@ -5,6 +5,7 @@ import static io.tidemark.quorum.core.MirrorChange.require;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.AccessState;
 import io.tidemark.model.metadata.Acl;
+import io.tidemark.model.metadata.BackupOrder;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ConfigResource;
 import io.tidemark.model.metadata.CopyState;
@@ -81,9 +82,9 @@ final class MirrorFollowing {
     private void follow(SourceTopic source, TopicState copy, int epoch) {
         TopicId sourceId = MirrorChange.id(source.id());
         require(
-                source.partitions() > 0 && source.partitions() <= BackupDecisions.MAX_PARTITIONS,
+                source.partitions() > 0 && source.partitions() <= BackupOrder.MAX_PARTITIONS,
                 "a copy has 1 to %s partitions",
-                BackupDecisions.MAX_PARTITIONS);
+                BackupOrder.MAX_PARTITIONS);
         if (copy == null) {
             if (mirror.copiesSettings()) {
                 create(source, sourceId, epoch);

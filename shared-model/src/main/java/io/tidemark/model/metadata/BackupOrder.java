@@ -15,6 +15,9 @@ public sealed interface BackupOrder {
     /** The most characters in the JSON of one order. */
     int MAX_LENGTH = 1 << 20;
 
+    /** The most partitions in one order. It keeps a wrong number from filling the heap of every node, entry after entry. */
+    int MAX_PARTITIONS = 200_000;
+
     /** How long retention rests after {@link Name}. A replaced topic without an undo retention stays as long. */
     long REST_MS = 24 * 60 * 60 * 1000L;
 

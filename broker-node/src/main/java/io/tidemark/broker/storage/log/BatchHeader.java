@@ -112,6 +112,24 @@ public record BatchHeader(
         return whole ? header.sizeInBytes() : -1;
     }
 
+    /**
+     * True if the remaining bytes are whole batches with exactly the offsets from {@code first} to {@code end}, exclusive.
+     * Reads only their headers.
+     */
+    public static boolean cover(ByteBuffer batches, long first, long end) {
+        long next = first;
+        int at = batches.position();
+        while (batches.limit() - at >= SIZE) {
+            BatchHeader header = read(batches, at);
+            if (!header.isPlausible() || header.baseOffset != next || header.sizeInBytes > batches.limit() - at) {
+                return false;
+            }
+            next = header.nextOffset();
+            at += header.sizeInBytes;
+        }
+        return at == batches.limit() && next == end && first < end;
+    }
+
     private static int checksum(ByteBuffer buffer, int at, int sizeInBytes) {
         CRC32C crc = new CRC32C();
         crc.update(buffer.duplicate().limit(at + sizeInBytes).position(at + CHECKED_FROM));

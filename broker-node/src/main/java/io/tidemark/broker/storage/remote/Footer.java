@@ -1,6 +1,7 @@
 package io.tidemark.broker.storage.remote;
 
 import io.tidemark.broker.storage.io.AbortedTransaction;
+import io.tidemark.broker.storage.log.BatchHeader;
 import io.tidemark.model.Check;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -21,9 +22,16 @@ public record Footer(List<Block> blocks, List<AbortedTransaction> aborted) {
         /** Throws unless the remaining bytes of the buffer are this block. The buffer's position stays. */
         public void check(RemoteName object, ByteBuffer content) throws DamagedFileException {
             if (content.remaining() != bytes || checksum(content) != crc) {
-                throw new DamagedFileException(
-                        object, "the block with the offsets " + first + " to " + (end - 1) + " has a wrong checksum");
+                throw damaged(object, "has a wrong checksum");
             }
+            if (!BatchHeader.cover(content, first, end)) {
+                throw damaged(object, "has other batches than the footer says");
+            }
+        }
+
+        private DamagedFileException damaged(RemoteName object, String problem) {
+            return new DamagedFileException(
+                    object, "the block with the offsets " + first + " to " + (end - 1) + " " + problem);
         }
 
         static int checksum(ByteBuffer content) {

@@ -23,7 +23,7 @@ public final class Batches {
                 .buffer();
     }
 
-    static ByteBuffer compressed(long base, int epoch, int count, long timestamp) {
+    public static ByteBuffer compressed(long base, int epoch, int count, long timestamp) {
         return MemoryRecords.withRecords(base, Compression.gzip().build(), epoch, records(base, count, timestamp))
                 .buffer();
     }
@@ -50,7 +50,7 @@ public final class Batches {
                 .buffer();
     }
 
-    static ByteBuffer together(ByteBuffer... batches) {
+    public static ByteBuffer together(ByteBuffer... batches) {
         int size = 0;
         for (ByteBuffer batch : batches) {
             size += batch.remaining();
