@@ -50,6 +50,17 @@ class EachKindOfSeedTest {
         }
     }
 
+    /** This seed moves in from Kafka. {@link EverythingSeedsTest} runs more. */
+    @Test
+    void allFeaturesTogetherKeepTheirPromises() {
+        try (ErrorLog errors = new ErrorLog()) {
+            Simulation simulation = errors.watch(Mix.EVERYTHING_FROM + 2);
+            assertThat(simulation.run(0).breach()).isNull();
+            assertThat(simulation.tier().seen).contains("upload", "mirrored topic tiered");
+            assertThat(simulation.backups().seen).contains("create done");
+        }
+    }
+
     /** The first seed moves in from Kafka, and the second has twins. {@link MirrorSeedsTest} runs more. */
     @ParameterizedTest
     @ValueSource(longs = {Mix.MIRRORS_FROM + 2, Mix.MIRRORS_FROM + 13})

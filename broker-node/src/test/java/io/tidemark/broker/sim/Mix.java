@@ -34,21 +34,36 @@ record Mix(boolean slow, boolean transactions, boolean compacted, boolean snapsh
     /** From this seed on, a cluster of these ranges has a cold tier ({@link TierWork}); some have backups or mirrors too. */
     static final long TIER_FROM = 14_000_000_000L;
 
+    /**
+     * From this seed on, every cluster has transactions, the balancer, undo, several disks, backups and a cold tier. Two of
+     * three have a mirror too; the third keeps the faster clients and the jumping clocks that mirrors exclude.
+     */
+    static final long EVERYTHING_FROM = 15_000_000_000L;
+
     /** The seeds with backups or mirrors take turns in these ranges. Only those with a caretaker restore topics. */
     private static final List<Long> UNDER_BACKUPS =
             List.of(TENDED_FROM, DISKS_FROM, FIRST_SEED, TENDED_FROM, FILLING_FROM, SETTLED_FROM, TENDED_FROM);
 
     /** Returns the seed itself or, for one with backups or mirrors, the first seed of the range whose features it draws. */
     static long range(long seed) {
+        if (seed >= EVERYTHING_FROM) {
+            return seed % 4 < 2 ? DISKS_FROM : FILLING_FROM;
+        }
         return seed < BACKUPS_FROM ? seed : UNDER_BACKUPS.get((int) ((seed - BACKUPS_FROM) % UNDER_BACKUPS.size()));
     }
 
     /** The divisors here and below have no common factor with each other, or with the number of ranges. */
     static boolean hasMirrors(long seed) {
+        if (seed >= EVERYTHING_FROM) {
+            return seed % 3 != 0;
+        }
         return seed >= MIRRORS_FROM && (seed < TIER_FROM || seed % 9 == 0);
     }
 
     static boolean hasBackups(long seed) {
+        if (seed >= EVERYTHING_FROM) {
+            return true;
+        }
         return hasMirrors(seed) ? seed % 11 == 0 : seed >= BACKUPS_FROM && (seed < TIER_FROM || seed % 5 == 0);
     }
 
@@ -58,6 +73,9 @@ record Mix(boolean slow, boolean transactions, boolean compacted, boolean snapsh
             return null;
         }
         Chance chance = new Chance(seed * 0xD1B54A32D192ED03L).fork();
+        if (seed >= EVERYTHING_FROM) {
+            return new Mix(chance.oneIn(4), true, chance.oneIn(2), false, false);
+        }
         if (range(seed) >= TENDED_FROM) {
             return seed < DISKS_FROM && chance.oneIn(8)
                     ? new Mix(false, false, true, false, true)

@@ -1,0 +1,49 @@
+package io.tidemark.broker.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Set;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Runs enough seeds with all features for these to meet; scripts/dev/sim.sh runs more of them. */
+@Tag("long")
+@Tag("simulation")
+class EverythingSeedsTest {
+    private static final int SEEDS = 60;
+
+    @Test
+    void allFeaturesTogetherKeepTheirPromises() {
+        Set<String> seen = new TreeSet<>();
+        try (ErrorLog errors = new ErrorLog()) {
+            for (long seed = Mix.EVERYTHING_FROM; seed < Mix.EVERYTHING_FROM + SEEDS; seed++) {
+                Simulation simulation = errors.watch(seed);
+                assertThat(simulation.run(0).breach())
+                        .as("scripts/dev/sim.sh --seed %d", seed)
+                        .isNull();
+                seen.addAll(simulation.tier().seen);
+                seen.addAll(simulation.backups().seen);
+                if (simulation.mirrors() != null) {
+                    seen.addAll(simulation.mirrors().seen);
+                }
+            }
+        }
+        assertThat(seen)
+                .contains("restored topic tiered", "mirrored topic tiered", "objects compacted", "erased topic emptied")
+                .contains("switched from Kafka", "switched from a twin", "topic named", "follower starts over");
+    }
+
+    /** The first seed has no mirror, the second has twins, and the third moves in from Kafka. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2})
+    void aSeedHappensTheSameWayTwice(int number) {
+        try (ErrorLog errors = new ErrorLog()) {
+            long first = errors.watch(Mix.EVERYTHING_FROM + number).run(0).digest();
+            assertThat(errors.watch(Mix.EVERYTHING_FROM + number).run(0).digest())
+                    .isEqualTo(first);
+        }
+    }
+}
