@@ -235,16 +235,17 @@ public final class FetchSession {
      */
     public List<Partition> update(List<Row> rows, List<Name> forgotten, List<Partition> dropped) {
         List<Partition> added = new ArrayList<>();
-        boolean opening = partitions.isEmpty();
+        boolean adding = partitions.isEmpty();
         for (Row row : rows) {
-            // A search among names that collide is slow, so the rows that open a session take only one (X22).
-            Partition known = opening ? null : partitions.get(row.name());
+            // A search among names that collide is slow, so a run of new rows takes only one for each (X22).
+            Partition known = adding ? null : partitions.get(row.name());
             Partition fresh = null;
             if (known == null) {
                 fresh = new Partition(row.name(), row.want());
                 known = partitions.putIfAbsent(row.name(), fresh);
             }
-            if (known == null) {
+            adding = known == null;
+            if (adding) {
                 known = fresh;
                 added.add(known);
                 mostRows = Math.max(mostRows, partitions.size());
