@@ -25,16 +25,22 @@ public final class ProducerStates {
 
     private final Map<Long, ProducerState> byId;
     private final UnstableTransactions unstable;
+    private final StrandedBatches stranded;
     /** The offset of the newest marker that has aborted a transaction; -1 if there is none. */
     private long newestAborted;
 
     public ProducerStates() {
-        this(new HashMap<>(), new UnstableTransactions(), -1);
+        this(new HashMap<>(), new UnstableTransactions(), new StrandedBatches(), -1);
     }
 
-    private ProducerStates(Map<Long, ProducerState> byId, UnstableTransactions unstable, long newestAborted) {
+    private ProducerStates(
+            Map<Long, ProducerState> byId,
+            UnstableTransactions unstable,
+            StrandedBatches stranded,
+            long newestAborted) {
         this.byId = byId;
         this.unstable = unstable;
+        this.stranded = stranded;
         this.newestAborted = newestAborted;
     }
 
@@ -84,6 +90,10 @@ public final class ProducerStates {
         }
         ProducerVerdict verdict =
                 check(state, id, header.producerEpoch(), header.baseSequence(), header.lastSequence());
+        if (verdict instanceof ProducerVerdict.OutOfOrderSequence && header.producerEpoch() == state.epoch()) {
+            ProducerVerdict.Duplicate old = repeated(stranded.of(id), header.baseSequence(), header.lastSequence());
+            verdict = old != null && old.lastOffset() >= copiedEnd ? old : verdict;
+        }
         if (verdict instanceof ProducerVerdict.Accept accept
                 && !accept.producerKnown()
                 && header.baseSequence() > 0
@@ -118,16 +128,26 @@ public final class ProducerStates {
                     ? new ProducerVerdict.Accept(true)
                     : new ProducerVerdict.OutOfOrderSequence(producerId, 0, firstSequence);
         }
-        for (ProducerState.Batch batch : state.batches()) {
-            if (batch.firstSequence() == firstSequence && batch.lastSequence() == lastSequence) {
-                return new ProducerVerdict.Duplicate(batch.firstOffset(), batch.lastOffset(), batch.timestamp());
-            }
+        ProducerVerdict.Duplicate duplicate = repeated(state.batches(), firstSequence, lastSequence);
+        if (duplicate != null) {
+            return duplicate;
         }
         // An epoch without data, opened by a marker, starts at sequence 0, which is also -1 plus one.
         int expected = state.batches().isEmpty() ? 0 : plus(state.lastSequence(), 1);
         return firstSequence == expected
                 ? new ProducerVerdict.Accept(true)
                 : new ProducerVerdict.OutOfOrderSequence(producerId, expected, firstSequence);
+    }
+
+    /** Returns null unless one of the batches has exactly these sequence numbers. */
+    private static ProducerVerdict.Duplicate repeated(
+            List<ProducerState.Batch> batches, int firstSequence, int lastSequence) {
+        for (ProducerState.Batch batch : batches) {
+            if (batch.firstSequence() == firstSequence && batch.lastSequence() == lastSequence) {
+                return new ProducerVerdict.Duplicate(batch.firstOffset(), batch.lastOffset(), batch.timestamp());
+            }
+        }
+        return null;
     }
 
     /** Updates the states for an appended data batch. */
@@ -149,6 +169,7 @@ public final class ProducerStates {
         ProducerState before = get(header.producerId());
         ProducerState after = before.after(header, marker);
         byId.put(header.producerId(), after);
+        stranded.append(header, before);
         long first = before.openTransactionStart();
         if (first < 0 && after.openTransactionStart() >= 0) {
             unstable.opened(after.openTransactionStart(), header.producerId());
@@ -206,6 +227,7 @@ public final class ProducerStates {
     public void expire(long nowMs, long expirationMs) {
         byId.values()
                 .removeIf(state -> state.openTransactionStart() < 0 && nowMs - state.lastTimestamp() >= expirationMs);
+        stranded.expire(nowMs, byId.keySet());
     }
 
     /** The start offset of the oldest open transaction, if there is one (part of R1.3). */
@@ -222,7 +244,7 @@ public final class ProducerStates {
 
     /** An independent copy; cheap, since the states themselves are shared and immutable. */
     public ProducerStates copy() {
-        return new ProducerStates(new HashMap<>(byId), unstable.copy(), newestAborted);
+        return new ProducerStates(new HashMap<>(byId), unstable.copy(), stranded.copy(), newestAborted);
     }
 
     /** The serialized form that the index stores; see FORMAT.md. */

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The rules for idempotent producers, R5.30 to R5.35. */
+/** The rules for idempotent producers, R5.30 to R5.37. */
 @Tag("core")
 class ProducerStatesTest {
     private static final long ID = 17;
@@ -58,6 +58,60 @@ class ProducerStatesTest {
             write(3, 10 * i, 10);
         }
         assertThat(states.check(ID, epoch, first, last)).hasToString(verdict);
+    }
+
+    /** Writes eight batches of ten records under each leader, from sequence 0 on. */
+    private void writeUnderLeaders(int leaders) {
+        for (int batch = 0; batch < 8 * leaders; batch++) {
+            append(Batches.idempotent(10 * batch, batch / 8, 10, ID, (short) 3, 10 * batch));
+        }
+    }
+
+    private ProducerVerdict retry(int epoch, int firstSequence, int count, long copiedEnd) {
+        return states.copy()
+                .check(
+                        BatchHeader.read(Batches.idempotent(0, 0, count, ID, (short) epoch, firstSequence), 0),
+                        copiedEnd);
+    }
+
+    /** R5.37: the client has waited for an old leader's answer, and has sent later batches to the new ones. */
+    @ParameterizedTest
+    @CsvSource({
+        // leaders, first sequence, records, end of the copied batches, is a duplicate
+        "2, 70, 10,  0, true",
+        "2, 30, 10,  0, true",
+        "2, 20, 10,  0, false",
+        "2, 80, 10,  0, false",
+        "2, 70,  9,  0, false",
+        "2, 70, 10, 80, false",
+        "5, 30, 10,  0, true",
+        "6, 70, 10,  0, false",
+    })
+    void lastBatchesOfAFormerLeaderStayKnown(int leaders, int first, int count, long copiedEnd, boolean duplicate) {
+        writeUnderLeaders(leaders);
+        assertThat(retry(3, first, count, copiedEnd))
+                .isEqualTo(
+                        duplicate
+                                ? new ProducerVerdict.Duplicate(first, first + 9, first + 9)
+                                : new ProducerVerdict.OutOfOrderSequence(ID, 80 * leaders, first));
+    }
+
+    @Test
+    void batchesOfAFormerLeaderEndWithTheProducersEpoch() {
+        writeUnderLeaders(2);
+        assertThat(retry(4, 70, 10, 0)).isEqualTo(new ProducerVerdict.OutOfOrderSequence(ID, 0, 70));
+        append(Batches.idempotent(160, 1, 10, ID, (short) 4, 0));
+        assertThat(retry(4, 70, 10, 0)).isEqualTo(new ProducerVerdict.OutOfOrderSequence(ID, 10, 70));
+    }
+
+    @Test
+    void batchesOfAFormerLeaderAreForgottenAfterSomeMinutes() {
+        writeUnderLeaders(2);
+        states.expire(1_000, Long.MAX_VALUE);
+        states.expire(1_000 + StrandedBatches.KEPT_MS - 1, Long.MAX_VALUE);
+        assertThat(retry(3, 70, 10, 0)).isInstanceOf(ProducerVerdict.Duplicate.class);
+        states.expire(1_000 + StrandedBatches.KEPT_MS, Long.MAX_VALUE);
+        assertThat(retry(3, 70, 10, 0)).isInstanceOf(ProducerVerdict.OutOfOrderSequence.class);
     }
 
     @Test
