@@ -17,6 +17,8 @@
 #   --data DIR       where the cluster's directory is created, and removed afterwards (a temporary directory)
 #   --keep           keeps the cluster's directory, with the nodes' logs
 #   --runs N         runs each drill N times, to see whether all runs end alike; the reports of run K go to DIR/run-K
+#   --minutes N      runs the drill everything for N minutes (5)
+#   --seed N         chooses the faults of the drill everything (1)
 #   --cluster-id ID [--inventory FILE] [--cluster-data DIR] [--force]
 #                    uses a running cluster instead of starting one, on this machine or over ssh. The inventory is found
 #                    as by tidemark cluster (TIDEMARK_INVENTORY); the id confirms that you mean this cluster. The drill is
@@ -48,6 +50,7 @@ cluster_data=
 force=
 secure=
 taken=()
+soak=()
 usage_error() { echo "$(typed_name): $* (--help explains)" >&2; exit 2; }
 case ${1:-} in
   "") usage >&2; exit 2 ;;
@@ -77,6 +80,12 @@ while [[ $# -gt 0 ]]; do
     --cluster-id) [[ -n ${2:-} ]] || usage_error "$1 needs a value"; cluster_id=$2; shift 2 ;;
     --inventory) [[ $# -ge 2 ]] || usage_error "$1 needs a value"; inventory=$2; shift 2 ;;
     --cluster-data) [[ $# -ge 2 ]] || usage_error "$1 needs a value"; cluster_data=$2; shift 2 ;;
+    --minutes | --seed)
+      [[ $command == run ]] || usage_error "$1 is for: run everything"
+      [[ ${2:-} =~ ^[0-9]{1,9}$ ]] || usage_error "$1 needs a number"
+      soak+=("$1" "$2")
+      shift 2
+      ;;
     --secure) secure=$1; shift ;;
     --force) force=$1; shift ;;
     *) usage_error "unknown argument $1" ;;
@@ -100,7 +109,7 @@ case $command in
     for file in "$DRILLS"/*.yaml; do
       # A drill with a source starts both clusters as its file says.
       [[ $target == tidemark && -z $cluster_id$secure ]] || ! grep -q '^source:' "$file" || continue
-      [[ $target == tidemark && -z $cluster_id ]] || ! grep -q '^tier:' "$file" || continue
+      [[ $target == tidemark && -z $cluster_id ]] || ! grep -Eq '^(tier|soak):' "$file" || continue
       # The drills of certificates and ACLs need a cluster of Tidemark that they have secured themselves.
       [[ $file == "$DRILLS"/secure-* && ($target != tidemark || -n $cluster_id) ]] || files+=("$file")
     done
@@ -176,12 +185,13 @@ destroy() {
     done
     [[ $left == yes ]] || break
   done
+  # Reads the whole list first, because each unmount shifts its lines.
   while read -r _ mount _; do
     # /proc/mounts writes blanks as octal numbers.
     printf -v mount %b "$mount"
     # A mount whose program has ended may still count as busy.
     [[ $mount != "$work"/* ]] || umount "$mount" 2>/dev/null || umount -l "$mount" || true
-  done </proc/mounts
+  done <<<"$(</proc/mounts)"
   if command -v ip >/dev/null; then
     for link in $(ip netns list 2>/dev/null | awk '{ print $1 }'); do
       [[ $link != "$networks"[0-9]* ]] || ip netns del "$link" || true
@@ -231,7 +241,7 @@ run_drill() {
   "${runner[@]}" "-Dlog4j2.configurationFile=$ROOT/config/log4j2.xml" \
     "-Dtidemark.log.dir=$work/$name/cluster/logs/runner" -cp "$CLASS_PATH" io.tidemark.drill.run.DrillMain \
     --scripts "$(cd "$(dirname "$0")" && pwd -P)" --work "$work/$name" --report "$report" ${secure:+"$secure"} \
-    ${kafka[@]+"${kafka[@]}"} ${taken[@]+"${taken[@]}"} "$1" &
+    ${kafka[@]+"${kafka[@]}"} ${taken[@]+"${taken[@]}"} ${soak[@]+"${soak[@]}"} "$1" &
   # Runs in the background, because a shell in "wait" handles signals at once.
   client=$!
   wait "$client" || status=$?

@@ -64,12 +64,17 @@ public final class Servers implements NodeProcesses {
 
     @Override
     public void signal(int node, String name) {
+        // Uses the shell's built-in kill: not every machine has /bin/kill.
+        call(List.of("bash", "-c", "kill -" + name + " " + pid(node)));
+    }
+
+    /** Throws DrillException if the node has no process. */
+    public long pid(int node) {
         Long pid = pids().get(node);
         if (pid == null) {
             throw new DrillException("node " + node + " is not running");
         }
-        // Uses the shell's built-in kill: not every machine has /bin/kill.
-        call(List.of("bash", "-c", "kill -" + name + " " + pid));
+        return pid;
     }
 
     /** Waits until the process has ended; throws DrillException after 60 s. */
@@ -189,7 +194,8 @@ public final class Servers implements NodeProcesses {
         return stat.substring(stat.lastIndexOf(')') + 2);
     }
 
-    private static double residentMb(Collection<Long> pids) {
+    /** Returns the resident memory of these processes together, in MB. */
+    public static double residentMb(Collection<Long> pids) {
         return pids.stream()
                 .mapToDouble(pid -> megabytes(read(pid, "status"), "VmRSS:"))
                 .sum();

@@ -86,8 +86,8 @@ class CiListsTest {
                 shipped.add(drill.name()
                         + (drill.cutsNetworks() ? " hosts" : "")
                         + (drill.needsFuse() ? " slow-disks" : "")
-                        + (drill.cluster().diskMb().isEmpty() ? "" : " small-disks")
-                        + (drill.tier().isPresent() ? " seaweedfs" : "")
+                        + (drill.cluster().diskMb().isEmpty() && drill.soak().isEmpty() ? "" : " small-disks")
+                        + (drill.tier().isPresent() || drill.soak().isPresent() ? " seaweedfs" : "")
                         + (drill.jumpsClocks() ? " faketime" : ""));
             }
         }

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.config.GroupKeys;
 import io.tidemark.drill.plan.Drill;
 import io.tidemark.drill.plan.DrillReader;
+import io.tidemark.drill.soak.Breach;
+import io.tidemark.drill.soak.Gauge;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,6 +44,8 @@ class ReferencePagesTest {
             Map.entry("group-keys", () -> Table.code(GroupKeys.names()) + "\n"),
             Map.entry("topic-keys", KeyTables::ofTopics),
             Map.entry("idle-topic-keys", KeyTables::ofTopicsWithoutEffect),
+            Map.entry("soak-breaches", ReferencePagesTest::breaches),
+            Map.entry("soak-curves", ReferencePagesTest::curves),
             Map.entry("idle-keys", KeyTables::ofNodesWithoutEffect),
             Map.entry("drills", () -> drills(false)),
             Map.entry("tier-drills", () -> drills(true)));
@@ -86,6 +90,20 @@ class ReferencePagesTest {
                 .isNotEmpty()
                 .filteredOn(metric -> !code.contains('"' + metric.name() + '"'))
                 .isEmpty();
+    }
+
+    private static String breaches() {
+        Table table = new Table("breach", "counts");
+        Stream.of(Breach.values()).forEach(breach -> table.row(Table.code(breach.key()), breach.meaning()));
+        return table.toString();
+    }
+
+    private static String curves() {
+        Table table = new Table("curve", "measures", "slack");
+        for (Gauge gauge : Gauge.values()) {
+            table.row(Table.code(gauge.key()), gauge.meaning(), gauge.slack() + " " + gauge.unit());
+        }
+        return table.toString();
     }
 
     private static String drills(boolean withTier) {

@@ -21,6 +21,7 @@ public record Drill(
         ClusterPlan cluster,
         Optional<SourcePlan> source,
         Optional<TierPlan> tier,
+        Optional<SoakPlan> soak,
         WorkloadPlan workload,
         Keeps keeps,
         List<Step> steps,
@@ -61,7 +62,10 @@ public record Drill(
 
     /** True if the nodes need networks of their own. */
     public boolean cutsNetworks() {
-        return steps.stream().map(Step::action).anyMatch(Set.of(Action.UNPLUG, Action.CUT, Action.IMPAIR)::contains);
+        return soak.isPresent()
+                || steps.stream()
+                        .map(Step::action)
+                        .anyMatch(Set.of(Action.UNPLUG, Action.CUT, Action.IMPAIR)::contains);
     }
 
     /** True if the steps need a secured cluster. */
@@ -75,7 +79,8 @@ public record Drill(
 
     /** True if some disk is behind FUSE. */
     public boolean needsFuse() {
-        return !slowDisks().isEmpty()
+        return soak.isPresent()
+                || !slowDisks().isEmpty()
                 || steps.stream().anyMatch(step -> step.action().breaksDisk());
     }
 

@@ -1,5 +1,6 @@
 package io.tidemark.drill.plan;
 
+import com.google.common.collect.Maps;
 import io.tidemark.drill.plan.ClusterPlan.TopicPlan;
 import io.tidemark.drill.plan.WorkloadPlan.ConsumerPlan;
 import io.tidemark.drill.plan.WorkloadPlan.ProcessorPlan;
@@ -36,12 +37,16 @@ public final class DrillReader {
      */
     public static Drill read(String file, String text, Layout running, String prefix) {
         YamlNode root = YamlNode.parse(file, text);
+        if (root.fields().containsKey("soak")) {
+            return soak(root);
+        }
         Map<String, YamlNode> fields = root.fields(Set.of(
                 "name",
                 "promise",
                 "cluster",
                 "source",
                 "tier",
+                "soak",
                 "workload",
                 "keeps",
                 "steps",
@@ -56,6 +61,7 @@ public final class DrillReader {
                 cluster,
                 Optional.ofNullable(fields.get("source")).map(SourcePlan::read),
                 Optional.ofNullable(fields.get("tier")).map(TierPlan::read),
+                Optional.empty(),
                 workload,
                 fields.containsKey("keeps") ? keeps(fields.get("keeps")) : Keeps.EVERYTHING,
                 new StepReader(cluster, workload).read(required(root, fields, "steps")),
@@ -72,6 +78,32 @@ public final class DrillReader {
             throw fields.get("steps").wrong(problem);
         });
         return drill;
+    }
+
+    private static Drill soak(YamlNode root) {
+        Map<String, YamlNode> fields = root.fields(Set.of("name", "promise", "soak", "cluster", "length"));
+        Map<String, YamlNode> cluster =
+                required(root, fields, "cluster").fields(Set.of("brokers", "controllers", "settings"));
+        Layout layout = layout(cluster);
+        YamlNode length = required(root, fields, "length");
+        if (!SoakPlan.allows(length.durationMs())) {
+            throw length.wrong("a soak takes at least 120s");
+        }
+        Expectations none = new Expectations(Map.of(), Map.of());
+        return new Drill(
+                name(required(root, fields, "name")),
+                required(root, fields, "promise").text(),
+                new ClusterPlan(
+                        layout, "", settings(cluster), Map.of(), Maps.toMap(layout.brokers(), broker -> 2), List.of()),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.of(SoakPlan.read(fields.get("soak"), layout)),
+                new WorkloadPlan(List.of(), List.of(), List.of(), List.of(), List.of()),
+                Keeps.EVERYTHING,
+                List.of(),
+                length.durationMs(),
+                none,
+                none);
     }
 
     static YamlNode required(YamlNode parent, Map<String, YamlNode> fields, String name) {
@@ -125,12 +157,7 @@ public final class DrillReader {
         Map<String, YamlNode> fields =
                 node.fields(Set.of("brokers", "controllers", "racks", "settings", "disks", "directories", "topics"));
         Layout layout = running == null ? layout(fields) : running;
-        Map<String, Map<String, String>> settings = new HashMap<>();
-        if (fields.containsKey("settings")) {
-            fields.get("settings")
-                    .fields(Set.of("all", "broker", "controller"))
-                    .forEach((role, values) -> settings.put(role, values.texts()));
-        }
+        Map<String, Map<String, String>> settings = settings(fields);
         Map<Integer, Integer> disks = byBroker(fields.get("disks"), layout, 16, 4096);
         Map<Integer, Integer> directories = byBroker(fields.get("directories"), layout, 2, 9);
         List<TopicPlan> topics = new ArrayList<>();
@@ -142,6 +169,16 @@ public final class DrillReader {
             throw fields.get("topics").wrong("a drill needs a topic");
         }
         return new ClusterPlan(layout, prefix, settings, disks, directories, topics);
+    }
+
+    private static Map<String, Map<String, String>> settings(Map<String, YamlNode> cluster) {
+        Map<String, Map<String, String>> settings = new HashMap<>();
+        if (cluster.containsKey("settings")) {
+            cluster.get("settings")
+                    .fields(Set.of("all", "broker", "controller"))
+                    .forEach((role, values) -> settings.put(role, values.texts()));
+        }
+        return settings;
     }
 
     private static Map<Integer, Integer> byBroker(YamlNode node, Layout layout, int least, int most) {

@@ -20,7 +20,7 @@ import org.snakeyaml.engine.v2.nodes.SequenceNode;
 
 /** One value of a YAML file with its line. The methods return it as the wanted type, or throw PlanException. */
 final class YamlNode {
-    private static final long MOST_MS = 86_400_000;
+    static final long MOST_MS = 86_400_000;
     private static final Pattern DURATION = Pattern.compile("([0-9]+(?:\\.[0-9]+)?)(ms|s)");
 
     private final String file;

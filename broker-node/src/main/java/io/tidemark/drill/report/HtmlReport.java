@@ -1,6 +1,7 @@
 package io.tidemark.drill.report;
 
 import io.tidemark.drill.judge.Change;
+import io.tidemark.drill.plan.Drill;
 import io.tidemark.drill.report.DrillOutcome.Line;
 import java.util.List;
 import java.util.Locale;
@@ -25,6 +26,7 @@ public final class HtmlReport {
             .n { text-align: right; font-variant-numeric: tabular-nums; white-space: nowrap; width: 1%; }
             tr.bad td { color: #b3261e; font-weight: 600; }
             .small { color: #6b7885; font-size: 0.85rem; }
+            .curves { display: grid; grid-template-columns: repeat(auto-fill, minmax(350px, 1fr)); gap: 0 1.2rem; }
             svg { width: 100%; height: auto; }
             pre { background: #f3f5f7; padding: 0.8rem; overflow-x: auto; font-size: 0.85rem; }
             """;
@@ -32,19 +34,8 @@ public final class HtmlReport {
     private HtmlReport() {}
 
     public static String of(DrillOutcome outcome) {
-        StringBuilder page = new StringBuilder(32_000);
-        page.append("<!DOCTYPE html>\n<html lang=\"en\"><head><meta charset=\"utf-8\"><title>")
-                .append(escape(outcome.drill().name()))
-                .append("</title><style>\n")
-                .append(STYLE)
-                .append("</style></head><body>\n<h1>")
-                .append(escape(outcome.drill().name()))
-                .append(outcome.kafka() ? " <span class=\"small\">on Kafka</span>" : "")
-                .append("</h1>\n<p class=\"promise\">")
-                .append(escape(outcome.drill().promise()))
-                .append("</p>\n<div class=\"verdict ")
-                .append(outcome.held() ? "held\">held" : "not\">not held")
-                .append("</div>\n<p>")
+        StringBuilder page = begin(outcome.drill(), outcome.kafka() ? "on Kafka" : "", outcome.held());
+        page.append("<p>")
                 .append(String.format(
                         Locale.ROOT,
                         "%,d records acknowledged with acks=all, %,d with acks=1, in %.1f s of load.",
@@ -52,23 +43,18 @@ public final class HtmlReport {
                         outcome.ackedOne(),
                         (outcome.endMs() - outcome.startMs()) / 1000.0))
                 .append("</p>\n");
-        page.append("<p class=\"small\">");
-        outcome.run()
-                .head()
-                .forEach((label, value) ->
-                        page.append(label).append(": ").append(escape(value)).append("<br>"));
-        page.append("</p>\n");
+        describe(page, outcome.run());
         outcome.problems()
                 .forEach(problem -> page.append("<p class=\"verdict not\">")
                         .append(escape(problem))
                         .append("</p>\n"));
         page.append("<h2>Timeline</h2>\n").append(new TimelineSvg(outcome).draw());
         measures(page, outcome);
-        events(page, outcome, "Gaps in the timeline", gaps(outcome));
-        events(page, outcome, "What was done", outcome.run().journal());
+        events(page, outcome.startMs(), "Gaps in the timeline", gaps(outcome));
+        events(page, outcome.startMs(), "What was done", outcome.run().journal());
         events(
                 page,
-                outcome,
+                outcome.startMs(),
                 "Take-overs of controllers",
                 outcome.takeOvers().stream()
                         .map(takeOver -> new RunRecord.Entry(takeOver.timeMs(), takeOver.words()))
@@ -81,6 +67,31 @@ public final class HtmlReport {
                 .forEach(note ->
                         page.append("<p class=\"small\">").append(escape(note)).append("</p>\n"));
         return page.append("</body></html>\n").toString();
+    }
+
+    /** Returns the beginning of a page, up to its verdict. */
+    static StringBuilder begin(Drill drill, String remark, boolean held) {
+        return new StringBuilder(32_000)
+                .append("<!DOCTYPE html>\n<html lang=\"en\"><head><meta charset=\"utf-8\"><title>")
+                .append(escape(drill.name()))
+                .append("</title><style>\n")
+                .append(STYLE)
+                .append("</style></head><body>\n<h1>")
+                .append(escape(drill.name()))
+                .append(remark.isEmpty() ? "" : " <span class=\"small\">" + remark + "</span>")
+                .append("</h1>\n<p class=\"promise\">")
+                .append(escape(drill.promise()))
+                .append("</p>\n<div class=\"verdict ")
+                .append(held ? "held\">held" : "not\">not held")
+                .append("</div>\n");
+    }
+
+    static void describe(StringBuilder page, RunRecord run) {
+        page.append("<p class=\"small\">");
+        run.head()
+                .forEach((label, value) ->
+                        page.append(label).append(": ").append(escape(value)).append("<br>"));
+        page.append("</p>\n");
     }
 
     private static void measures(StringBuilder page, DrillOutcome outcome) {
@@ -120,14 +131,14 @@ public final class HtmlReport {
     }
 
     /** Adds a table with a row for each event, unless there is none. */
-    private static void events(StringBuilder page, DrillOutcome outcome, String title, List<RunRecord.Entry> events) {
+    static void events(StringBuilder page, long startMs, String title, List<RunRecord.Entry> events) {
         if (events.isEmpty()) {
             return;
         }
         page.append("<h2>").append(title).append("</h2>\n<table>\n");
         for (RunRecord.Entry event : events) {
             page.append("<tr><td class=\"n\">")
-                    .append(TextReport.seconds(event.timeMs() - outcome.startMs()))
+                    .append(TextReport.seconds(event.timeMs() - startMs))
                     .append("</td><td>")
                     .append(escape(event.words()))
                     .append("</td></tr>\n");

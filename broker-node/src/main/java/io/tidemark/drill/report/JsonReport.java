@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tidemark.drill.judge.Change;
 import io.tidemark.drill.judge.Fault;
 import io.tidemark.drill.judge.PartitionStateView;
+import io.tidemark.drill.plan.Drill;
 import io.tidemark.drill.plan.Measure;
 import io.tidemark.drill.report.DrillOutcome.Line;
 import io.tidemark.drill.report.DrillOutcome.Partition;
@@ -19,20 +20,26 @@ public final class JsonReport {
 
     private JsonReport() {}
 
+    /** Returns the fields with which the report of every drill begins. */
+    static Map<String, Object> head(Drill drill, boolean kafka, boolean held, RunRecord run) {
+        Map<String, Object> root = new LinkedHashMap<>();
+        root.put("drill", drill.name());
+        root.put("promise", drill.promise());
+        root.put("target", kafka ? "kafka" : "tidemark");
+        root.put("held", held);
+        root.put("date", run.date());
+        root.put("durationMs", run.durationMs());
+        root.put("version", run.version());
+        root.put("cluster", run.cluster());
+        root.put("file", run.file());
+        root.put("source", run.source());
+        root.put("journal", run.journal());
+        return root;
+    }
+
     /** Returns one JSON object. */
     public static String of(DrillOutcome outcome) {
-        Map<String, Object> root = new LinkedHashMap<>();
-        root.put("drill", outcome.drill().name());
-        root.put("promise", outcome.drill().promise());
-        root.put("target", outcome.kafka() ? "kafka" : "tidemark");
-        root.put("held", outcome.held());
-        root.put("date", outcome.run().date());
-        root.put("durationMs", outcome.run().durationMs());
-        root.put("version", outcome.run().version());
-        root.put("cluster", outcome.run().cluster());
-        root.put("file", outcome.run().file());
-        root.put("source", outcome.run().source());
-        root.put("journal", outcome.run().journal());
+        Map<String, Object> root = head(outcome.drill(), outcome.kafka(), outcome.held(), outcome.run());
         root.put("takeOvers", outcome.takeOvers());
         root.put("startMs", outcome.startMs());
         root.put("endMs", outcome.endMs());
@@ -52,6 +59,10 @@ public final class JsonReport {
         root.put("partitions", partitions);
         root.put("problems", outcome.problems());
         root.put("notes", outcome.notes());
+        return write(root);
+    }
+
+    static String write(Map<String, Object> root) {
         try {
             return JSON.writerWithDefaultPrettyPrinter().writeValueAsString(root);
         } catch (JsonProcessingException e) {

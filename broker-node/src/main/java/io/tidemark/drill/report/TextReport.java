@@ -14,16 +14,25 @@ public final class TextReport {
 
     /** Returns the whole report; its last line is the {@link #summary}. */
     public static String of(DrillOutcome outcome) {
-        StringBuilder text = new StringBuilder("drill " + outcome.drill().name() + "\n");
-        outcome.run().head().forEach((label, value) -> text.append(String.format("%-9s %s%n", label + ":", value)));
-        text.append('\n').append(outcome.run().source().indent(4));
+        return head(outcome.drill().name(), outcome.run(), outcome.startMs()) + findings(outcome);
+    }
+
+    /** Returns the part of a report that says what was run, and what was done. */
+    static String head(String name, RunRecord run, long startMs) {
+        StringBuilder text = new StringBuilder("drill " + name + "\n");
+        run.head().forEach((label, value) -> text.append(String.format("%-9s %s%n", label + ":", value)));
+        text.append('\n').append(run.source().indent(4));
         text.append("\nwhat was done (times count from the start of the load):\n");
-        outcome.run().journal().forEach(entry -> text.append(event(outcome, entry.timeMs(), entry.words())));
-        return text + "\n" + findings(outcome);
+        run.journal().forEach(entry -> text.append(event(entry.timeMs() - startMs, entry.words())));
+        return text + "\n";
     }
 
     private static String event(DrillOutcome outcome, long timeMs, String words) {
-        return "  " + seconds(timeMs - outcome.startMs()) + " " + words + "\n";
+        return event(timeMs - outcome.startMs(), words);
+    }
+
+    private static String event(long atMs, String words) {
+        return "  " + seconds(atMs) + " " + words + "\n";
     }
 
     private static String measure(Line line, String meaning) {
@@ -120,7 +129,7 @@ public final class TextReport {
         return value == null ? "-" : value.toString();
     }
 
-    private static void examples(StringBuilder text, List<String> examples) {
+    static void examples(StringBuilder text, List<String> examples) {
         examples.forEach(example -> text.append("        ").append(example).append('\n'));
     }
 

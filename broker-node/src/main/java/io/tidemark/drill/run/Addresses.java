@@ -27,6 +27,7 @@ final class Addresses {
         boolean admits(byte[] bytes, int count) throws IOException;
     }
 
+    private final InetAddress host;
     private final Filter requests;
     private final List<Integer> ports;
     private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
@@ -35,23 +36,24 @@ final class Addresses {
     private volatile boolean silent;
 
     Addresses(int brokers) throws IOException {
-        this(brokers, Filter.NONE);
+        this(InetAddress.getLoopbackAddress(), brokers, Filter.NONE);
     }
 
     /** The ports stay open until the runner ends. */
-    Addresses(int brokers, Filter requests) throws IOException {
+    Addresses(InetAddress host, int brokers, Filter requests) throws IOException {
+        this.host = host;
         this.requests = requests;
         int first = FreePorts.block();
         ports = IntStream.range(first, first + brokers).boxed().toList();
         for (int port : ports) {
-            ServerSocket server = new ServerSocket(port, 200, InetAddress.getLoopbackAddress());
+            ServerSocket server = new ServerSocket(port, 200, host);
             inBackground(() -> accept(server));
         }
     }
 
     /** Returns the address of a broker, from 1. */
     String of(int broker) {
-        return "127.0.0.1:" + ports.get(broker - 1);
+        return host.getHostAddress() + ":" + ports.get(broker - 1);
     }
 
     String bootstrap() {

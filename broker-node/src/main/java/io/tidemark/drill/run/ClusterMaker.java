@@ -19,6 +19,8 @@ import java.util.stream.IntStream;
 
 /** Creates the cluster that a drill needs in a directory of its own, or uses a running cluster that the user named. */
 final class ClusterMaker {
+    static final String INVENTORY = "cluster.conf";
+
     private static final int CONTROLLER_PORTS = 10;
     /** The script for a real Kafka always runs this many brokers and controllers. */
     private static final int KAFKA_NODES = 3;
@@ -101,7 +103,8 @@ final class ClusterMaker {
         return cluster;
     }
 
-    private Surroundings surroundings(Drill drill, Path work) {
+    /** Builds the networks, disks and clocks that a drill needs. */
+    Surroundings surroundings(Drill drill, Path work) {
         Path programs = scripts.resolve("drill");
         Network network = null;
         if (drill.cutsNetworks()) {
@@ -120,10 +123,11 @@ final class ClusterMaker {
                 drill.jumpsClocks() ? new Clocks(work, drill.cluster().layout().nodes()) : null);
     }
 
-    private DrillCluster tidemark(Drill drill, Path work, Surroundings surroundings) {
+    /** Writes the inventory of a cluster, and neither formats nor starts it. */
+    DrillCluster tidemark(Drill drill, Path work, Surroundings surroundings) {
         ClusterPlan plan = drill.cluster();
         Path data = work.resolve("cluster");
-        Path inventory = work.resolve("cluster.conf");
+        Path inventory = work.resolve(INVENTORY);
         List<String> script = new ArrayList<>(launcher);
         if (surroundings.launches()) {
             script.addAll(List.of("env", "TIDEMARK_LAUNCHER=" + surroundings.launcher(work)));
@@ -167,7 +171,7 @@ final class ClusterMaker {
         return lines.toString();
     }
 
-    private static String directories(String name, int count) {
+    static String directories(String name, int count) {
         return count == 1
                 ? name
                 : String.join(

@@ -13,7 +13,7 @@ import java.util.List;
 
 /** Mounts small disks in memory for nodes, and fills them. Linux and root only. */
 final class Disks {
-    private static final String FILLER = "drill-filler";
+    static final String FILLER = "drill-filler";
     private static final String SOURCE = "tidemark-drill";
     private static final int PIECE = 64 << 10;
 

@@ -148,6 +148,11 @@ final class DrillCluster {
         return processes.running();
     }
 
+    /** Returns the process id of a running node of the drill's own cluster. */
+    long pid(int node) {
+        return new Servers(data, script).pid(node);
+    }
+
     /** Returns the CPU time of the running brokers of the drill's own cluster. */
     double brokerCpuSeconds() {
         return new Servers(data, script).brokerCpuSeconds();
@@ -260,7 +265,7 @@ final class DrillCluster {
         }
     }
 
-    private static void emptyDirectory(Path directory) {
+    static void emptyDirectory(Path directory) {
         try (Stream<Path> files = Files.walk(directory)) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
                 if (!file.equals(directory)) {
@@ -282,9 +287,15 @@ final class DrillCluster {
         return Tool.run(with(metadataLog, command));
     }
 
-    /** Returns the words of a command of {@code tidemark} for this cluster. */
+    /** Returns the words of a command of {@code tidemark} for this cluster, with the variables of its script. */
     List<String> command(String... words) {
-        return Tool.tidemark(metadataLog, words);
+        List<String> launcher = script.subList(0, script.size() - metadataLog.size());
+        return with(launcher, Tool.tidemark(metadataLog, words).toArray(String[]::new));
+    }
+
+    /** Returns the words of a command of {@code tidemark} that takes no cluster. */
+    List<String> commandWithoutCluster(String... words) {
+        return Tool.tidemark(metadataLog.subList(0, 1), words);
     }
 
     static List<String> with(List<String> words, String... more) {

@@ -4,19 +4,27 @@ import io.tidemark.drill.DrillException;
 import io.tidemark.drill.plan.Drill;
 import io.tidemark.drill.plan.DrillReader;
 import io.tidemark.drill.plan.PlanException;
+import io.tidemark.drill.plan.SoakPlan;
 import io.tidemark.drill.report.DrillOutcome;
 import io.tidemark.drill.report.HtmlReport;
 import io.tidemark.drill.report.JsonReport;
+import io.tidemark.drill.report.SoakJson;
+import io.tidemark.drill.report.SoakOutcome;
+import io.tidemark.drill.report.SoakPage;
+import io.tidemark.drill.report.SoakText;
 import io.tidemark.drill.report.TextReport;
 import io.tidemark.node.ProcessStart;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.net.InetAddress;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.KafkaException;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -64,6 +72,12 @@ public final class DrillMain implements Callable<Integer> {
 
     @Option(names = "--force", description = "do not ask the running cluster whether nodes are safe to stop")
     private boolean force;
+
+    @Option(names = "--minutes", description = "the length of a soak, in place of that in its file")
+    private Integer minutes;
+
+    @Option(names = "--seed", description = "the seed of a soak, in place of that in its file")
+    private Long seed;
 
     @Parameters(arity = "1..*", description = "drill files; only one to run")
     private List<Path> files;
@@ -136,6 +150,9 @@ public final class DrillMain implements Callable<Integer> {
                         source,
                         cluster.layout(),
                         "drill-" + Long.toString(Instant.now().getEpochSecond(), Character.MAX_RADIX) + "-");
+        if (drill.soak().isEmpty() && (minutes != null || seed != null)) {
+            throw new PlanException(file.toString(), 1, "--minutes and --seed are for a soak, such as everything");
+        }
         String target = kafka ? equal ? "-kafka-equal" : "-kafka" : "";
         String name = drill.name() + target;
         out.println("== " + name);
@@ -145,6 +162,9 @@ public final class DrillMain implements Callable<Integer> {
             Files.deleteIfExists(report.resolve(name + kind));
         }
         Breakdowns breakdowns = Breakdowns.watch();
+        if (drill.soak().isPresent()) {
+            return soak(drill, file, journal, maker, breakdowns);
+        }
         DrillStore store = null;
         if (drill.tier().isPresent()) {
             if (cluster != null || kafka) {
@@ -152,7 +172,7 @@ public final class DrillMain implements Callable<Integer> {
                         "a drill with a tier starts its own Tidemark and its own store: leave out --cluster-id and --target");
             }
             journal.tell("starting SeaweedFS");
-            store = DrillStore.start(work);
+            store = DrillStore.start(work, InetAddress.getLoopbackAddress());
             maker = store.serve(maker);
         }
         Sites sites = null;
@@ -174,15 +194,49 @@ public final class DrillMain implements Callable<Integer> {
         StopGuard guard = cluster.isOwn() || force ? StopGuard.NONE : new StopGuard(cluster::objection);
         DrillOutcome outcome = new DrillRun(drill, cluster, sites, store, guard, journal, maker, work).run();
         breakdowns.check();
+        Map<String, String> reports = Map.of(
+                ".txt",
+                TextReport.of(outcome),
+                ".json",
+                JsonReport.of(outcome) + "\n",
+                ".html",
+                HtmlReport.of(outcome));
+        return conclude(name, reports, TextReport.findings(outcome), outcome.held());
+    }
 
-        Files.writeString(report.resolve(name + ".txt"), TextReport.of(outcome));
-        Files.writeString(report.resolve(name + ".json"), JsonReport.of(outcome) + "\n");
-        Files.writeString(report.resolve(name + ".html"), HtmlReport.of(outcome));
+    private int soak(Drill drill, Path file, Journal journal, ClusterMaker maker, Breakdowns breakdowns)
+            throws IOException {
+        long lengthMs = minutes == null ? drill.lengthMs() : TimeUnit.MINUTES.toMillis(minutes);
+        if (!SoakPlan.allows(lengthMs)) {
+            throw new PlanException(file.toString(), 1, "--minutes needs a number from 2 to 1440");
+        }
+        if (clusterId != null || kafka) {
+            throw new DrillException("a soak starts its own Tidemark: leave out --cluster-id and --target");
+        }
+        journal.tell(
+                "starting SeaweedFS and the nodes " + drill.cluster().layout().nodes() + ", secured");
+        SoakOutcome outcome = new SoakRun(
+                        SoakSite.start(drill, maker, work),
+                        seed == null ? drill.soak().orElseThrow().seed() : seed,
+                        lengthMs,
+                        journal)
+                .run();
+        breakdowns.check();
+        Map<String, String> reports = Map.of(
+                ".txt", SoakText.of(outcome), ".json", SoakJson.of(outcome) + "\n", ".html", SoakPage.of(outcome));
+        return conclude(drill.name(), reports, SoakText.findings(outcome), outcome.held());
+    }
+
+    /** @param reports by the endings of their files */
+    private int conclude(String name, Map<String, String> reports, String findings, boolean held) throws IOException {
+        for (Map.Entry<String, String> one : reports.entrySet()) {
+            Files.writeString(report.resolve(name + one.getKey()), one.getValue());
+        }
         out.println();
-        out.print(TextReport.findings(outcome));
+        out.print(findings);
         out.println("report: " + report.resolve(name + ".html"));
         // Tells the script that there is a verdict, and that the JVM has not just ended early.
-        Files.writeString(work.resolve("verdict"), outcome.held() ? "held" : "not held");
-        return outcome.held() ? 0 : NOT_HELD;
+        Files.writeString(work.resolve("verdict"), held ? "held" : "not held");
+        return held ? 0 : NOT_HELD;
     }
 }

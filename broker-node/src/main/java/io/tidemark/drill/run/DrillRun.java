@@ -86,7 +86,7 @@ final class DrillRun {
         this.tier = store == null ? null : new TierSteps(drill, cluster, store, journal::tell);
         this.guard = guard;
         this.journal = journal;
-        this.backups = new RepeatedBackups(cluster, work);
+        this.backups = new RepeatedBackups(cluster, work, "--every", "2s");
         this.restored = new RestoredCluster(drill, cluster, backups, maker, work.resolve("restored"));
         drill.cluster().partitions().forEach(name -> partitions.add(FaultInjector.partition(name)));
     }

@@ -1,10 +1,12 @@
 package io.tidemark.drill.run;
 
+import com.google.common.net.InetAddresses;
 import io.tidemark.drill.DrillException;
 import io.tidemark.drill.Waiting;
 import io.tidemark.drill.plan.ClusterPlan;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -93,14 +95,25 @@ final class Network implements AutoCloseable {
             ip("addr", "add", clients(cable) + "/24", "dev", switchOf(cable));
             ip("link", "set", switchOf(cable), "up");
         }
-        for (int node : new TreeSet<>(nodes)) {
-            ip("netns", "add", prefix + node);
-            ip("-n", prefix + node, "link", "set", "lo", "up");
-            plugNew(Cable.CONTROLLERS, node);
-            if (!isController(node)) {
-                plugNew(Cable.BROKERS, node);
-            }
-        }
+        new TreeSet<>(nodes).forEach(this::add);
+    }
+
+    /** Gives a node its namespace and its cables. */
+    void add(int node) {
+        ip("netns", "add", prefix + node);
+        ip("-n", prefix + node, "link", "set", "lo", "up");
+        cables("all", node).forEach(cable -> plugNew(cable, node));
+    }
+
+    /** Removes the namespace of a node that has ended. */
+    void remove(int node) {
+        cables("all", node).forEach(cable -> ip("link", "del", end(cable, node)));
+        ip("netns", "del", prefix + node);
+    }
+
+    /** Returns the address at which brokers reach the runner. */
+    InetAddress runner() {
+        return InetAddresses.forString(clients(Cable.BROKERS));
     }
 
     private void plugNew(Cable cable, int node) {

@@ -34,6 +34,7 @@ final class RepeatedBackups {
 
     private final DrillCluster cluster;
     private final String location;
+    private final String[] schedule;
     /** Gets a line of JSON for each backup, from all processes of the tool. */
     private final Path output;
 
@@ -41,7 +42,9 @@ final class RepeatedBackups {
     /** Null while the tool does not run. */
     private Process tool;
 
-    RepeatedBackups(DrillCluster cluster, Path work) {
+    /** @param schedule the options of the tool that say when it makes and deletes backups */
+    RepeatedBackups(DrillCluster cluster, Path work, String... schedule) {
+        this.schedule = schedule;
         this.cluster = cluster;
         this.location = work.resolve("backups").toString();
         this.output = work.resolve("cluster/logs/backups.jsonl");
@@ -63,9 +66,21 @@ final class RepeatedBackups {
         return () -> {};
     }
 
-    private void start() {
+    String location() {
+        return location;
+    }
+
+    /** Returns the last message of a tool that has ended by itself. */
+    Optional<String> death() {
+        return tool == null || tool.isAlive()
+                ? Optional.empty()
+                : Optional.of(Streams.findLast(read(messages).lines()).orElse("no message"));
+    }
+
+    void start() {
         try {
-            tool = new ProcessBuilder(cluster.command("backup", "create", location, "--every", "2s", "--json"))
+            tool = new ProcessBuilder(
+                            DrillCluster.with(cluster.command("backup", "create", location, "--json"), schedule))
                     .redirectOutput(ProcessBuilder.Redirect.appendTo(output.toFile()))
                     .redirectError(ProcessBuilder.Redirect.appendTo(messages.toFile()))
                     .start();
@@ -83,7 +98,8 @@ final class RepeatedBackups {
         }
     }
 
-    private String awaitNext() {
+    /** Waits for a whole backup of a later moment, and says which it is. */
+    String awaitNext() {
         long sinceMs = System.currentTimeMillis();
         if (tool == null) {
             start();
@@ -117,6 +133,11 @@ final class RepeatedBackups {
 
     private Stream<JsonNode> all() {
         return read(output).lines().filter(line -> line.endsWith("}")).map(Tool::json);
+    }
+
+    /** Reads every byte of all backups; throws DrillException if one is damaged. */
+    void verify() {
+        Tool.output(cluster.commandWithoutCluster("backup", "verify", location));
     }
 
     /** Restores the {@link #last} backup. */

@@ -26,12 +26,7 @@ import java.util.Properties;
 record RestoredCluster(Drill drill, DrillCluster lost, RepeatedBackups backups, ClusterMaker maker, Path work) {
     /** @param original the partitions of the lost cluster, at the end of the load */
     Findings judge(List<Promises> original, Processors processors) {
-        boolean secure = Files.exists(lost.clientFile("drill"));
-        DrillCluster cluster = maker.makeSecond(drill, secure, work);
-        backups.restore(cluster);
-        if (secure) {
-            logInAsRestoredUser(cluster);
-        }
+        DrillCluster cluster = start();
         Findings findings = new Findings();
         long cutMs = backups.last().path("timeMs").asLong();
         for (Promises promises : original) {
@@ -43,6 +38,17 @@ record RestoredCluster(Drill drill, DrillCluster lost, RepeatedBackups backups, 
         }
         cluster.down();
         return findings;
+    }
+
+    /** Starts the new cluster and restores the backup. The drill's clients log in there from now on. */
+    DrillCluster start() {
+        boolean secure = Files.exists(lost.clientFile("drill"));
+        DrillCluster cluster = maker.makeSecond(drill, secure, work);
+        backups.restore(cluster);
+        if (secure) {
+            logInAsRestoredUser(cluster);
+        }
+        return cluster;
     }
 
     /** Lets the drill's clients trust the new cluster, and keep their password. Their user and ACLs are from the backup. */

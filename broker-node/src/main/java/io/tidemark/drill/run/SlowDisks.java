@@ -50,8 +50,17 @@ final class SlowDisks {
         mount(node + "." + disk, directory);
     }
 
+    /** Returns the real directory behind one of a broker's several disks. */
+    Path behind(int node, int disk) {
+        return behind(node + "." + disk);
+    }
+
+    private Path behind(String node) {
+        return place.resolve("disk-" + node);
+    }
+
     private void mount(String node, Path directory) {
-        Path real = place.resolve("disk-" + node);
+        Path real = behind(node);
         Path delay = place.resolve("disk-" + node + ".delay");
         Path log = place.resolve("disk-" + node + ".log");
         try {

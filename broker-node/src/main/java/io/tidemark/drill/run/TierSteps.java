@@ -150,8 +150,7 @@ final class TierSteps {
         }
         topics.close();
         tell.accept("verifying the store");
-        List<String> verify = new ArrayList<>(store.launcher());
-        verify.addAll(cluster.command("tier", "verify", "--quick", "--json"));
+        List<String> verify = cluster.command("tier", "verify", "--quick", "--json");
         Waiting.atMost(sweeps ? SWEEP_S : 0, () -> {
             found.put(
                     Measure.GARBAGE,

@@ -44,7 +44,8 @@ public final class Tool {
                         .start();
                 if (!process.waitFor(LIMIT_S, TimeUnit.SECONDS)) {
                     process.destroyForcibly();
-                    throw new DrillException(String.join(" ", words) + " did not end within " + LIMIT_S + " s");
+                    throw new DrillException(String.join(" ", words) + " did not end within " + LIMIT_S + " s: "
+                            + Files.readString(err).strip());
                 }
                 return new Ended(process.exitValue(), Files.readString(out), Files.readString(err));
             } finally {
@@ -69,6 +70,14 @@ public final class Tool {
                 List.of(Path.of(script.get(0)).resolveSibling("tidemark").toString()), words);
         all.addAll(script.subList(1, script.size()));
         return all;
+    }
+
+    /**
+     * Returns words that run a command in a session of its own. Linux shares the processor between sessions first, so a
+     * command among the many threads of a soak's clients would get only a small part of their share.
+     */
+    static List<String> apart(List<String> words) {
+        return DrillCluster.with(List.of("setsid"), words.toArray(String[]::new));
     }
 
     /** Parses the output of a command; throws DrillException if it is not JSON. */

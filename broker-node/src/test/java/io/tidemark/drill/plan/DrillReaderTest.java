@@ -295,7 +295,24 @@ class DrillReaderTest {
         Drill drill = DrillReader.read(file.toString(), Files.readString(file));
         assertThat(file.getFileName().toString()).isEqualTo(drill.name() + ".yaml");
         assertThat(drill.promise()).endsWith(".");
-        assertThat(drill.steps()).isNotEmpty();
+        assertThat(drill.steps().isEmpty()).isEqualTo(drill.soak().isPresent());
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "{seed: 1} | {} | length: 119s | at least 120s",
+                "{} | {} | length: 120s | seed is missing",
+                "{seed: -1} | {} | length: 120s | seed must be a whole number",
+                "{seed: 1} | {controllers: 1} | length: 120s | three brokers and three controllers",
+                "{seed: 1} | {topics: []} | length: 120s | unknown key topics",
+                "{seed: 1} | {} | steps: [] | unknown key steps"
+            })
+    void aSoakWithAMistakeIsRefused(String soak, String cluster, String more, String message) {
+        assertThatThrownBy(() -> read("name: a\npromise: b\nsoak: " + soak + "\ncluster: " + cluster + "\n" + more))
+                .isInstanceOf(PlanException.class)
+                .hasMessageContaining(message);
     }
 
     private static Drill read(String text) {

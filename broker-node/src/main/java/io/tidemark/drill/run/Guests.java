@@ -1,0 +1,103 @@
+package io.tidemark.drill.run;
+
+import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
+import io.tidemark.drill.plan.ClusterPlan;
+import io.tidemark.drill.soak.SoakTopic;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.function.Consumer;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * Adds further brokers to the cluster of a soak and retires them, one at a time. Each has a new id, so that anything
+ * that the cluster keeps of former brokers adds up.
+ */
+final class Guests {
+    private final SoakSite site;
+    private final DrillCluster cluster;
+    private final Admins admins;
+    private final Consumer<String> tell;
+    private final SplittableRandom random;
+    private final Path inventory;
+    private int id;
+
+    Guests(SoakSite site, Admins admins, long seed, Consumer<String> tell) {
+        this.site = site;
+        this.cluster = site.cluster();
+        this.admins = admins;
+        this.tell = tell;
+        random = new SplittableRandom(seed);
+        inventory = site.work().resolve(ClusterMaker.INVENTORY);
+        id = cluster.brokers().last();
+    }
+
+    /** Chooses the id of the next guest. */
+    int next() {
+        id = id + 1 < ClusterPlan.FIRST_CONTROLLER ? id + 1 : cluster.brokers().last() + 1;
+        return id;
+    }
+
+    /** Starts the guest, and gives it a replica of each topic. The balancer would not: it rests after each restart. */
+    void add(List<SoakTopic> topics) {
+        Network network = cluster.surroundings().network();
+        network.add(id);
+        // The guest has a network of its own, so it can have the port of another broker.
+        String[] words = lineOf(cluster.brokers().first()).split(" ");
+        words[0] = Integer.toString(id);
+        words[2] = network.address(id);
+        words[4] = ClusterMaker.directories("broker-" + id, 2);
+        try {
+            Files.writeString(inventory, String.join(" ", words) + "\n", StandardOpenOption.APPEND);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        SoakSite.insist("the start of broker " + id, tell, () -> cluster.query("start", Integer.toString(id), "--new"));
+        for (SoakTopic topic : topics) {
+            List<Integer> replicas = new ArrayList<>(cluster.brokers());
+            replicas.remove(random.nextInt(replicas.size()));
+            replicas.add(random.nextInt(2), id);
+            TopicPartition partition = new TopicPartition(topic.name(), random.nextInt(topic.partitions()));
+            SoakSite.insist("the move of " + partition, tell, () -> admins.reassign(partition, replicas.subList(0, 3)));
+        }
+    }
+
+    /** Retires the guest, every third time after it was killed, and removes its network and its disks. */
+    void retire() {
+        List<Path> disks = cluster.directories(id);
+        if (random.nextInt(3) == 0) {
+            tell.accept("broker " + id + " is killed for good");
+            cluster.signal(Set.of(id), "KILL");
+        }
+        SoakSite.insist(
+                "the retirement of broker " + id,
+                tell,
+                () -> Tool.output(cluster.command("retire", Integer.toString(id), "--wait")));
+        cluster.surroundings().network().remove(id);
+        try {
+            for (Path disk : disks) {
+                MoreFiles.deleteRecursively(disk, RecursiveDeleteOption.ALLOW_INSECURE);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private String lineOf(int broker) {
+        try {
+            return Files.readAllLines(inventory).stream()
+                    .filter(line -> line.startsWith(broker + " "))
+                    .findFirst()
+                    .orElseThrow();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,245 @@
+package io.tidemark.drill.run;
+
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.tidemark.drill.Answers;
+import io.tidemark.drill.DrillException;
+import io.tidemark.drill.PartitionView;
+import io.tidemark.drill.Waiting;
+import io.tidemark.drill.report.SoakOutcome;
+import io.tidemark.drill.soak.Breach;
+import io.tidemark.drill.soak.Breaches;
+import io.tidemark.drill.soak.SoakTopic;
+import io.tidemark.drill.soak.Storms;
+import io.tidemark.drill.soak.Storms.Blow;
+import io.tidemark.drill.soak.Trouble;
+import io.tidemark.drill.soak.clients.Promised;
+import io.tidemark.drill.soak.clients.Workload;
+import io.tidemark.node.Threads;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
+import java.util.function.LongConsumer;
+import org.HdrHistogram.Histogram;
+import org.HdrHistogram.Recorder;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * Runs a soak: sends one storm after the other over a cluster under load, and lets the cluster recover between them.
+ * Brokers come and go meanwhile. In the end it reads everything, verifies all files, and restores the last backup.
+ */
+final class SoakRun {
+    /** Each sample stops the witnesses for a full collection, so a long soak takes them less often. */
+    private static final long SAMPLES = 240;
+
+    private static final long LEAST_SAMPLE_MS = 5_000;
+    private static final long LATENCY_POINTS = 600;
+    private static final int CALM_S = 3;
+
+    /** A guest stays this long, and the next one comes twice as long after it. */
+    private static final int GUEST_S = 60;
+
+    private final SoakSite site;
+    private final DrillCluster cluster;
+    private final long seed;
+    private final long lengthMs;
+    private final Journal journal;
+    private final Storms storms;
+    private final Breaches breaches;
+    private final Workload workload;
+    private final List<Trouble.Span> spans = new CopyOnWriteArrayList<>();
+    private final List<SoakOutcome.Latency> latencies = new ArrayList<>();
+    private final Recorder latencyUs = new Recorder(2);
+    private long startMs;
+
+    /** Set if the cluster does not recover. Further storms could then destroy the last copy of a record. */
+    private volatile boolean abandoned;
+
+    SoakRun(SoakSite site, long seed, long lengthMs, Journal journal) {
+        this.site = site;
+        this.cluster = site.cluster();
+        this.seed = seed;
+        this.lengthMs = lengthMs;
+        this.journal = journal;
+        storms = new Storms(cluster.layout(), seed);
+        breaches = new Breaches(journal::tell);
+        workload = new Workload(cluster.bootstrap(), seed, breaches, journal::tell);
+    }
+
+    SoakOutcome run() {
+        String version = cluster.version();
+        try (Admins admins = new Admins(cluster.bootstrap());
+                Gauges gauges = new Gauges(site, storms, lengthMs)) {
+            SoakTroubles troubles = new SoakTroubles(site, admins, storms, breaches, journal::tell);
+            workload.createTopics();
+            admins.awaitGroupCoordinators();
+            journal.tell("seed " + seed + ": broker " + storms.witnessBroker() + " and controller "
+                    + storms.witnessController() + " never restart");
+            workload.start(latencyUs::recordValue, troubles::wasFullSince);
+            site.backups().start();
+            startMs = journal.loadRuns();
+            together(List.of(
+                    () -> storm(troubles),
+                    () -> host(new Guests(site, admins, seed, journal::tell)),
+                    () -> every(Math.max(LEAST_SAMPLE_MS, lengthMs / SAMPLES), gauges::sample),
+                    () -> every(Math.max(1_000, lengthMs / LATENCY_POINTS), this::watchClients)));
+            long restored = abandoned ? 0 : conclude(admins);
+            site.backups().kill();
+            Map<String, Long> work = workload.work();
+            work.put("restored", restored);
+            journal.tell("the drill has ended");
+            return new SoakOutcome(
+                    site.drill(),
+                    journal.record(version),
+                    seed,
+                    startMs,
+                    lengthMs,
+                    breaches,
+                    work,
+                    spans,
+                    latencies,
+                    gauges.curves());
+        }
+    }
+
+    private boolean goesOn() {
+        return !abandoned && System.currentTimeMillis() < startMs + lengthMs;
+    }
+
+    /** Waits for a time, or until the end; returns false at the end. */
+    private boolean rest(double seconds) {
+        return !Waiting.atMost(seconds, () -> !goesOn());
+    }
+
+    private static void together(List<Runnable> tasks) {
+        List<Thread> threads =
+                tasks.stream().map(Threads.daemon("soak")::newThread).toList();
+        threads.forEach(Thread::start);
+        threads.forEach(Uninterruptibles::joinUninterruptibly);
+    }
+
+    private void every(long intervalMs, LongConsumer task) {
+        while (rest((intervalMs - (System.currentTimeMillis() - startMs) % intervalMs) / 1e3)) {
+            task.accept(System.currentTimeMillis() - startMs);
+        }
+    }
+
+    private void watchClients(long atMs) {
+        workload.checkProgress();
+        Histogram acks = latencyUs.getIntervalHistogram();
+        latencies.add(new SoakOutcome.Latency(
+                atMs, acks.getTotalCount(), acks.getValueAtPercentile(50) / 1e3, acks.getValueAtPercentile(99) / 1e3));
+    }
+
+    private void storm(SoakTroubles troubles) {
+        while (rest(CALM_S)) {
+            together(storms.next().stream()
+                    .<Runnable>map(blow -> () -> strike(troubles, blow))
+                    .toList());
+            abandoned |= !attempt(Breach.STALLED, () -> {
+                SoakSite.insist("the recovery", words -> {}, () -> {
+                    troubles.reviveTheDead();
+                    troubles.requireRecovery();
+                });
+                journal.tell("the cluster has recovered");
+            });
+        }
+    }
+
+    private void strike(SoakTroubles troubles, Blow blow) {
+        Waiting.seconds(blow.afterMs() / 1e3);
+        trouble(blow.trouble(), blow.node(), () -> troubles.suffer(blow));
+    }
+
+    private void host(Guests guests) {
+        for (int restS = GUEST_S / 2; rest(restS); restS = 2 * GUEST_S) {
+            int id = guests.next();
+            trouble(Trouble.ADD_BROKER, id, () -> guests.add(workload.topics()));
+            rest(GUEST_S);
+            trouble(Trouble.RETIRE_BROKER, id, guests::retire);
+        }
+    }
+
+    private void trouble(Trouble trouble, int node, Runnable work) {
+        String words = trouble.key() + (node == 0 ? "" : " " + node);
+        long fromMs = System.currentTimeMillis();
+        journal.tell(words);
+        if (attempt(Breach.STALLED, work)) {
+            journal.tell(words + " is over");
+        } else {
+            abandoned = true;
+        }
+        spans.add(new Trouble.Span(trouble, words, fromMs, System.currentTimeMillis()));
+    }
+
+    /** Returns the number of records in the restored cluster. */
+    private long conclude(Admins admins) {
+        Promised beforeBackup = workload.promised();
+        boolean backedUp =
+                attempt(Breach.STALLED, () -> journal.tell(site.backups().awaitNext()));
+        site.backups().kill();
+        long backupMs = System.currentTimeMillis();
+        journal.tell("ending the load; reading everything back");
+        attempt(Breach.STALLED, () -> inTime("the last reading", 3, workload::finish));
+        attempt(Breach.STALLED, () -> SoakSite.insist("health", journal::tell, () -> cluster.query("health")));
+        journal.tell("verifying the store, the backups, the replicas and the metadata");
+        attempt(Breach.DAMAGED, () -> Tool.output(cluster.command("tier", "verify")));
+        attempt(Breach.DAMAGED, () -> site.backups().verify());
+        attempt(Breach.DAMAGED, () -> stopAndCompare(admins));
+        long[] restored = {0};
+        if (backedUp) {
+            journal.tell("restoring the last backup into a new cluster");
+            attempt(Breach.DAMAGED, () -> {
+                DrillCluster second = new RestoredCluster(
+                                site.drill(),
+                                cluster,
+                                site.backups(),
+                                site.maker(),
+                                site.work().resolve("restored"))
+                        .start();
+                inTime(
+                        "the reading of the restored cluster",
+                        1,
+                        () -> restored[0] = beforeBackup.check(
+                                second.bootstrap(), "the restored cluster's reader", () -> backupMs));
+                second.down();
+            });
+        }
+        return restored[0];
+    }
+
+    /** Replicas compact by themselves, so those of compacted topics may differ. */
+    private void stopAndCompare(Admins admins) {
+        Map<TopicPartition, PartitionView> views = admins.insistOnLook(workload.topics().stream()
+                .filter(topic -> topic.keeping() != SoakTopic.Keeping.COMPACTED)
+                .map(SoakTopic::name)
+                .toList());
+        cluster.down();
+        ReplicaComparison comparison = new ReplicaComparison(cluster::directoryWith);
+        views.forEach((partition, view) -> comparison.addUnread(partition, view.isr()));
+        comparison.differences().forEach(words -> breaches.add(Breach.DAMAGED, words));
+        new MetadataLog(cluster).damages().forEach(words -> breaches.add(Breach.DAMAGED, words));
+    }
+
+    /** Runs clients that would wait for ever, for so many times the patience of a soak. */
+    private static void inTime(String what, int patiences, Runnable clients) {
+        FutureTask<Void> task = new FutureTask<>(clients, null);
+        Threads.daemon("soak").newThread(task).start();
+        Waiting.until(what, patiences * Breach.PATIENCE_S, task::isDone);
+        Answers.within(0, task);
+    }
+
+    /** Runs a part of the soak. Its failure is a breach, and the other parts go on, so that there is a verdict. */
+    private boolean attempt(Breach breach, Runnable work) {
+        try {
+            work.run();
+            return true;
+        } catch (DrillException | KafkaException | UncheckedIOException e) {
+            breaches.add(breach, String.valueOf(e.getMessage()));
+            return false;
+        }
+    }
+}

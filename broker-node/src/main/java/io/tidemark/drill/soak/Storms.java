@@ -1,0 +1,99 @@
+package io.tidemark.drill.soak;
+
+import io.tidemark.drill.plan.Layout;
+import io.tidemark.drill.soak.Trouble.Victim;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import java.util.SplittableRandom;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Draws the storms of a soak from its seed. A storm is two to four troubles that overlap. Troubles are dealt like cards,
+ * so each kind comes once before any comes again.
+ *
+ * <p>One broker and one controller are the witnesses: they suffer everything but the end of their process. A restart
+ * would hide what they leak.
+ */
+public final class Storms {
+    private static final int SPREAD_MS = 6_000;
+    private static final int SHORTEST_MS = 2_000;
+    private static final int LONGEST_MS = 15_000;
+
+    private final Layout layout;
+    private final Random random;
+    private final int witnessBroker;
+    private final int witnessController;
+    private final List<Trouble> deck = new ArrayList<>();
+
+    /**
+     * One trouble of a storm.
+     *
+     * @param node 0 if it is for no single node
+     * @param afterMs from the beginning of the storm
+     */
+    public record Blow(Trouble trouble, int node, int afterMs, int forMs) {}
+
+    public Storms(Layout layout, long seed) {
+        this.layout = layout;
+        // The first draws of Random are alike for neighbouring seeds.
+        random = new Random(new SplittableRandom(seed).nextLong());
+        witnessBroker = anyOf(layout.brokers(), node -> true);
+        witnessController = anyOf(layout.controllers(), node -> true);
+    }
+
+    public int witnessBroker() {
+        return witnessBroker;
+    }
+
+    public int witnessController() {
+        return witnessController;
+    }
+
+    public boolean isMortal(int node) {
+        return node != witnessBroker && node != witnessController;
+    }
+
+    public List<Blow> next() {
+        if (deck.isEmpty()) {
+            Stream.of(Trouble.values())
+                    .filter(trouble -> trouble.victim != null)
+                    .forEach(deck::add);
+            Collections.shuffle(deck, random);
+        }
+        List<Blow> storm = new ArrayList<>();
+        for (int wanted = 2 + random.nextInt(3); storm.size() < wanted && !deck.isEmpty(); ) {
+            int node = victim(deck.get(0).victim, storm);
+            if (node < 0) {
+                break;
+            }
+            storm.add(
+                    new Blow(deck.remove(0), node, random.nextInt(SPREAD_MS), random.nextInt(SHORTEST_MS, LONGEST_MS)));
+        }
+        return storm;
+    }
+
+    /** Returns -1 if the storm has no such node left. */
+    private int victim(Victim victim, List<Blow> storm) {
+        Predicate<Integer> soundDisks = node -> !suffers(node, Victim.DISK, storm);
+        Predicate<Integer> heard = node -> !suffers(node, Victim.SILENT_BROKER, storm);
+        return switch (victim) {
+            case NONE -> 0;
+            case MORTAL_BROKER -> anyOf(layout.brokers(), this::isMortal);
+            case SILENT_BROKER, DISK -> anyOf(layout.brokers(), soundDisks.and(heard));
+            case MORTAL_CONTROLLER -> anyOf(layout.controllers(), this::isMortal);
+            case CONTROLLER -> anyOf(layout.controllers(), node -> !suffers(node, Victim.CONTROLLER, storm));
+        };
+    }
+
+    private static boolean suffers(int node, Victim victim, List<Blow> storm) {
+        return storm.stream().anyMatch(blow -> blow.node == node && blow.trouble.victim == victim);
+    }
+
+    private int anyOf(List<Integer> nodes, Predicate<Integer> fits) {
+        List<Integer> fitting = nodes.stream().filter(fits).toList();
+        return fitting.isEmpty() ? -1 : fitting.get(random.nextInt(fitting.size()));
+    }
+}

@@ -1,0 +1,65 @@
+package io.tidemark.drill.soak.clients;
+
+import io.tidemark.drill.soak.Lane;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.ConsumerRecords;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+
+/**
+ * An exactly-once loop: it writes one result with the same number for each record of its input, in transactions that
+ * also commit its offsets. It aborts some, and ends each stint with an open one, as a crash would.
+ *
+ * @param name its transactional id and its group
+ */
+record Loop(String name, List<Lane> input, List<Lane> output) {
+    private static final int ABORT_ONE_IN = 10;
+
+    void run(Stint stint) {
+        KafkaProducer<byte[], byte[]> producer = stint.producer(Map.of("transactional.id", name));
+        // A static member takes the partitions of its predecessor at once.
+        try (KafkaConsumer<byte[], byte[]> consumer =
+                stint.consumer(Map.of("group.id", name, "group.instance.id", name, "max.poll.records", 100))) {
+            producer.initTransactions();
+            consumer.subscribe(List.of(input.get(0).topic().name()));
+            for (boolean last = false; !last; stint.pace()) {
+                last = !stint.goesOn();
+                ConsumerRecords<byte[], byte[]> records = consumer.poll(Stint.POLL);
+                if (records.isEmpty()) {
+                    continue;
+                }
+                producer.beginTransaction();
+                for (ConsumerRecord<byte[], byte[]> record : records) {
+                    producer.send(Writer.record(output.get(record.partition()), record.offset()));
+                }
+                producer.sendOffsetsToTransaction(records.nextOffsets(), consumer.groupMetadata());
+                producer.flush();
+                if (!last) {
+                    finish(producer, consumer, records, stint);
+                }
+            }
+        } finally {
+            producer.close(Duration.ZERO);
+        }
+    }
+
+    private void finish(
+            KafkaProducer<byte[], byte[]> producer,
+            KafkaConsumer<byte[], byte[]> consumer,
+            ConsumerRecords<byte[], byte[]> records,
+            Stint stint) {
+        if (stint.onceIn(ABORT_ONE_IN)) {
+            producer.abortTransaction();
+            records.partitions()
+                    .forEach(partition -> consumer.seek(
+                            partition, records.records(partition).get(0).offset()));
+        } else {
+            producer.commitTransaction();
+            records.forEach(record -> output.get(record.partition()).acknowledge(record.offset()));
+            stint.progress().run();
+        }
+    }
+}

@@ -1,0 +1,156 @@
+package io.tidemark.drill.soak;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.drill.soak.SoakTopic.Keeping;
+import java.nio.ByteBuffer;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Gives the readers' check logs with planted faults, and logs that only retention or compaction has changed. */
+@Tag("core")
+class LaneReadingTest {
+    private static final int WRITTEN = 2_000;
+
+    /** The writer sends ten records a second, from time 0. */
+    private static final long END_MS = WRITTEN * 100;
+
+    private final Breaches breaches = new Breaches(words -> {});
+    private Lane lane;
+    private Reading reading;
+
+    private void write(Keeping keeping) {
+        lane = Lane.of(new SoakTopic("orders", 1, keeping, false)).get(0);
+        reading = Reading.following(lane, "the reader", breaches);
+        for (int number = 0; number < WRITTEN; number++) {
+            lane.sending(number, number * 100L);
+            lane.acknowledge(number);
+        }
+    }
+
+    private void read(LongStream numbers) {
+        numbers.forEach(number -> reading.add(number, lane.key(number), lane.value(number), END_MS));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aWholeLogHolds(Keeping keeping) {
+        write(keeping);
+        read(LongStream.range(0, WRITTEN));
+        reading.checkDeletions();
+        assertThat(breaches.isEmpty()).isTrue();
+        assertThat(reading.count()).isEqualTo(WRITTEN);
+        assertThat(lane.readersBehind()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aGapAndAShortEndAreLosses(Keeping keeping) {
+        write(keeping);
+        read(LongStream.range(0, WRITTEN - 2).filter(number -> number != WRITTEN - 10));
+        assertThat(lane.readersBehind()).containsExactly("the reader is at record 1998 of 2000 in orders-0");
+        reading.skipTo(WRITTEN, END_MS);
+        assertThat(breaches.count(Breach.LOST)).isEqualTo(3);
+        assertThat(breaches.examples(Breach.LOST)).contains("the reader lacks records 1998 to 1999 of orders-0");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "ALL, 1, 1",
+        "BY_SIZE, 824, 0",
+        "BY_SIZE, 825, 1",
+        "BY_SIZE_IN_TRANSACTIONS, 1600, 0",
+        "BY_SIZE_IN_TRANSACTIONS, 1601, 1",
+        "BY_TIME, 1410, 0",
+        "BY_TIME, 1411, 1"
+    })
+    void retentionExcusesOnlyWhatItMayDelete(Keeping keeping, long first, long lost) {
+        write(keeping);
+        read(LongStream.range(first, WRITTEN));
+        assertThat(breaches.count(Breach.LOST)).isEqualTo(lost);
+    }
+
+    @Test
+    void onlyAGroupMayGetARecordTwice() {
+        write(Keeping.ALL);
+        read(LongStream.range(0, 5));
+        reading.addOrRepeat(3, null, lane.value(3), END_MS);
+        assertThat(breaches.isEmpty()).isTrue();
+        read(LongStream.of(4));
+        assertThat(breaches.count(Breach.DUPLICATED)).isOne();
+        assertThat(reading.count()).isEqualTo(5);
+    }
+
+    @Test
+    void aRepeatedResultIsADuplicateAtAnyOffset() {
+        write(Keeping.BY_SIZE_IN_TRANSACTIONS);
+        reading.add(7, null, lane.value(0), END_MS);
+        assertThat(breaches.isEmpty()).isTrue();
+        reading.add(9, null, lane.value(0), END_MS);
+        assertThat(breaches.count(Breach.DUPLICATED)).isOne();
+    }
+
+    @Test
+    void otherBytesOffsetsAndPartitionsAreWrong() {
+        write(Keeping.ALL);
+        byte[] flipped = lane.value(0);
+        flipped[Contents.VALUE_BYTES - 1] ^= 1;
+        reading.add(0, null, flipped, END_MS);
+        reading.add(0, null, lane.value(1), END_MS);
+        reading.add(0, null, null, END_MS);
+        reading.add(
+                0,
+                null,
+                Lane.of(new SoakTopic("orders", 2, Keeping.ALL, false)).get(1).value(0),
+                END_MS);
+        reading.add(WRITTEN, null, lane.value(WRITTEN), END_MS);
+        assertThat(breaches.count(Breach.WRONG)).isEqualTo(5);
+    }
+
+    /** Returns the last record of each key that has a value. */
+    private Collection<Long> compacted() {
+        Map<ByteBuffer, Long> last = new HashMap<>();
+        for (long number = 0; number < WRITTEN; number++) {
+            last.put(ByteBuffer.wrap(lane.key(number)), number);
+        }
+        last.values().removeIf(number -> lane.value(number) == null);
+        return new TreeSet<>(last.values());
+    }
+
+    @Test
+    void compactionExcusesAllButTheLastValueOfEachKey() {
+        write(Keeping.COMPACTED);
+        assertThat(lane.due(0, WRITTEN, END_MS).boxed())
+                .containsExactlyElementsOf(compacted())
+                .contains(100L);
+    }
+
+    @Test
+    void aValueWithoutItsTombstoneHasComeBack() {
+        write(Keeping.COMPACTED);
+        Collection<Long> log = compacted();
+        log.add(450L);
+        read(log.stream().mapToLong(Long::longValue));
+        reading.checkDeletions();
+        assertThat(breaches.examples(Breach.WRONG))
+                .containsExactly("the reader got record 450 at offset 450 of orders-0, but not its tombstone 850");
+    }
+
+    @Test
+    void theWriterWaitsBeforeRetentionCanOvertakeAReader() {
+        write(Keeping.BY_SIZE);
+        read(LongStream.range(0, WRITTEN - Lane.MOST_AHEAD));
+        assertThat(lane.hasRoom()).isFalse();
+        read(LongStream.of(reading.next()));
+        assertThat(lane.hasRoom()).isTrue();
+        assertThat(lane.topic().keptRecords()).isGreaterThanOrEqualTo(Lane.MOST_AHEAD);
+    }
+}

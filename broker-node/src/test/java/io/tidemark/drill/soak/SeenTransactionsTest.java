@@ -1,0 +1,46 @@
+package io.tidemark.drill.soak;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+@Tag("core")
+class SeenTransactionsTest {
+    /** @param partitions the reader gets the one transaction from these */
+    @ParameterizedTest
+    @CsvSource({
+        "committed, 01, ''",
+        "committed, 0, torn",
+        "committed, '', lost",
+        "committed, 011, duplicated",
+        "unanswered, 01, ''",
+        "unanswered, '', ''",
+        "unanswered, 1, torn",
+        "aborted, '', ''",
+        "aborted, 01, wrong"
+    })
+    void aTransactionIsReadWholeAndOnceOrNotAtAll(String end, String partitions, String expected) {
+        Transactions transactions =
+                new Transactions(new SoakTopic("payments", 2, SoakTopic.Keeping.BY_SIZE_IN_TRANSACTIONS, false));
+        int number = transactions.begin(!end.equals("aborted"));
+        if (end.equals("committed")) {
+            transactions.commit(number);
+        }
+        Breaches breaches = new Breaches(words -> {});
+        Transactions.Seen seen = transactions.new Seen("the reader", breaches);
+
+        partitions.chars().forEach(digit -> seen.add(digit - '0', 0, Contents.value(digit - '0', number)));
+        seen.judgeKept(transactions.committedEnd());
+
+        assertThat(String.join(
+                        " ",
+                        Stream.of(Breach.values())
+                                .filter(breach -> breaches.count(breach) > 0)
+                                .map(Breach::key)
+                                .toList()))
+                .isEqualTo(expected);
+    }
+}

@@ -1,0 +1,54 @@
+package io.tidemark.drill.soak;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.drill.plan.Layout;
+import io.tidemark.drill.soak.Storms.Blow;
+import io.tidemark.drill.soak.Trouble.Victim;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import net.jqwik.api.ForAll;
+import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
+
+@Tag("core")
+class StormsTest {
+    private static final Layout LAYOUT = new Layout(List.of(1, 2, 3), List.of(101, 102, 103), Map.of());
+
+    private static List<List<Blow>> storms(long seed) {
+        return Stream.generate(new Storms(LAYOUT, seed)::next).limit(40).toList();
+    }
+
+    @Property(tries = 50)
+    void theSeedAloneDecides(@ForAll long seed) {
+        assertThat(storms(seed)).isEqualTo(storms(seed)).isNotEqualTo(storms(seed + 1));
+    }
+
+    @Property(tries = 50)
+    void eachKindComesOnceBeforeAnyComesAgain(@ForAll long seed) {
+        EnumSet<Trouble> kinds = EnumSet.complementOf(EnumSet.of(Trouble.ADD_BROKER, Trouble.RETIRE_BROKER));
+        assertThat(storms(seed).stream()
+                        .flatMap(List::stream)
+                        .map(Blow::trouble)
+                        .limit(kinds.size()))
+                .containsExactlyInAnyOrderElementsOf(kinds);
+    }
+
+    @Property(tries = 50)
+    void noWitnessIsKilledAndNoBrokerHasAReasonToShutDown(@ForAll long seed) {
+        Storms witnesses = new Storms(LAYOUT, seed);
+        for (List<Blow> storm : storms(seed)) {
+            assertThat(storm).isNotEmpty();
+            assertThat(storm)
+                    .filteredOn(blow -> blow.trouble().key().startsWith("kill"))
+                    .allMatch(blow -> witnesses.isMortal(blow.node()));
+            assertThat(storm)
+                    .filteredOn(blow ->
+                            blow.trouble().victim == Victim.DISK || blow.trouble().victim == Victim.SILENT_BROKER)
+                    .extracting(Blow::node)
+                    .doesNotHaveDuplicates();
+        }
+    }
+}
