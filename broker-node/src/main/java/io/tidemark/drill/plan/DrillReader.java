@@ -87,7 +87,7 @@ public final class DrillReader {
         Layout layout = layout(cluster);
         YamlNode length = required(root, fields, "length");
         if (!SoakPlan.allows(length.durationMs())) {
-            throw length.wrong("a soak takes at least 120s");
+            throw length.wrong("a soak takes at least 300s");
         }
         Expectations none = new Expectations(Map.of(), Map.of());
         return new Drill(

@@ -8,8 +8,8 @@ import java.util.Set;
  * cluster's nodes and settings, and the length.
  */
 public record SoakPlan(long seed) {
-    /** The shortest soak has enough samples in each quarter of its time. */
-    private static final long SHORTEST_MS = 120_000;
+    /** The curves of a shorter soak would have too few samples after their warm-up. */
+    private static final long SHORTEST_MS = 300_000;
 
     private static final int LEAST_NODES = 3;
 

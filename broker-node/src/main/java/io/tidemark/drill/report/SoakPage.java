@@ -39,9 +39,8 @@ public final class SoakPage {
                     SoakText.cells(curve),
                     escape(SoakText.meaning(curve)));
         }
-        page.append(
-                "</table>\n<p class=\"small\">The growth is that of the median, from the second quarter of the time to"
-                        + " the fourth. A curve fails if it keeps rising, and grows by more than its slack.</p>\n");
+        page.append("</table>\n<p class=\"small\">The growth leaves out the warm-up, and the peaks and dips of"
+                + " single faults. A curve fails if it keeps rising, and grows by more than its slack.</p>\n");
         page.append("<h2>The drill's file</h2>\n<pre>")
                 .append(escape(outcome.run().source()))
                 .append("</pre>\n");

@@ -208,7 +208,7 @@ public final class DrillMain implements Callable<Integer> {
             throws IOException {
         long lengthMs = minutes == null ? drill.lengthMs() : TimeUnit.MINUTES.toMillis(minutes);
         if (!SoakPlan.allows(lengthMs)) {
-            throw new PlanException(file.toString(), 1, "--minutes needs a number from 2 to 1440");
+            throw new PlanException(file.toString(), 1, "--minutes needs a number from 5 to 1440");
         }
         if (clusterId != null || kafka) {
             throw new DrillException("a soak starts its own Tidemark: leave out --cluster-id and --target");

@@ -47,7 +47,7 @@ final class Gauges implements AutoCloseable {
     void sample(long atMs) {
         try {
             for (ProcessGauges witness : witnesses) {
-                witness.sample("quarter-" + (1 + 4 * atMs / (lengthMs + 1)), (gauge, value) -> add(gauge, atMs, value));
+                witness.sample("part-" + Curve.partAt(atMs, lengthMs), (gauge, value) -> add(gauge, atMs, value));
             }
             List<Store.Entry> objects = bucket.list("");
             add(Gauge.STORE_FILES, atMs, objects.size());

@@ -11,8 +11,8 @@ import java.util.SplittableRandom;
  * <p>A table is written in generations of 100 keys. Each generation writes its keys twice, and then deletes those of the
  * generation before. The first generation is never deleted, so it must outlast every compaction.
  */
-public final class Contents {
-    public static final int VALUE_BYTES = 200;
+final class Contents {
+    static final int VALUE_BYTES = 200;
 
     private static final int KEYS = 100;
     private static final int GENERATION = 3 * KEYS;
@@ -20,15 +20,15 @@ public final class Contents {
     private Contents() {}
 
     /** Returns bytes that begin with the number, and that no codec can shorten. */
-    public static byte[] value(int salt, long number) {
-        byte[] value = new byte[VALUE_BYTES];
+    static byte[] value(int salt, long number, int bytes) {
+        byte[] value = new byte[bytes];
         new SplittableRandom(((long) salt << 32) + number).nextBytes(value);
         return ByteBuffer.wrap(value).putLong(number).array();
     }
 
     /** Returns -1 if {@link #value} cannot have made these bytes. */
-    public static long number(byte[] value) {
-        return value == null || value.length != VALUE_BYTES
+    static long number(byte[] value) {
+        return value == null || value.length < Long.BYTES
                 ? -1
                 : ByteBuffer.wrap(value).getLong();
     }

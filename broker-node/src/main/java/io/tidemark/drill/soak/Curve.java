@@ -3,19 +3,22 @@ package io.tidemark.drill.soak;
 import com.google.common.math.Quantiles;
 import java.util.List;
 import java.util.OptionalDouble;
+import java.util.stream.IntStream;
 
 /**
  * The values of one {@link Gauge} during a soak, and the rule that finds a leak in them.
  *
- * <p>The first quarter of the time fills caches and logs, and does not count. Each later quarter has its median, which
- * ignores the peaks of single faults. A curve leaks if it gains more than the gauge's slack from the second quarter to
- * the fourth. The first of these two steps must exceed a quarter of the slack, and the second a quarter of the gain.
- * So a single jump is no leak, nor is a curve that levels off, and a longer soak finds slower leaks.
+ * <p>The warm-up fills caches and logs, and does not count. The rest of the time has three equal parts. The growth goes
+ * from the upper quartile of the first part to the lower quartile of the last, so the peaks and dips of single faults are
+ * no growth. A curve leaks if that exceeds the gauge's slack, and if its median rises in both steps: by a quarter of the
+ * slack in the first, and by a quarter of the growth in the second. So a single jump is no leak, nor is a curve that
+ * levels off, and a longer soak finds slower leaks.
  *
  * @param lengthMs the time that the points cover
  */
 public record Curve(Gauge gauge, List<Point> points, long lengthMs) {
-    private static final int LEAST_POINTS = 2;
+    /** Nothing expires sooner than a client may stall, so everything grows until then. */
+    private static final long LEAST_WARM_UP_MS = Breach.PATIENCE_S * 1_000L;
 
     /** @param atMs from the start of the load */
     public record Point(long atMs, double value) {}
@@ -23,7 +26,7 @@ public record Curve(Gauge gauge, List<Point> points, long lengthMs) {
     public enum Trend {
         STEADY,
         LEAKS,
-        /** A quarter has too few points. That fails the drill too. */
+        /** A part has no point. That fails the drill too. */
         UNKNOWN
     }
 
@@ -31,43 +34,49 @@ public record Curve(Gauge gauge, List<Point> points, long lengthMs) {
         points = List.copyOf(points);
     }
 
+    /** Returns the part of a soak in which a time lies: 1 to 3, or 0 for the warm-up. */
+    public static int partAt(long atMs, long lengthMs) {
+        long warmMs = Math.max(LEAST_WARM_UP_MS, lengthMs / 4);
+        return atMs <= warmMs ? 0 : (int) Math.min(3, 1 + 3 * (atMs - warmMs - 1) / (lengthMs - warmMs));
+    }
+
     public Trend trend() {
-        if (growth().isEmpty() || quarter(3).isEmpty()) {
+        if (growth().isEmpty()) {
             return Trend.UNKNOWN;
         }
         double growth = growth().orElseThrow();
-        double firstStep = quarter(3).orElseThrow() - quarter(2).orElseThrow();
-        return growth > gauge.slack() && firstStep > gauge.slack() / 4.0 && growth - firstStep > growth / 4
+        return growth > gauge.slack()
+                        && quartile(2, part(2)) - quartile(2, part(1)) > gauge.slack() / 4.0
+                        && quartile(2, part(3)) - quartile(2, part(2)) > growth / 4
                 ? Trend.LEAKS
                 : Trend.STEADY;
     }
 
-    /** Returns the gain from the second quarter to the fourth. */
+    /** Is empty if a part has no point. */
     public OptionalDouble growth() {
-        return quarter(2).isEmpty() || quarter(4).isEmpty()
+        return IntStream.rangeClosed(1, 3).anyMatch(number -> part(number).isEmpty())
                 ? OptionalDouble.empty()
-                : OptionalDouble.of(quarter(4).orElseThrow() - quarter(2).orElseThrow());
+                : OptionalDouble.of(quartile(1, part(3)) - quartile(3, part(1)));
     }
 
     /** Returns the median of the last three points up to a time; empty if the soak was shorter. */
     public OptionalDouble at(long atMs) {
         List<Point> before = points.stream().filter(point -> point.atMs <= atMs).toList();
-        return atMs > lengthMs
+        return atMs > lengthMs || before.isEmpty()
                 ? OptionalDouble.empty()
-                : median(before.subList(Math.max(0, before.size() - 3), before.size()));
+                : OptionalDouble.of(quartile(2, before.subList(Math.max(0, before.size() - 3), before.size())));
     }
 
-    /** @param number from 1 */
-    private OptionalDouble quarter(int number) {
-        return median(points.stream()
-                .filter(point -> point.atMs * 4 > (number - 1) * lengthMs && point.atMs * 4 <= number * lengthMs)
-                .toList());
+    private List<Point> part(int number) {
+        return points.stream()
+                .filter(point -> partAt(point.atMs, lengthMs) == number)
+                .toList();
     }
 
-    private static OptionalDouble median(List<Point> some) {
-        return some.size() < LEAST_POINTS
-                ? OptionalDouble.empty()
-                : OptionalDouble.of(Quantiles.median()
-                        .compute(some.stream().mapToDouble(Point::value).toArray()));
+    /** @param number 2 for the median */
+    private static double quartile(int number, List<Point> some) {
+        return Quantiles.quartiles()
+                .index(number)
+                .compute(some.stream().mapToDouble(Point::value).toArray());
     }
 }

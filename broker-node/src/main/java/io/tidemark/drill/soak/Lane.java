@@ -62,7 +62,7 @@ public final class Lane {
     public byte[] value(long number) {
         return isTable() && Contents.isTombstone(number)
                 ? null
-                : Contents.value(partition.toString().hashCode(), number);
+                : Contents.value(partition.toString().hashCode(), number, Contents.VALUE_BYTES);
     }
 
     /** Returns the number after the last record that may have reached a broker. */

@@ -10,6 +10,12 @@ import java.util.stream.Stream;
  * of one topic. A commit without an answer may end either way, but not in part. Thread-safe.
  */
 public final class Transactions {
+    /** The producer waits while its reader is so many transactions behind. Retention keeps at least as many. */
+    public static final int MOST_AHEAD = 100;
+
+    /** Transactions are few, and their topic must fill as soon as the others. Until then its files would seem to leak. */
+    private static final int VALUE_BYTES = 3_000;
+
     private final SoakTopic topic;
     private final BitSet committed = new BitSet();
 
@@ -24,6 +30,10 @@ public final class Transactions {
 
     public SoakTopic topic() {
         return topic;
+    }
+
+    public static byte[] value(int partition, long number) {
+        return Contents.value(partition, number, VALUE_BYTES);
     }
 
     /** Returns the number of a new transaction. */
@@ -61,7 +71,7 @@ public final class Transactions {
             synchronized (Transactions.this) {
                 long number = Contents.number(value);
                 BitSet seen = byPartition.get(partition);
-                if (number < 0 || number >= begun || !Arrays.equals(value, Contents.value(partition, number))) {
+                if (number < 0 || number >= begun || !Arrays.equals(value, value(partition, number))) {
                     breaches.add(Breach.WRONG, describe(partition, offset, number) + ", which was not written there");
                 } else if (doomed.get((int) number)) {
                     breaches.add(Breach.WRONG, describe(partition, offset, number) + ", which was aborted");
@@ -89,7 +99,7 @@ public final class Transactions {
         /** Judges a reader of all that retention has kept. It must have the commits before {@code promised}. */
         public void judgeKept(int promised) {
             synchronized (Transactions.this) {
-                judge(begun - (int) topic.keptRecords(), promised, begun);
+                judge(begun - MOST_AHEAD, promised, begun);
             }
         }
 

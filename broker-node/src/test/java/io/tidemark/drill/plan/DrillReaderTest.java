@@ -302,11 +302,11 @@ class DrillReaderTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "{seed: 1} | {} | length: 119s | at least 120s",
-                "{} | {} | length: 120s | seed is missing",
-                "{seed: -1} | {} | length: 120s | seed must be a whole number",
-                "{seed: 1} | {controllers: 1} | length: 120s | three brokers and three controllers",
-                "{seed: 1} | {topics: []} | length: 120s | unknown key topics",
+                "{seed: 1} | {} | length: 299s | at least 300s",
+                "{} | {} | length: 300s | seed is missing",
+                "{seed: -1} | {} | length: 300s | seed must be a whole number",
+                "{seed: 1} | {controllers: 1} | length: 300s | three brokers and three controllers",
+                "{seed: 1} | {topics: []} | length: 300s | unknown key topics",
                 "{seed: 1} | {} | steps: [] | unknown key steps"
             })
     void aSoakWithAMistakeIsRefused(String soak, String cluster, String more, String message) {

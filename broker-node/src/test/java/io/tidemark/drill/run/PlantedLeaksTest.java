@@ -72,7 +72,7 @@ class PlantedLeaksTest {
                         "run",
                         "everything",
                         "--minutes",
-                        "4",
+                        "6",
                         "--seed",
                         "2",
                         "--data",
@@ -125,7 +125,7 @@ class PlantedLeaksTest {
         return jar;
     }
 
-    /** Returns after the drill's four minutes. A topic that a fault refuses is left out. */
+    /** Returns after the drill's six minutes. A topic that a fault refuses is left out. */
     private void leaveTopicsBehind(Process drill) throws IOException, InterruptedException {
         Map<String, Object> settings;
         try (Stream<Path> runs = Files.list(directory)) {
@@ -159,9 +159,9 @@ class PlantedLeaksTest {
                                         threads);
                     },
                     0,
-                    3,
+                    2,
                     TimeUnit.SECONDS);
-            drill.waitFor(4, TimeUnit.MINUTES);
+            drill.waitFor(6, TimeUnit.MINUTES);
         } finally {
             threads.shutdownNow();
             admin.close(Duration.ZERO);

@@ -7,6 +7,7 @@ import io.tidemark.drill.soak.Curve.Trend;
 import java.util.List;
 import java.util.function.DoubleUnaryOperator;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,14 +34,14 @@ class CurveTest {
     @ParameterizedTest
     @EnumSource
     void aLongerSoakFindsASlowerLeak(Gauge gauge) {
-        assertThat(curve(gauge, 120, minute -> minute / 50).trend()).isEqualTo(Trend.LEAKS);
-        assertThat(curve(gauge, 20, minute -> minute / 50).trend()).isEqualTo(Trend.STEADY);
+        assertThat(curve(gauge, 120, minute -> minute / 40).trend()).isEqualTo(Trend.LEAKS);
+        assertThat(curve(gauge, 20, minute -> minute / 40).trend()).isEqualTo(Trend.STEADY);
     }
 
     @Test
     void aLeakShowsThroughPeaksAndInSteps() {
-        assertThat(trend(minute -> minute / 30 + (minute % 5 == 0 ? 10 : 0))).isEqualTo(Trend.LEAKS);
-        assertThat(trend(minute -> Math.floor(minute / 25))).isEqualTo(Trend.LEAKS);
+        assertThat(trend(minute -> minute / 20 + (minute % 5 == 0 ? 10 : 0))).isEqualTo(Trend.LEAKS);
+        assertThat(trend(minute -> Math.floor(minute / 20))).isEqualTo(Trend.LEAKS);
     }
 
     @Test
@@ -57,7 +58,13 @@ class CurveTest {
     }
 
     @Test
-    void aQuarterWithoutSamplesGivesNoVerdict() {
+    void theFirstThreeMinutesNeverCount() {
+        assertThat(LongStream.of(180, 181, 220, 221, 260, 261, 300).map(s -> Curve.partAt(s * 1_000, 5 * MINUTE_MS)))
+                .containsExactly(0L, 1L, 1L, 2L, 2L, 3L, 3L);
+    }
+
+    @Test
+    void aPartWithoutSamplesGivesNoVerdict() {
         List<Point> early = curve(Gauge.BROKER_HEAP, 90, minute -> 1).points();
         assertThat(new Curve(Gauge.BROKER_HEAP, early, 120 * MINUTE_MS).trend()).isEqualTo(Trend.UNKNOWN);
     }

@@ -32,7 +32,7 @@ class SeenTransactionsTest {
         Breaches breaches = new Breaches(words -> {});
         Transactions.Seen seen = transactions.new Seen("the reader", breaches);
 
-        partitions.chars().forEach(digit -> seen.add(digit - '0', 0, Contents.value(digit - '0', number)));
+        partitions.chars().forEach(digit -> seen.add(digit - '0', 0, Transactions.value(digit - '0', number)));
         seen.judgeKept(transactions.committedEnd());
 
         assertThat(String.join(

@@ -1,7 +1,5 @@
 package io.tidemark.drill.soak.clients;
 
-import io.tidemark.drill.soak.Contents;
-import io.tidemark.drill.soak.Lane;
 import io.tidemark.drill.soak.Transactions;
 import java.time.Duration;
 import java.util.Map;
@@ -12,7 +10,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
  * Writes transactions, each to all partitions of one topic, and aborts some. Every stint has a new transactional id, and
  * some leave their last transaction open until the coordinator aborts it.
  *
- * @param reader the producer waits for it, as the writer of a {@link Lane} does
+ * @param reader the producer waits for it, so that retention cannot overtake it
  */
 record Payer(Transactions transactions, Transactions.Seen reader) {
     /** Readers wait this long behind an abandoned transaction. */
@@ -27,7 +25,7 @@ record Payer(Transactions transactions, Transactions.Seen reader) {
         try {
             producer.initTransactions();
             for (; stint.goesOn(); stint.pace()) {
-                if (transactions.committedEnd() - reader.next() >= Lane.MOST_AHEAD) {
+                if (transactions.committedEnd() - reader.next() >= Transactions.MOST_AHEAD) {
                     continue;
                 }
                 if (stint.onceIn(ABORT_ONE_IN)) {
@@ -54,7 +52,7 @@ record Payer(Transactions transactions, Transactions.Seen reader) {
         producer.beginTransaction();
         for (int partition = 0; partition < transactions.topic().partitions(); partition++) {
             producer.send(new ProducerRecord<>(
-                    transactions.topic().name(), partition, null, Contents.value(partition, number)));
+                    transactions.topic().name(), partition, null, Transactions.value(partition, number)));
         }
         // Otherwise an abort would drop the records before a broker has them.
         producer.flush();
