@@ -493,6 +493,8 @@
                 </pathconvert>
                 <delete>
                   <fileset dir="${project.build.directory}/lib" includes="*" excludes="${needed.jars}" erroronmissingdir="false"/>
+                  <!-- The other modules change without a new version, and Maven would keep a copy that is not older. -->
+                  <fileset dir="${project.build.directory}/lib" includes="shared-model-*.jar,metadata-quorum-*.jar" erroronmissingdir="false"/>
                   <fileset dir="${project.build.directory}/lib/s3" excludes="${needed.jars}" erroronmissingdir="false"/>
                   <fileset dir="${project.build.directory}" includes="${project.artifactId}-*.jar" excludes="${project.build.finalName}.jar"/>
                 </delete>
@@ -549,7 +551,6 @@
               <outputDirectory>${project.build.directory}/lib</outputDirectory>
               <includeScope>runtime</includeScope>
               <excludeGroupIds>${s3.groups}</excludeGroupIds>
-              <overWriteSnapshots>true</overWriteSnapshots>
             </configuration>
           </execution>
           <execution>
