@@ -2,6 +2,7 @@
 # Packs Tidemark with Kafka's tools, the drills and the manual. The plain tarball needs only bash and Java 17 or later.
 #
 # usage: scripts/dist.sh [--runtime [--jdk DIR]] [--deb | --junit | --image [--base BASE] | --chart] [--out FILE]
+#        scripts/dist.sh --release [--jdk DIR] [--base BASE] [--out FOLDER]
 #
 #   --runtime    adds a Java of its own, and keeps only the native libraries of this platform
 #   --jdk DIR    the JDK that it is made from (default the newest of this Java and those in /usr/lib/jvm)
@@ -10,9 +11,11 @@
 #   --image      builds the Dockerfile with Buildah, into an OCI archive of localhost/tidemark:VERSION; implies --runtime
 #   --base BASE  the Debian below the image: another image, or a folder such as debootstrap makes, which needs no registry
 #   --chart      packs the Helm chart
+#   --release    builds all of these from a new clone of this commit into one folder, with a CycloneDX list of the
+#                components of each, and SHA256SUMS
 #   --out FILE   where the package goes (default target/tidemark-VERSION.tar.gz, or the like)
 #
-# Prints the package's path. With GNU tar, the same jars always give the same bytes of the plain tarball.
+# Prints the package's path. With GNU tar and one JDK, a commit always gives the same tarballs, JUnit library and chart.
 #
 # Environment: JAVA_HOME; TIDEMARK_CLASSPATH to pack other classes than the built jars; DEBFULLNAME and DEBEMAIL for the
 # maintainer of a Debian package (default git's user.email).
@@ -32,7 +35,7 @@ while [[ $# -gt 0 ]]; do
     --runtime) runtime=yes; shift ;;
     --jdk) [[ -x ${2:-}/bin/jlink ]] || die "$1 needs the folder of a JDK"; jdk=$2; runtime=yes; shift 2 ;;
     --base) [[ -n ${2:-} ]] || die "$1 needs an image or a folder"; base=$2; shift 2 ;;
-    --deb | --junit | --image | --chart) [[ $form == tarball ]] || die "--$form and $1 exclude each other"; form=${1#--}; shift ;;
+    --deb | --junit | --image | --chart | --release) [[ $form == tarball ]] || die "--$form and $1 exclude each other"; form=${1#--}; shift ;;
     *) die "unknown argument $1 (--help explains)" ;;
   esac
 done
@@ -45,17 +48,17 @@ SCRIPTS=(class-archives.sh cluster.sh commands.sh console.sh lib.sh hosts.sh dep
 version=$(own_version)
 [[ -n $version ]] || die "cannot find the version in $ROOT/pom.xml"
 [[ $form$runtime != junityes ]] || die "--junit uses the Java of the tests, and takes no --runtime"
-[[ $form != deb ]] || command -v dpkg-deb >/dev/null || die "--deb needs dpkg-deb; on Debian it is in the package dpkg"
+[[ ! $form =~ deb|release ]] || command -v dpkg-deb >/dev/null || die "--$form needs dpkg-deb; on Debian it is in the package dpkg"
 [[ $form$runtime != chartyes ]] || die "--chart holds no Java, and takes no --runtime"
-[[ $form == image || -z $base ]] || die "--base needs --image"
-[[ $form != image ]] || command -v buildah >/dev/null || die "--image needs Buildah; on Debian it is in the package buildah"
+[[ $form =~ image|release || -z $base ]] || die "--base needs --image or --release"
+[[ ! $form =~ image|release ]] || command -v buildah >/dev/null || die "--$form needs Buildah; on Debian it is in the package buildah"
 [[ $form != image ]] || runtime=yes
 out=${out:-$ROOT/target/$(package_name)}
 mkdir -p "$(dirname "$out")"
 work=$(mktemp -d "$(dirname "$out")/.dist.XXXXXX")
 trap 'rm -rf "$work"' EXIT
-if [[ $form == chart ]]; then
-  pack_chart
+if [[ $form =~ chart|release ]]; then
+  "pack_$form"
   echo "$out"
   exit
 fi
@@ -143,23 +146,18 @@ if [[ $form == junit ]]; then
   exit
 fi
 add_kafka_tools
-(cd "$top/lib" && cksum ./*.jar >digest)
+(cd "$top/lib" && LC_ALL=C && cksum ./*.jar >digest)
 [[ $runtime == no ]] || add_runtime
-chmod -R u+w,go+rX,go-w "$top"
-find "$top" -exec touch -d 2026-01-01T00:00:00Z {} + 2>/dev/null || true
+level_files "$top"
 if [[ $form == deb ]]; then
   pack_deb
   echo "$out"
   exit
 fi
 
-options=()
-if tar --version 2>/dev/null | grep -q GNU; then
-  options=(--sort=name --owner=0 --group=0 --numeric-owner)
-fi
 # Fast compression, because jars are compressed already; those beside a runtime are not.
 level=-1
-[[ $runtime == no || $form == image ]] || level=-6
-tar "${options[@]}" -cf - -C "$work" "tidemark-$version" | gzip -n "$level" >"$work/tarball"
+[[ $runtime == no || $form == image ]] || level=-9
+pack_tarball "tidemark-$version" "$level" >"$work/tarball"
 if [[ $form == image ]]; then pack_image; else mv "$work/tarball" "$out"; fi
 echo "$out"

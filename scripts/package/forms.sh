@@ -15,12 +15,12 @@ TOOL_JARS=(kafka-tools kafka-tools-api kafka-share-coordinator argparse4j common
 deb_architecture() { if [[ $runtime == yes ]]; then dpkg --print-architecture; else echo all; fi; }
 
 # The package names its builder as the maintainer, from DEBFULLNAME and DEBEMAIL, as Debian's own tools do.
-deb_maintainer() {
-  echo "${DEBFULLNAME:-Tidemark} <${DEBEMAIL:-$(git -C "$ROOT" config user.email 2>/dev/null || echo "$(id -un)@localhost")}>"
-}
+deb_email() { echo "${DEBEMAIL:-$(git -C "$ROOT" config user.email 2>/dev/null || echo "$(id -un)@localhost")}"; }
+deb_maintainer() { echo "${DEBFULLNAME:-Tidemark} <$(deb_email)>"; }
 
 package_name() {
   case $form-$runtime in
+    release-*) echo "release-$version" ;;
     junit-*) echo "tidemark-junit-$version.jar" ;;
     chart-*) echo "tidemark-chart.tgz" ;;
     image-*) echo "tidemark-$version-image-$(uname -m).tar" ;;
@@ -28,6 +28,12 @@ package_name() {
     *-yes) echo "tidemark-$version-$(uname -s | tr '[:upper:]' '[:lower:]')-$(uname -m).tar.gz" ;;
     *) echo "tidemark-$version.tar.gz" ;;
   esac
+}
+
+# Gives the files in the folder $1 the same time and rights in every build.
+level_files() {
+  chmod -R u+w,go+rX,go-w "$1"
+  find "$1" -exec touch -h -d 2026-01-01T00:00:00Z {} + 2>/dev/null || true
 }
 
 add_kafka_tools() {
@@ -55,10 +61,11 @@ add_runtime() {
     --no-man-pages --strip-java-debug-attributes --output "$top/runtime" >&2
   # Log4j needs only the beans of java.desktop, and none of its windows, fonts, pictures or sound.
   rm -f "$top"/runtime/lib/lib{awt_xawt,fontmanager,freetype,javajpeg,jawt,jsound,lcms,mlib_image,splashscreen}.so
-  "$top/runtime/bin/java" -Xshare:dump >/dev/null
+  # The bytes of Java's class archive depend on the working directory, the locale, the collector and the heap.
+  (cd "$top" && cd / && LC_ALL=C.UTF-8 "$OLDPWD/runtime/bin/java" -Xshare:dump -XX:+UseG1GC -Xms128m -Xmx128m >/dev/null)
   echo "removing the native libraries of other platforms" >&2
   rm -f "$top"/lib/{annotations,error_prone_annotations,j2objc-annotations,jspecify,jsr305,listenablefuture}-[0-9]*.jar
-  find "$top/lib" -name '*.jar' -exec "$from/bin/java" -XX:TieredStopAtLevel=1 "$PARTS/OnePlatform.java" {} +
+  find "$top/lib" -name '*.jar' -exec "$from/bin/java" -XX:TieredStopAtLevel=1 "$PARTS/SlimJars.java" runtime {} +
   cp -p "$PARTS/image.sh" "$top/bin/"
   echo "compressing" >&2
 }
@@ -106,6 +113,15 @@ CONTROL
   mv "$work/package.deb" "$out"
 }
 
+# Packs the folder $1 of "$work" to standard output, with the gzip option $2. GNU tar makes the same bytes in every build.
+pack_tarball() {
+  local options=()
+  if tar --version 2>/dev/null | grep -q GNU; then
+    options=(--sort=name --owner=0 --group=0 --numeric-owner)
+  fi
+  tar "${options[@]}" -cf - -C "$work" "$1" | gzip -n "$2"
+}
+
 # Runs Buildah with a store of this build's own, which needs neither a daemon nor a special file system.
 own_buildah() { buildah --root "$PWD/store" --runroot "$PWD/run" --storage-driver vfs "$@"; }
 
@@ -136,22 +152,38 @@ pack_chart() {
   cp -R "$ROOT/config/helm/tidemark" "$work/"
   cp "$ROOT/LICENSE" "$work/tidemark/"
   sed -E "s/^(version|appVersion):.*/\1: \"$version\"/" "$ROOT/config/helm/tidemark/Chart.yaml" >"$work/tidemark/Chart.yaml"
-  tar -czf "$work/chart.tgz" -C "$work" tidemark
+  level_files "$work/tidemark"
+  pack_tarball tidemark -6 >"$work/chart.tgz"
   mv "$work/chart.tgz" "$out"
 }
 
-# The jar has the classes of io.tidemark.junit, and the jars of a node as resources.
+# The jar has the classes of io.tidemark.junit, and the jars of a node as resources. As Maven dependencies, those would
+# give way to the application's own kafka-clients or RocksDB, or replace them.
 pack_junit() {
   local tree=$work/junit jar=${JAVA_RELEASE%/*}/bin/jar junit
   mkdir -p "$tree/META-INF/services"
   mv "$top/lib" "$tree/META-INF/tidemark"
   (cd "$tree" && "$jar" --extract --file META-INF/tidemark/*broker-node*.jar io/tidemark/junit)
   rm -r "$tree/io/tidemark/junit/server"
-  (cd "$tree/META-INF/tidemark" && cksum -- *.jar >jars.txt)
+  # Bouncy Castle only issues certificates, and test clusters have no TLS.
+  rm -f "$tree"/META-INF/tidemark/bc{pkix,prov,util}-*.jar
+  "$JAVA" -XX:TieredStopAtLevel=1 "$PARTS/SlimJars.java" junit "$tree"/META-INF/tidemark/*.jar
+  (cd "$tree/META-INF/tidemark" && LC_ALL=C && cksum -- *.jar >jars.txt)
   cp "$top/LICENSE" "$top/NOTICE" "$tree/META-INF/"
   echo io.tidemark.junit.EarlyStart >"$tree/META-INF/services/org.junit.platform.launcher.TestExecutionListener"
-  "$jar" --create --no-compress --date=2026-01-01T00:00:00Z --file "$work/junit.jar" -C "$tree" .
+  "$jar" --create --date=2026-01-01T00:00:00Z --file "$work/junit.jar" -C "$tree" .
   mv "$work/junit.jar" "$out"
   junit=$(sed -n 's#.*<junit.version>\(.*\)<.*#\1#p' "$ROOT/pom.xml")
   sed -e "s/@VERSION@/$version/" -e "s/@JUNIT@/$junit/" "$PARTS/junit.pom" >"${out%.jar}.pom"
+}
+
+# Compiles and runs the program that builds a release. The jars record the rights of their files, hence the umask.
+pack_release() {
+  local program=$PARTS/release
+  umask 022
+  require_maven
+  fetch_libraries "$program" "the CycloneDX library"
+  "${JAVA_RELEASE%/*}/bin/javac" -Xlint:all,-classfile,-path -Werror -proc:none -d "$work/classes" \
+    -cp "$program/target/lib/*" "$program"/src/*.java
+  DEBEMAIL=$(deb_email) "$JAVA" -cp "$work/classes:$program/target/lib/*" Release "$ROOT" "$version" "$work" "$out" "$jdk" "$base"
 }

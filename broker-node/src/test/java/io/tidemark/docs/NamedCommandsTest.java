@@ -34,6 +34,7 @@ class NamedCommandsTest {
             "--no-hooks",
             "--jdk",
             "--junit",
+            "--release",
             "--runtime",
             "--bootstrap-controller",
             "--describe",
