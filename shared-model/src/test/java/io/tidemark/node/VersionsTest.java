@@ -20,8 +20,8 @@ class VersionsTest {
             0.1.0-SNAPSHOT, 2, 0.1.0-SNAPSHOT
             0.1.0-SNAPSHOT, 3, 0.2
             0.1.0-SNAPSHOT, 4, 0.3
-            0.4.0-SNAPSHOT, 3, 0.4.0-SNAPSHOT
-            0.4.0-SNAPSHOT, 4, 0.4.0-SNAPSHOT
+            0.4.0, 3, 0.4.0
+            0.4.0, 4, 0.4.0
             """)
     void levelNamesOnlyTheReleasesThatReportNoNumber(String reported, int level, String shown) {
         NodeFacts facts = reported == null ? null : NodeFacts.parse("version=" + reported);
