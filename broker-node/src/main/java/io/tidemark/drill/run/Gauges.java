@@ -91,9 +91,10 @@ final class Gauges implements AutoCloseable {
                 / 1e6;
     }
 
-    List<Curve> curves() {
+    /** @param ranMs less than the planned length if the soak was abandoned */
+    List<Curve> curves(long ranMs) {
         return Stream.of(Gauge.values())
-                .map(gauge -> new Curve(gauge, points.get(gauge), lengthMs))
+                .map(gauge -> new Curve(gauge, points.get(gauge), ranMs))
                 .toList();
     }
 

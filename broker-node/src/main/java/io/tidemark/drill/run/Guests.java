@@ -3,6 +3,8 @@ package io.tidemark.drill.run;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import io.tidemark.drill.plan.ClusterPlan;
+import io.tidemark.drill.soak.Breach;
+import io.tidemark.drill.soak.Breaches;
 import io.tidemark.drill.soak.SoakTopic;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -13,23 +15,29 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Adds further brokers to the cluster of a soak and retires them, one at a time. Each has a new id, so that anything
+ * Adds further brokers to the cluster of a soak and retires them, one at a time. Their ids count up to 100, so that anything
  * that the cluster keeps of former brokers adds up.
  */
 final class Guests {
     private final SoakSite site;
     private final DrillCluster cluster;
     private final Admins admins;
+    private final Semaphore oneCopy;
+    private final Breaches breaches;
     private final Consumer<String> tell;
     private final SplittableRandom random;
     private final Path inventory;
     private int id;
 
-    Guests(SoakSite site, Admins admins, long seed, Consumer<String> tell) {
+    /** @param oneCopy must be held to destroy a copy of records */
+    Guests(SoakSite site, Admins admins, long seed, Semaphore oneCopy, Breaches breaches, Consumer<String> tell) {
+        this.oneCopy = oneCopy;
+        this.breaches = breaches;
         this.site = site;
         this.cluster = site.cluster();
         this.admins = admins;
@@ -69,17 +77,25 @@ final class Guests {
         }
     }
 
-    /** Retires the guest, every third time after it was killed, and removes its network and its disks. */
+    /** Retires the guest, sometimes after it was killed, and removes its network and its disks. */
     void retire() {
         List<Path> disks = cluster.directories(id);
-        if (random.nextInt(3) == 0) {
+        boolean killed = false;
+        if (!cluster.running().contains(id)) {
+            breaches.add(Breach.DIED, "broker " + id + " has ended; its log says why");
+        } else if (random.nextInt(3) == 0 && oneCopy.tryAcquire()) {
+            killed = true;
             tell.accept("broker " + id + " is killed for good");
             cluster.signal(Set.of(id), "KILL");
         }
-        SoakSite.insist(
-                "the retirement of broker " + id,
-                tell,
-                () -> Tool.output(cluster.command("retire", Integer.toString(id), "--wait")));
+        try {
+            SoakSite.insist(
+                    "the retirement of broker " + id,
+                    tell,
+                    () -> Tool.output(cluster.command("retire", Integer.toString(id), "--wait")));
+        } finally {
+            oneCopy.release(killed ? 1 : 0);
+        }
         cluster.surroundings().network().remove(id);
         try {
             for (Path disk : disks) {

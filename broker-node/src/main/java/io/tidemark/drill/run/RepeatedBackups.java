@@ -121,7 +121,7 @@ final class RepeatedBackups {
         return newestWhole().orElseThrow(() -> new DrillException("there is no backup: back-up must come first"));
     }
 
-    private Optional<JsonNode> newestWhole() {
+    Optional<JsonNode> newestWhole() {
         return Streams.findLast(all().filter(backup ->
                 backup.path("atomic").asBoolean() && backup.path("complete").asBoolean()));
     }

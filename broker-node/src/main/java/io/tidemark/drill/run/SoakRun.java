@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.Semaphore;
 import java.util.function.LongConsumer;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
@@ -53,6 +54,10 @@ final class SoakRun {
     private final List<Trouble.Span> spans = new CopyOnWriteArrayList<>();
     private final List<SoakOutcome.Latency> latencies = new ArrayList<>();
     private final Recorder latencyUs = new Recorder(2);
+
+    /** Is held from the destruction of a disk or a broker until all is in sync again. Records have only two sure copies. */
+    private final Semaphore oneCopy = new Semaphore(1);
+
     private long startMs;
 
     /** Set if the cluster does not recover. Further storms could then destroy the last copy of a record. */
@@ -83,10 +88,16 @@ final class SoakRun {
             startMs = journal.loadRuns();
             together(List.of(
                     () -> storm(troubles),
-                    () -> host(new Guests(site, admins, seed, journal::tell)),
-                    () -> every(Math.max(LEAST_SAMPLE_MS, lengthMs / SAMPLES), gauges::sample),
+                    () -> host(new Guests(site, admins, seed, oneCopy, breaches, journal::tell)),
+                    () -> every(Math.max(LEAST_SAMPLE_MS, lengthMs / SAMPLES), atMs -> sample(gauges, atMs)),
                     () -> every(Math.max(1_000, lengthMs / LATENCY_POINTS), this::watchClients)));
-            long restored = abandoned ? 0 : conclude(admins);
+            long ranMs = Math.min(lengthMs, System.currentTimeMillis() - startMs);
+            long restored = 0;
+            if (abandoned) {
+                breaches.add(Breach.STALLED, "the drill was abandoned: nothing was read back, verified or restored");
+            } else {
+                restored = conclude(admins);
+            }
             site.backups().kill();
             Map<String, Long> work = workload.work();
             work.put("restored", restored);
@@ -96,12 +107,12 @@ final class SoakRun {
                     journal.record(version),
                     seed,
                     startMs,
-                    lengthMs,
+                    ranMs,
                     breaches,
                     work,
                     spans,
                     latencies,
-                    gauges.curves());
+                    gauges.curves(ranMs));
         }
     }
 
@@ -127,6 +138,16 @@ final class SoakRun {
         }
     }
 
+    /** A curve with too few samples fails, so a single one may be missing. */
+    private void sample(Gauges gauges, long atMs) {
+        site.store().gate().forgetRequests();
+        try {
+            gauges.sample(atMs);
+        } catch (DrillException e) {
+            journal.tell("a sample is missing: " + e.getMessage());
+        }
+    }
+
     private void watchClients(long atMs) {
         workload.checkProgress();
         Histogram acks = latencyUs.getIntervalHistogram();
@@ -136,16 +157,35 @@ final class SoakRun {
 
     private void storm(SoakTroubles troubles) {
         while (rest(CALM_S)) {
-            together(storms.next().stream()
+            List<Blow> storm = storms.next();
+            int copies = storm.stream().anyMatch(blow -> blow.trouble() == Trouble.REPLACE_DISK) ? 1 : 0;
+            oneCopy.acquireUninterruptibly(copies);
+            together(storm.stream()
                     .<Runnable>map(blow -> () -> strike(troubles, blow))
                     .toList());
-            abandoned |= !attempt(Breach.STALLED, () -> {
-                SoakSite.insist("the recovery", words -> {}, () -> {
-                    troubles.reviveTheDead();
-                    troubles.requireRecovery();
-                });
+            boolean recovered = attempt(
+                    Breach.STALLED,
+                    () -> SoakSite.insist("the recovery", words -> {}, () -> {
+                        troubles.reviveTheDead();
+                        troubles.requireRecovery();
+                    }));
+            if (recovered) {
                 journal.tell("the cluster has recovered");
-            });
+                oneCopy.release(copies);
+                checkBackups();
+            } else {
+                abandoned = true;
+            }
+        }
+    }
+
+    private void checkBackups() {
+        long lastMs = site.backups()
+                .newestWhole()
+                .map(backup -> backup.path("timeMs").asLong())
+                .orElse(startMs);
+        if (System.currentTimeMillis() - lastMs > Breach.PATIENCE_S * 1_000L) {
+            breaches.add(Breach.STALLED, "no backup was whole since " + (lastMs - startMs) / 1_000 + " s");
         }
     }
 

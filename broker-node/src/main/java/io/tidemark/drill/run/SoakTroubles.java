@@ -77,6 +77,7 @@ final class SoakTroubles {
                 cluster.nodes().stream().filter(storms::isMortal).forEach(one -> restart(one, "TERM", () -> {}));
             case RENEW_CERTIFICATES -> renewCertificates();
             case KILL_BACKUP -> {
+                reviveBackups();
                 site.backups().kill();
                 last.run();
                 site.backups().start();
@@ -88,6 +89,10 @@ final class SoakTroubles {
     /** Reports and restarts the nodes and the backup tool, if they have ended by themselves. Runs between storms. */
     void reviveTheDead() {
         cluster.nodes().forEach(this::revive);
+        reviveBackups();
+    }
+
+    private void reviveBackups() {
         site.backups().death().ifPresent(message -> {
             breaches.add(Breach.DIED, "the backup tool has ended: " + message);
             site.backups().start();
@@ -135,7 +140,15 @@ final class SoakTroubles {
     }
 
     private void start(int node) {
-        SoakSite.insist("the start of node " + node, tell, () -> cluster.start(Set.of(node)));
+        SoakSite.insist("the start of node " + node, tell, () -> {
+            try {
+                cluster.start(Set.of(node));
+            } finally {
+                if (!cluster.running().contains(node)) {
+                    breaches.add(Breach.DIED, "node " + node + " has ended during its start; its log says why");
+                }
+            }
+        });
     }
 
     private void restart(int node, String signal, Runnable meanwhile) {

@@ -55,6 +55,11 @@ final class StoreGate implements Addresses.Filter {
         }
     }
 
+    /** Lets the counts begin anew. Each file has its own, so they would fill the heap in a long drill. */
+    void forgetRequests() {
+        requests.clear();
+    }
+
     /** Returns how many requests so far had this method, and this text in their path or query. */
     long count(String method, String text) {
         return requests.stream()

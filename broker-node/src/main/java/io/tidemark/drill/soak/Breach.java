@@ -9,7 +9,7 @@ public enum Breach {
     WRONG("records at another offset or with other bytes, aborted records, and deleted keys that came back"),
     TORN("transactions that were read in part, or without their offsets"),
     REWOUND("committed offsets that a group lost, or that are ahead of their log"),
-    REFUSED("errors of clients that no fault excuses"),
+    REFUSED("errors of clients that no outage can cause"),
     STALLED("clients, commands and recoveries that made no progress for three minutes"),
     DIED("nodes and tools that ended by themselves"),
     DAMAGED("replicas that differ, and damage in the metadata, the store or the backups");

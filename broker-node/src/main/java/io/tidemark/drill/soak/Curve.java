@@ -11,8 +11,8 @@ import java.util.stream.IntStream;
  * <p>The warm-up fills caches and logs, and does not count. The rest of the time has three equal parts. The growth goes
  * from the upper quartile of the first part to the lower quartile of the last, so the peaks and dips of single faults are
  * no growth. A curve leaks if that exceeds the gauge's slack, and if its median rises in both steps: by a quarter of the
- * slack in the first, and by a quarter of the growth in the second. So a single jump is no leak, nor is a curve that
- * levels off, and a longer soak finds slower leaks.
+ * slack in the first, and by a quarter of the growth in the second. So a small jump is no leak, nor is a curve that
+ * levels off, and a longer soak finds slower leaks. A growth of four slacks is a leak in any shape.
  *
  * @param lengthMs the time that the points cover
  */
@@ -45,11 +45,9 @@ public record Curve(Gauge gauge, List<Point> points, long lengthMs) {
             return Trend.UNKNOWN;
         }
         double growth = growth().orElseThrow();
-        return growth > gauge.slack()
-                        && quartile(2, part(2)) - quartile(2, part(1)) > gauge.slack() / 4.0
-                        && quartile(2, part(3)) - quartile(2, part(2)) > growth / 4
-                ? Trend.LEAKS
-                : Trend.STEADY;
+        boolean keepsRising = quartile(2, part(2)) - quartile(2, part(1)) > gauge.slack() / 4.0
+                && quartile(2, part(3)) - quartile(2, part(2)) > growth / 4;
+        return growth > (keepsRising ? 1 : 4) * gauge.slack() ? Trend.LEAKS : Trend.STEADY;
     }
 
     /** Is empty if a part has no point. */

@@ -1,6 +1,8 @@
 package io.tidemark.drill.soak;
 
 import io.tidemark.drill.soak.SoakTopic.Keeping;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -32,6 +34,11 @@ public final class Lane {
     /** The number after the last record of each second, if retention goes by time. */
     private final NavigableMap<Long, Long> sentBySecond = new ConcurrentSkipListMap<>();
 
+    private final Map<String, Place> places = new HashMap<>();
+
+    /** Where a reader stands, and since when. */
+    private record Place(long next, long sinceMs) {}
+
     private Lane(SoakTopic topic, int partition) {
         this.topic = topic;
         this.partition = new TopicPartition(topic.name(), partition);
@@ -49,6 +56,11 @@ public final class Lane {
 
     public TopicPartition partition() {
         return partition;
+    }
+
+    /** False if transactions write the log, whose markers and aborted records take offsets too. */
+    public boolean hasNumbersAsOffsets() {
+        return topic.keeping() != Keeping.BY_SIZE_IN_TRANSACTIONS;
     }
 
     boolean isTable() {
@@ -92,27 +104,53 @@ public final class Lane {
         readers.put(name, next);
     }
 
-    /** True if the writer may send a further record. */
-    public boolean hasRoom() {
-        return sent() - acked() < MOST_AHEAD
-                && readers.values().stream().allMatch(next -> sent() - next.getAsLong() < MOST_AHEAD);
+    /** True if the writer may send a further record. It waits for no reader of records that may have expired. */
+    public boolean hasRoom(long nowMs) {
+        long slowest = readers.values().stream()
+                .mapToLong(next -> Math.max(next.getAsLong(), firstKept(nowMs)))
+                .reduce(acked(), Math::min);
+        return sent() - slowest < MOST_AHEAD;
     }
 
-    /** Describes the readers that lack acknowledged records. */
-    public List<String> readersBehind() {
-        return readers.entrySet().stream()
-                .filter(reader -> reader.getValue().getAsLong() < acked())
-                .map(reader -> reader.getKey() + " is at record "
-                        + reader.getValue().getAsLong() + " of " + acked() + " in " + partition)
+    /** Describes the readers that lack acknowledged records which cannot have expired. */
+    public List<String> readersBehind(long nowMs) {
+        return readers.keySet().stream()
+                .filter(reader -> Math.max(readers.get(reader).getAsLong(), firstKept(nowMs)) < acked())
+                .map(this::describe)
                 .toList();
+    }
+
+    /**
+     * Describes the readers that have got no record for the patience of a soak, once for each such time. A writer that
+     * stalls makes its readers stall. One thread calls this again and again while the writer runs.
+     */
+    public List<String> stalledReaders(long nowMs) {
+        List<String> stalled = new ArrayList<>();
+        readers.forEach((reader, next) -> {
+            Place now = new Place(next.getAsLong(), nowMs);
+            Place last = places.merge(reader, now, (old, same) -> old.next == now.next ? old : now);
+            if (nowMs - last.sinceMs > Breach.PATIENCE_S * 1_000L) {
+                stalled.add(describe(reader));
+                places.put(reader, now);
+            }
+        });
+        return stalled;
+    }
+
+    private String describe(String reader) {
+        return reader + " stands at record " + readers.get(reader).getAsLong() + " of " + acked() + " in " + partition;
+    }
+
+    /** Returns the number below which retention may have deleted records by now; it can be negative. */
+    private long firstKept(long nowMs) {
+        Map.Entry<Long, Long> expired = sentBySecond.floorEntry((nowMs - SoakTopic.RETENTION_MS) / 1_000);
+        return expired == null ? sent() - topic.keptRecords() : expired.getValue();
     }
 
     /** Returns those numbers of a range that neither retention nor compaction can have removed by now. */
     LongStream due(long from, long to, long nowMs) {
         long written = sent();
-        Map.Entry<Long, Long> expired = sentBySecond.floorEntry((nowMs - SoakTopic.RETENTION_MS) / 1_000);
-        long kept = expired == null ? written - topic.keptRecords() : expired.getValue();
-        return LongStream.range(Math.max(from, kept), to)
+        return LongStream.range(Math.max(from, firstKept(nowMs)), to)
                 .filter(number -> !isTable() || !Contents.mayBeCompacted(number, written));
     }
 }

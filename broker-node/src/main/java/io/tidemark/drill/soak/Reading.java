@@ -1,6 +1,5 @@
 package io.tidemark.drill.soak;
 
-import io.tidemark.drill.soak.SoakTopic.Keeping;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -105,7 +104,7 @@ public final class Reading {
     }
 
     private long number(long offset, byte[] value) {
-        return lane.topic().keeping() == Keeping.BY_SIZE_IN_TRANSACTIONS ? Contents.number(value) : offset;
+        return lane.hasNumbersAsOffsets() ? offset : Contents.number(value);
     }
 
     private String describe(long number, long offset) {

@@ -11,7 +11,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Draws the storms of a soak from its seed. A storm is two to four troubles that overlap. Troubles are dealt like cards,
+ * Draws the storms of a soak from its seed. A storm is up to four troubles that overlap. Troubles are dealt like cards,
  * so each kind comes once before any comes again.
  *
  * <p>One broker and one controller are the witnesses: they suffer everything but the end of their process. A restart

@@ -47,14 +47,15 @@ class CurveTest {
     @Test
     void aLeakThatBeginsLateOrSpeedsUpIsFound() {
         assertThat(trend(minute -> Math.max(0, minute - 60) / 10)).isEqualTo(Trend.LEAKS);
+        assertThat(trend(minute -> Math.max(0, minute - 90))).isEqualTo(Trend.LEAKS);
         assertThat(trend(minute -> Math.pow(1.1, minute))).isEqualTo(Trend.LEAKS);
     }
 
     @Test
     void warmingUpPeaksAndOneStepAreNoLeaks() {
-        assertThat(trend(minute -> Math.min(minute, 70))).isEqualTo(Trend.STEADY);
+        assertThat(trend(minute -> Math.min(minute, 70) / 10)).isEqualTo(Trend.STEADY);
         assertThat(trend(minute -> minute % 5 == 0 ? minute : 1)).isEqualTo(Trend.STEADY);
-        assertThat(trend(minute -> minute < 85 ? 1 : 9)).isEqualTo(Trend.STEADY);
+        assertThat(trend(minute -> minute < 85 ? 1 : 4)).isEqualTo(Trend.STEADY);
     }
 
     @Test

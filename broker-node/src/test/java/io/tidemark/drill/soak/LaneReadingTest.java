@@ -48,7 +48,7 @@ class LaneReadingTest {
         reading.checkDeletions();
         assertThat(breaches.isEmpty()).isTrue();
         assertThat(reading.count()).isEqualTo(WRITTEN);
-        assertThat(lane.readersBehind()).isEmpty();
+        assertThat(lane.readersBehind(END_MS)).isEmpty();
     }
 
     @ParameterizedTest
@@ -56,7 +56,7 @@ class LaneReadingTest {
     void aGapAndAShortEndAreLosses(Keeping keeping) {
         write(keeping);
         read(LongStream.range(0, WRITTEN - 2).filter(number -> number != WRITTEN - 10));
-        assertThat(lane.readersBehind()).containsExactly("the reader is at record 1998 of 2000 in orders-0");
+        assertThat(lane.readersBehind(END_MS)).containsExactly("the reader stands at record 1998 of 2000 in orders-0");
         reading.skipTo(WRITTEN, END_MS);
         assertThat(breaches.count(Breach.LOST)).isEqualTo(3);
         assertThat(breaches.examples(Breach.LOST)).contains("the reader lacks records 1998 to 1999 of orders-0");
@@ -148,9 +148,29 @@ class LaneReadingTest {
     void theWriterWaitsBeforeRetentionCanOvertakeAReader() {
         write(Keeping.BY_SIZE);
         read(LongStream.range(0, WRITTEN - Lane.MOST_AHEAD));
-        assertThat(lane.hasRoom()).isFalse();
+        assertThat(lane.hasRoom(END_MS)).isFalse();
         read(LongStream.of(reading.next()));
-        assertThat(lane.hasRoom()).isTrue();
+        assertThat(lane.hasRoom(END_MS)).isTrue();
         assertThat(lane.topic().keptRecords()).isGreaterThanOrEqualTo(Lane.MOST_AHEAD);
+    }
+
+    @Test
+    void theWriterDoesNotWaitForRecordsThatHaveExpired() {
+        write(Keeping.BY_TIME);
+        assertThat(lane.hasRoom(END_MS)).isFalse();
+        assertThat(lane.hasRoom(END_MS + SoakTopic.RETENTION_MS)).isTrue();
+        assertThat(lane.readersBehind(END_MS + SoakTopic.RETENTION_MS)).isEmpty();
+    }
+
+    @Test
+    void aReaderThatStandsStillInOnePartitionHasStalled() {
+        long patienceMs = Breach.PATIENCE_S * 1_000L;
+        write(Keeping.ALL);
+        assertThat(lane.stalledReaders(0)).isEmpty();
+        read(LongStream.of(0));
+        assertThat(lane.stalledReaders(patienceMs + 1)).isEmpty();
+        assertThat(lane.stalledReaders(2 * patienceMs + 2))
+                .containsExactly("the reader stands at record 1 of 2000 in orders-0");
+        assertThat(lane.stalledReaders(2 * patienceMs + 3)).isEmpty();
     }
 }

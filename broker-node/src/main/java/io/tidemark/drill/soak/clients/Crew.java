@@ -11,10 +11,12 @@ import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.consumer.CommitFailedException;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.ApplicationRecoverableException;
+import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.errors.InvalidTxnStateException;
 import org.apache.kafka.common.errors.RebalanceInProgressException;
 import org.apache.kafka.common.errors.RetriableException;
@@ -43,6 +45,7 @@ final class Crew {
     /** The time of the last progress by System.nanoTime, for each name of a client. */
     private final Map<String, Long> progress = new ConcurrentHashMap<>();
 
+    private final LongAdder interruptions = new LongAdder();
     private volatile boolean ending;
 
     Crew(String bootstrap, long seed, Breaches breaches, Consumer<String> tell) {
@@ -73,9 +76,10 @@ final class Crew {
                     () -> progress.put(name, System.nanoTime()));
             try {
                 client.accept(stint);
-            } catch (KafkaException e) {
+            } catch (RuntimeException e) {
                 String words = stint.id() + " ended with " + Throwables.getRootCause(e);
                 if (isExcused(e)) {
+                    interruptions.increment();
                     tell.accept(words);
                 } else {
                     breaches.add(Breach.REFUSED, words);
@@ -87,7 +91,13 @@ final class Crew {
 
     static boolean isExcused(Throwable error) {
         return Throwables.getCausalChain(error).stream()
+                .filter(cause -> !(cause instanceof CorruptRecordException))
                 .anyMatch(cause -> EXCUSED.stream().anyMatch(kind -> kind.isInstance(cause)));
+    }
+
+    /** Returns how many stints have ended with an excused error. */
+    long interruptions() {
+        return interruptions.sum();
     }
 
     /** Reports the clients that have made no progress for too long. */

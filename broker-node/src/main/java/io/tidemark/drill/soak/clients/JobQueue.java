@@ -64,17 +64,18 @@ final class JobQueue {
                                 stint.id() + " got the finished job " + job.offset() + " of " + lane.partition());
                     }
                 }
+                // Also if the commit throws: closing the member may still deliver the acknowledgements.
+                note(accepted, round);
                 Map<?, ? extends Optional<?>> errors = member.commitSync();
-                note(round, !errors.isEmpty() && errors.values().stream().allMatch(Optional::isEmpty), stint);
+                if (!errors.isEmpty() && errors.values().stream().allMatch(Optional::isEmpty)) {
+                    note(confirmed, round);
+                    stint.progress().run();
+                }
             }
         }
     }
 
-    private synchronized void note(BitSet round, boolean isConfirmed, Stint stint) {
-        accepted.or(round);
-        if (isConfirmed) {
-            confirmed.or(round);
-            stint.progress().run();
-        }
+    private synchronized void note(BitSet jobs, BitSet more) {
+        jobs.or(more);
     }
 }

@@ -4,7 +4,6 @@ import io.tidemark.drill.Waiting;
 import io.tidemark.drill.soak.Breach;
 import io.tidemark.drill.soak.Breaches;
 import io.tidemark.drill.soak.Lane;
-import io.tidemark.drill.soak.Reading;
 import io.tidemark.drill.soak.SoakTopic;
 import io.tidemark.drill.soak.SoakTopic.Keeping;
 import io.tidemark.model.metadata.OwnResource;
@@ -15,21 +14,25 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
+import org.apache.kafka.common.errors.GroupNotEmptyException;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /**
- * Lets topics and groups come and go. Each stint creates a topic, fills it, commits offsets for a new group, and
- * deletes the topic. It restores every second one before it reads it, and leaves every second group to expire.
+ * Lets topics and groups come and go. Each stint creates a topic, fills it, lets a new group read it, reads it again,
+ * and deletes it. About half of the topics are deleted and restored before the second reading, and half of the groups are
+ * left to expire.
  *
  * @param diskWasFullSince a full disk allows the controller to purge deleted topics early
  * @param restores counts the topics that were brought back
@@ -58,9 +61,7 @@ record PassingTopics(Breaches breaches, LongPredicate diskWasFullSince, LongAdde
             try (KafkaProducer<byte[], byte[]> producer = Writer.producer(stint)) {
                 new Writer(lanes, breaches, latency -> {}).round(producer, stint, RECORDS);
             }
-            Map<TopicPartition, OffsetAndMetadata> offsets = Map.of(lanes.get(0).partition(), new OffsetAndMetadata(1));
-            stint.insist(
-                    () -> admin.alterConsumerGroupOffsets(stint.id(), offsets).all());
+            join(stint, lanes);
             Waiting.atMost(LIFE_S, () -> !stint.goesOn());
             if (stint.onceIn(2)) {
                 // Another name, because a late repetition of the deletion would hit the restored topic.
@@ -70,12 +71,19 @@ record PassingTopics(Breaches breaches, LongPredicate diskWasFullSince, LongAdde
                 }
                 name = restored;
             }
-            read(stint, lanes, name);
+            String present = name;
+            Reader.reread(
+                    stint,
+                    lanes,
+                    lane -> new TopicPartition(present, lane.partition().partition()),
+                    breaches);
             delete(admin, stint, name);
             if (stint.onceIn(2)) {
+                // A member that could not leave stays for its session, and its group then expires.
                 stint.insist(() -> unless(
+                        admin.deleteConsumerGroups(List.of(stint.id())).all(),
                         GroupIdNotFoundException.class,
-                        admin.deleteConsumerGroups(List.of(stint.id())).all()));
+                        GroupNotEmptyException.class));
             }
             topics.increment();
         }
@@ -87,22 +95,19 @@ record PassingTopics(Breaches breaches, LongPredicate diskWasFullSince, LongAdde
         configs.putAll(further);
         NewTopic wanted =
                 new NewTopic(topic.name(), Optional.of(topic.partitions()), Optional.empty()).configs(configs);
-        stint.insist(() -> unless(
-                TopicExistsException.class, admin.createTopics(List.of(wanted)).all()));
+        stint.insist(() -> unless(admin.createTopics(List.of(wanted)).all(), TopicExistsException.class));
     }
 
     private static void delete(Admin admin, Stint stint, String name) {
-        stint.insist(() -> unless(
-                UnknownTopicOrPartitionException.class,
-                admin.deleteTopics(List.of(name)).all()));
+        stint.insist(() -> unless(admin.deleteTopics(List.of(name)).all(), UnknownTopicOrPartitionException.class));
     }
 
     /** Returns false if the topic is gone for good. */
     private boolean deleteAndRestore(Admin admin, Stint stint, String name, Uuid id, String restored) {
         long deletedMs = System.currentTimeMillis();
         delete(admin, stint, name);
-        String refusal = "no answer";
-        for (; System.currentTimeMillis() < deletedMs + UNDO_MS; stint.pace()) {
+        String refusal = null;
+        for (; refusal == null || System.currentTimeMillis() < deletedMs + UNDO_MS; stint.pace()) {
             Throwable error = new OwnAdmin(admin)
                     .order(OwnResource.DELETED, OwnResource.RESTORE, id + " " + restored)
                     .toCompletionStage()
@@ -121,25 +126,25 @@ record PassingTopics(Breaches breaches, LongPredicate diskWasFullSince, LongAdde
         return false;
     }
 
-    private void read(Stint stint, List<Lane> lanes, String name) {
-        Reader reader = new Reader(System::currentTimeMillis);
-        Map<TopicPartition, Long> ends = new HashMap<>();
-        Map<Lane, Reading> readings = new HashMap<>();
-        for (Lane lane : lanes) {
-            TopicPartition partition = new TopicPartition(name, lane.partition().partition());
-            readings.put(lane, new Reading(lane, stint.id(), breaches));
-            reader.add(partition, readings.get(lane));
-            ends.put(partition, lane.acked());
+    /** Lets a new group read the topic, with one member of either protocol. */
+    private void join(Stint stint, List<Lane> lanes) {
+        Group group = new Group(stint.id(), stint.onceIn(2) ? "classic" : "consumer", lanes, breaches);
+        BooleanSupplier behind = () -> stint.goesOn() && group.committed().size() < lanes.size();
+        try {
+            group.run(new Stint(stint.bootstrap(), stint.id(), stint.random(), behind, stint.progress()));
+        } catch (KafkaException e) {
+            // The topic must still be deleted.
+            if (!Crew.isExcused(e)) {
+                throw e;
+            }
         }
-        reader.readTo(stint, ends);
-        readings.forEach((lane, reading) -> reading.skipTo(lane.acked(), System.currentTimeMillis()));
     }
 
-    /** Turns one error into a success. */
-    private static CompletableFuture<Void> unless(Class<?> harmless, KafkaFuture<Void> request) {
+    /** Turns some errors into a success. */
+    private static CompletableFuture<Void> unless(KafkaFuture<Void> request, Class<?>... harmless) {
         CompletableFuture<Void> result = new CompletableFuture<>();
         request.whenComplete((nothing, error) -> {
-            if (error == null || harmless.isInstance(error)) {
+            if (error == null || Stream.of(harmless).anyMatch(kind -> kind.isInstance(error))) {
                 result.complete(null);
             } else {
                 result.completeExceptionally(error);

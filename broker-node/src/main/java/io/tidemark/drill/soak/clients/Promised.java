@@ -3,7 +3,6 @@ package io.tidemark.drill.soak.clients;
 import io.tidemark.drill.soak.Breach;
 import io.tidemark.drill.soak.Lane;
 import io.tidemark.drill.soak.Reading;
-import io.tidemark.drill.soak.SoakTopic.Keeping;
 import io.tidemark.drill.soak.Transactions;
 import java.util.HashMap;
 import java.util.Map;
@@ -49,7 +48,7 @@ public final class Promised {
         reader.add(workload.payments, payments);
         Map<TopicPartition, Long> ends = reader.readAll(stint);
         readings.forEach((lane, reading) -> {
-            if (lane.topic().keeping() != Keeping.BY_SIZE_IN_TRANSACTIONS) {
+            if (lane.hasNumbersAsOffsets()) {
                 reading.skipTo(ends.get(lane.partition()), clockMs.getAsLong());
                 checkEnd(name, lane, ends.get(lane.partition()));
             }

@@ -1,11 +1,16 @@
 package io.tidemark.drill.soak.clients;
 
+import com.google.common.collect.Maps;
+import io.tidemark.drill.soak.Breaches;
+import io.tidemark.drill.soak.Lane;
 import io.tidemark.drill.soak.Reading;
 import io.tidemark.drill.soak.Transactions;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -44,12 +49,26 @@ final class Reader {
         read(stint, consumer -> !stint.goesOn());
     }
 
-    /** Reads at least up to these offsets. */
-    void readTo(Stint stint, Map<TopicPartition, Long> ends) {
-        read(
+    /**
+     * Reads some lanes from their start up to their last acknowledged record, while faults go on. Returns the number of
+     * records.
+     *
+     * @param now gives the partition that has a lane's records, which is another one after a restore under a new name
+     */
+    static long reread(Stint stint, List<Lane> lanes, Function<Lane, TopicPartition> now, Breaches breaches) {
+        Reader reader = new Reader(System::currentTimeMillis);
+        Map<Lane, Long> ends = Maps.toMap(lanes, Lane::acked);
+        Map<Lane, Reading> readings = Maps.toMap(lanes, lane -> new Reading(lane, stint.id(), breaches));
+        readings.forEach((lane, reading) -> reader.add(now.apply(lane), reading));
+        reader.read(
                 stint,
-                consumer -> ends.entrySet().stream()
-                        .allMatch(end -> consumer.position(end.getKey(), NO_LIMIT) >= end.getValue()));
+                consumer -> lanes.stream()
+                        .allMatch(lane -> ends.get(lane)
+                                <= (lane.hasNumbersAsOffsets()
+                                        ? consumer.position(now.apply(lane), NO_LIMIT)
+                                        : readings.get(lane).next())));
+        readings.forEach((lane, reading) -> reading.skipTo(ends.get(lane), System.currentTimeMillis()));
+        return readings.values().stream().mapToLong(Reading::count).sum();
     }
 
     /** Reads a cluster without faults and writers. Returns the offsets at which its logs end. */
@@ -58,7 +77,7 @@ final class Reader {
         try (KafkaConsumer<byte[], byte[]> consumer = stint.consumer(Map.of())) {
             ends = consumer.endOffsets(checks.keySet());
         }
-        readTo(stint, ends);
+        read(stint, consumer -> ends.keySet().stream().allMatch(one -> consumer.position(one) >= ends.get(one)));
         return ends;
     }
 

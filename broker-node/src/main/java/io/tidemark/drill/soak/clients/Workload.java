@@ -10,7 +10,6 @@ import io.tidemark.drill.soak.SoakTopic;
 import io.tidemark.drill.soak.SoakTopic.Keeping;
 import io.tidemark.drill.soak.Transactions;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +22,6 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 
 /** The topics of a soak, and all clients that use them. */
@@ -128,19 +126,7 @@ public final class Workload {
 
     /** Reads the tiered and the compacted topics from their start, once in a stint. */
     private void reread(Stint stint) {
-        Reader reader = new Reader(System::currentTimeMillis);
-        Map<Lane, Reading> readings = new HashMap<>();
-        Map<TopicPartition, Long> ends = new HashMap<>();
-        for (Lane lane : together(history, accounts, profiles)) {
-            readings.put(lane, new Reading(lane, stint.id(), breaches));
-            reader.add(lane.partition(), readings.get(lane));
-            ends.put(lane.partition(), lane.acked());
-        }
-        reader.readTo(stint, ends);
-        readings.forEach((lane, reading) -> {
-            reading.skipTo(ends.get(lane.partition()), System.currentTimeMillis());
-            reread.add(reading.count());
-        });
+        reread.add(Reader.reread(stint, together(history, invoices, accounts, profiles), Lane::partition, breaches));
         while (stint.goesOn()) {
             stint.pace();
         }
@@ -150,6 +136,8 @@ public final class Workload {
     public void checkProgress() {
         writers.checkProgress();
         readers.checkProgress();
+        lanes().forEach(lane ->
+                lane.stalledReaders(System.currentTimeMillis()).forEach(words -> breaches.add(Breach.STALLED, words)));
     }
 
     /** Returns what a backup that begins from now on must have. */
@@ -171,7 +159,7 @@ public final class Workload {
 
     private List<String> readersBehind() {
         List<String> behind = new ArrayList<>();
-        lanes().forEach(lane -> behind.addAll(lane.readersBehind()));
+        lanes().forEach(lane -> behind.addAll(lane.readersBehind(System.currentTimeMillis())));
         if (paymentsSeen.next() < payments.committedEnd()) {
             behind.add("the follower is at transaction " + paymentsSeen.next() + " of " + payments.committedEnd());
         }
@@ -189,6 +177,7 @@ public final class Workload {
         work.put("reread", reread.sum());
         work.put("deleted-topics", passedTopics.sum());
         work.put("restored-topics", restoredTopics.sum());
+        work.put("interrupted-clients", writers.interruptions() + readers.interruptions());
         return work;
     }
 }
