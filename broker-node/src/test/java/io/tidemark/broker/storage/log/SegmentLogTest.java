@@ -354,6 +354,20 @@ class SegmentLogTest {
         assertThat(rig.log.producers()).isEqualTo(before);
     }
 
+    /** R5.37: a success for a batch that the log has lost would lose its records. */
+    @Test
+    void truncatedBatchOfAFormerLeaderIsNoDuplicate() throws IOException {
+        for (int batch = 0; batch < 10; batch++) {
+            int leaderEpoch = batch < 3 ? 0 : 1;
+            rig.append(leaderEpoch, Batches.idempotent(batch, leaderEpoch, 1, 42, (short) 0, batch));
+        }
+        BatchHeader retry = BatchHeader.read(Batches.idempotent(0, 0, 1, 42, (short) 0, 2), 0);
+        assertThat(rig.log.producers().check(retry)).isInstanceOf(ProducerVerdict.Duplicate.class);
+
+        rig.log.truncateTo(1);
+        assertThat(rig.log.producers().check(retry)).isEqualTo(new ProducerVerdict.OutOfOrderSequence(42, 1, 2));
+    }
+
     @Test
     void fullTruncationStartsAnEmptyLogAtAnyOffset() throws IOException {
         rig.append(0, 4);
