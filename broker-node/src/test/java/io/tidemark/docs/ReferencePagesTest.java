@@ -110,7 +110,7 @@ class ReferencePagesTest {
         Table table = new Table("drill", "promise");
         for (Path file : new Tree(Tree.SOURCES.root().resolve("config/drills")).filesEndingIn(".yaml")) {
             Drill drill = DrillReader.read(file.toString(), Tree.read(file));
-            if (drill.tier().isPresent() == withTier) {
+            if (drill.soak().isEmpty() && drill.tier().isPresent() == withTier) {
                 table.row(Table.code(drill.name()), drill.promise().strip());
             }
         }
