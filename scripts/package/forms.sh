@@ -71,8 +71,8 @@ add_runtime() {
 }
 
 pack_deb() {
-  local tree=$work/deb java=', default-jre-headless (>= 2:1.17) | java17-runtime-headless' level=1
-  [[ $runtime == no ]] || java='' level=6
+  local tree=$work/deb needs_java=', default-jre-headless (>= 2:1.17) | java17-runtime-headless' level=1
+  [[ $runtime == no ]] || needs_java='' level=6
   umask 022
   mkdir -p "$tree"/{DEBIAN,etc/{default,tidemark},lib/systemd/{system,system-generators},usr/{bin,lib}} \
     "$tree"/usr/share/{doc/tidemark,bash-completion/completions,zsh/vendor-completions,fish/vendor_completions.d}
@@ -103,7 +103,7 @@ Version: ${version//-/\~}
 Architecture: $(deb_architecture)
 Maintainer: $(deb_maintainer)
 Installed-Size: $(du -sk "$tree" | cut -f 1)
-Depends: bash (>= 4.1), passwd, init-system-helpers, libc6, libstdc++6, zlib1g$java
+Depends: bash (>= 4.1), passwd, init-system-helpers, libc6, libstdc++6, zlib1g$needs_java
 Section: net
 Priority: optional
 Description: replicated log that speaks the Kafka protocol
