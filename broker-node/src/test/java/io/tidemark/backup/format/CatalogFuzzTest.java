@@ -10,12 +10,14 @@ import io.tidemark.backup.restore.RestoredTopic;
 import io.tidemark.backup.restore.Source;
 import io.tidemark.model.fuzz.Proportion;
 import io.tidemark.model.metadata.ConfigResource;
+import io.tidemark.store.MemoryStore;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -23,6 +25,7 @@ import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
@@ -64,9 +67,18 @@ class CatalogFuzzTest {
                                 List.of(new Contents.GroupOffset("group", false, 0, 0, -1, "")))),
                 List.of(new Contents.User("ann", (byte) 1, 4096, "c2FsdA==", "b25l", "dHdv")),
                 List.of(new Contents.AclEntry((byte) 2, "orders", (byte) 3, "User:ann", "*", (byte) 3, (byte) 3)),
-                List.of(new Contents.Quota(Map.of("user", "ann"), Map.of("producer_byte_rate", 1e6))),
+                List.of(new Contents.Quota(Collections.singletonMap("user", null), Map.of("producer_byte_rate", 1e6))),
                 List.of(new Contents.Settings("GROUP", "group", Map.of("share.isolation.level", "read_committed"))));
         return new Catalog(second.summary(), contents, second.pieces(), second.runs(), 0);
+    }
+
+    /** The fuzz test accepts any refusal, so it would not notice a check that refuses sound contents. */
+    @Test
+    void soundContentsWithADefaultQuotaAreRead() throws IOException {
+        Backups backups = new Backups(new MemoryStore());
+        backups.write(filled(), null);
+
+        assertThat(backups.load(second.summary().id()).contents()).isEqualTo(filled().contents());
     }
 
     private static String input(ByteBuffer file) throws IOException {
