@@ -18,8 +18,11 @@ import java.util.stream.Stream;
 
 /** Measures the process of one witness from outside: by /proc, by its health port, and with the JDK's jcmd. */
 final class ProcessGauges {
-    /** Only this kind of tracking sees the buffers that Netty allocates past Java's own counter. */
-    static final String JVM_OPTION = "-XX:NativeMemoryTracking=summary";
+    /**
+     * Only native tracking sees the buffers that Netty allocates past Java's own counter. Without the second option, a full
+     * collection leaves megabytes of garbage in place, which the histogram counts.
+     */
+    static final String JVM_OPTIONS = "-XX:NativeMemoryTracking=summary -XX:MarkSweepDeadRatio=0";
 
     private static final Pattern LIVE_BYTES = Pattern.compile("(?m)^Total +\\d+ +(\\d+)");
     private static final Pattern DIRECT_KB = Pattern.compile(" Other \\(reserved=\\d+KB, committed=(\\d+)KB");

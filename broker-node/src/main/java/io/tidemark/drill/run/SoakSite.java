@@ -30,7 +30,7 @@ record SoakSite(
         ProcessGauges.requireTool();
         Surroundings surroundings = plain.surroundings(drill, work);
         DrillStore served = DrillStore.start(work, surroundings.network().runner());
-        String options = "TIDEMARK_JVM_OPTS=" + ProcessGauges.JVM_OPTION + " "
+        String options = "TIDEMARK_JVM_OPTS=" + ProcessGauges.JVM_OPTIONS + " "
                 + System.getenv().getOrDefault("TIDEMARK_JVM_OPTS", "");
         DrillStore store = new DrillStore(
                 served.gate(), Tool.apart(DrillCluster.with(served.launcher(), options)), served.pastTheGate());
