@@ -34,6 +34,10 @@ cluster:
       transaction.remove.expired.transaction.cleanup.interval.ms: 15000
       share.coordinator.state.topic.prune.interval.ms: 15000
       share.coordinator.snapshot.update.records.per.snapshot: 100
+      # Each new coordinator begins the sessions anew. Here that happens so often that a member which could not leave its
+      # group would never reach the usual 45 s, and would keep its partitions.
+      group.consumer.session.timeout.ms: 15000
+      group.consumer.min.session.timeout.ms: 15000
       # All nodes share one machine, and each of these partitions rolls as often as any other.
       offsets.topic.num.partitions: 3
       transaction.state.log.num.partitions: 3

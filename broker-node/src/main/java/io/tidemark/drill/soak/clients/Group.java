@@ -21,6 +21,9 @@ import org.apache.kafka.common.TopicPartition;
  * before an offset that the group has committed.
  */
 final class Group {
+    /** The drill's file gives the new protocol the same session, and says why. */
+    private static final int SESSION_MS = 15_000;
+
     private final String name;
     private final String protocol;
     private final String topic;
@@ -49,8 +52,11 @@ final class Group {
     /** Runs one member; several may run at once. */
     void run(Stint stint) {
         Floors floors = new Floors();
-        try (KafkaConsumer<byte[], byte[]> member =
-                stint.consumer(Map.of("group.id", name, "group.protocol", protocol))) {
+        Map<String, Object> settings = new HashMap<>(Map.of("group.id", name, "group.protocol", protocol));
+        if (protocol.equals("classic")) {
+            settings.put("session.timeout.ms", SESSION_MS);
+        }
+        try (KafkaConsumer<byte[], byte[]> member = stint.consumer(settings)) {
             member.subscribe(List.of(topic), floors);
             for (; stint.goesOn(); stint.pace()) {
                 ConsumerRecords<byte[], byte[]> records = member.poll(Stint.POLL);
