@@ -160,6 +160,9 @@ final class SoakRun {
             List<Blow> storm = storms.next();
             int copies = storm.stream().anyMatch(blow -> blow.trouble() == Trouble.REPLACE_DISK) ? 1 : 0;
             oneCopy.acquireUninterruptibly(copies);
+            if (!goesOn()) {
+                return;
+            }
             together(storm.stream()
                     .<Runnable>map(blow -> () -> strike(troubles, blow))
                     .toList());
