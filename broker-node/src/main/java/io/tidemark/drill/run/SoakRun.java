@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongConsumer;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
@@ -75,7 +76,8 @@ final class SoakRun {
     }
 
     SoakOutcome run() {
-        String version = cluster.version();
+        AtomicReference<String> version = new AtomicReference<>();
+        SoakSite.insist("status", journal::tell, () -> version.set(cluster.version()));
         try (Admins admins = new Admins(cluster.bootstrap());
                 Gauges gauges = new Gauges(site, storms, lengthMs)) {
             SoakTroubles troubles = new SoakTroubles(site, admins, storms, breaches, journal::tell);
@@ -104,7 +106,7 @@ final class SoakRun {
             journal.tell("the drill has ended");
             return new SoakOutcome(
                     site.drill(),
-                    journal.record(version),
+                    journal.record(version.get()),
                     seed,
                     startMs,
                     ranMs,
