@@ -159,7 +159,7 @@ class PlantedLeaksTest {
                                         threads);
                     },
                     0,
-                    2,
+                    3,
                     TimeUnit.SECONDS);
             drill.waitFor(6, TimeUnit.MINUTES);
         } finally {
