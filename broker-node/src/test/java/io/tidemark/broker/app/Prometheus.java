@@ -105,11 +105,11 @@ public final class Prometheus implements AutoCloseable {
         return names;
     }
 
-    /** Waits until every target was scraped that often. */
+    /** Waits until every target has answered that many scrapes. */
     void awaitScrapes(int count) {
         Awaitility.await("scrapes")
                 .atMost(BrokerCluster.PATIENCE)
-                .until(() -> query("min(count_over_time(up[1h])) >= " + count).size() == 1);
+                .until(() -> query("min(sum_over_time(up[1h])) >= " + count).size() == 1);
     }
 
     public JsonNode query(String query) {

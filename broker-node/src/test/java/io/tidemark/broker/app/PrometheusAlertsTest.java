@@ -65,6 +65,8 @@ class PrometheusAlertsTest {
     private static final String SINGLE = "single";
     /** Any replica of the topic may lead. */
     private static final String RISKY = "risky";
+    /** The topic's min ISR needs all three replicas. */
+    private static final String STRICT = "strict";
 
     @TempDir
     private Path root;
@@ -238,10 +240,18 @@ class PrometheusAlertsTest {
         expect("TidemarkGroupLags", "TidemarkRetentionReachesGroup");
     }
 
-    private void aFollowerIsSlow() {
+    /** Writes stay slow only if the ISR needs the follower. Otherwise it leaves the ISR after its second delay. */
+    private void aFollowerIsSlow() throws Exception {
+        try (Admin admin = GroupClients.admin(cluster)) {
+            admin.createTopics(List.of(new NewTopic(STRICT, Map.of(0, List.of(1, 2, 3)))
+                            .configs(Map.of("min.insync.replicas", "3"))))
+                    .all()
+                    .get();
+        }
+        cluster.awaitIsr(STRICT, 0, 3);
         Awaitility.await("TidemarkSlowWrites").atMost(BrokerCluster.PATIENCE).until(() -> {
-            cluster.onLoop(2, ORDERS, 0, host -> Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(600)));
-            write(ORDERS, "all", 1, "value");
+            cluster.onLoop(2, STRICT, 0, host -> Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(600)));
+            write(STRICT, "all", 1, "value");
             return prometheus.firing().contains("TidemarkSlowWrites");
         });
     }
