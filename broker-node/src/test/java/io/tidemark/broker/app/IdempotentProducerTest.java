@@ -178,6 +178,25 @@ class IdempotentProducerTest {
         }
     }
 
+    /** The client has missed the former leader's answer, and retries after many later batches (R5.37). */
+    @Test
+    void aNewLeaderRecognizesARetryThatIsFarBehind() throws Exception {
+        start(3, 2, Map.of());
+        try (BrokerCluster all = cluster) {
+            Answer missed = raw(77, 0, 0);
+            assertThat(missed).isEqualTo(new Answer(Errors.NONE, 0));
+            all.stop(all.partition(TOPIC, 0).leader());
+            all.awaitIsr(TOPIC, 0, 2);
+            assertThat(read()).hasSize(1);
+            for (int sequence = 1; sequence <= 20; sequence++) {
+                assertThat(raw(77, 0, sequence)).isEqualTo(new Answer(Errors.NONE, sequence));
+            }
+
+            assertThat(raw(77, 0, 0)).isEqualTo(missed);
+            assertThat(read()).hasSize(21);
+        }
+    }
+
     /** R5.30 to R5.34: also at a leader that knows of it only what it has replicated. */
     @Test
     void aHigherEpochStartsAnewAndShutsTheOlderOneOut() throws Exception {
