@@ -128,15 +128,21 @@ final class ClusterMaker {
         ClusterPlan plan = drill.cluster();
         Path data = work.resolve("cluster");
         Path inventory = work.resolve(INVENTORY);
-        List<String> script = new ArrayList<>(launcher);
+        List<String> before = new ArrayList<>(launcher);
         if (surroundings.launches()) {
-            script.addAll(List.of("env", "TIDEMARK_LAUNCHER=" + surroundings.launcher(work)));
+            before.addAll(List.of("env", "TIDEMARK_LAUNCHER=" + surroundings.launcher(work)));
         }
         String reload = drill.changesCertificates() ? "set all ssl.reload.interval.ms=1000\n" : "";
         write(inventory, inventory(plan, surroundings) + reload);
-        script.addAll(words("cluster.sh", inventory, data));
         return new DrillCluster(
-                false, true, script, words("metadata-log.sh", inventory, data), data, plan.layout(), surroundings);
+                false,
+                true,
+                before,
+                words("cluster.sh", inventory, data),
+                words("metadata-log.sh", inventory, data),
+                data,
+                plan.layout(),
+                surroundings);
     }
 
     String inventory(ClusterPlan plan, Surroundings surroundings) {
@@ -206,11 +212,9 @@ final class ClusterMaker {
                     "Kafka runs with three brokers and three controllers; this drill needs other numbers");
         }
         Path data = work.resolve("cluster");
-        List<String> script = new ArrayList<>();
-        if (surroundings.launches()) {
-            script.addAll(List.of("env", "KAFKA_LAUNCHER=" + surroundings.launcher(work)));
-        }
-        script.addAll(List.of(
+        List<String> before =
+                surroundings.launches() ? List.of("env", "KAFKA_LAUNCHER=" + surroundings.launcher(work)) : List.of();
+        List<String> script = new ArrayList<>(List.of(
                 scripts.resolve("dev/kafka-cluster.sh").toString(),
                 "--data",
                 data.toString(),
@@ -227,7 +231,7 @@ final class ClusterMaker {
                 .values()
                 .forEach(settings ->
                         settings.forEach((key, value) -> script.addAll(List.of("--set", key + "=" + value))));
-        return new DrillCluster(true, true, script, List.of(), data, plan.layout(), surroundings);
+        return new DrillCluster(true, true, before, script, List.of(), data, plan.layout(), surroundings);
     }
 
     /**
@@ -251,6 +255,7 @@ final class ClusterMaker {
         DrillCluster cluster = new DrillCluster(
                 false,
                 false,
+                List.of(),
                 script,
                 words("metadata-log.sh", inventory, data),
                 work,

@@ -32,6 +32,7 @@ import org.apache.kafka.common.utils.internals.AppInfoParser;
 final class DrillCluster {
     private final boolean kafka;
     private final boolean own;
+    private final List<String> launcher;
     private final List<String> script;
     private final List<String> metadataLog;
     private final NodeProcesses processes;
@@ -45,6 +46,7 @@ final class DrillCluster {
 
     /**
      * @param own true if the drill has created the cluster
+     * @param launcher the words before each of the cluster's commands, such as {@code env} with variables
      * @param script the cluster's script and its options, to which a command is added
      * @param metadataLog the script that reads the metadata log, with its options; empty for Kafka
      * @param data the directory of the drill's own cluster; for a running one, a folder for copies of its logs
@@ -53,6 +55,7 @@ final class DrillCluster {
     DrillCluster(
             boolean kafka,
             boolean own,
+            List<String> launcher,
             List<String> script,
             List<String> metadataLog,
             Path data,
@@ -60,12 +63,13 @@ final class DrillCluster {
             Surroundings surroundings) {
         this.kafka = kafka;
         this.own = own;
-        this.script = List.copyOf(script);
+        this.launcher = List.copyOf(launcher);
+        this.script = List.copyOf(with(launcher, script.toArray(String[]::new)));
         this.metadataLog = List.copyOf(metadataLog);
-        this.processes = own ? new Servers(data, script) : new InventoryNodes(script);
+        this.processes = own ? new Servers(data, this.script) : new InventoryNodes(this.script);
         this.data = data;
         this.layout = layout;
-        this.bootstrap = Tool.output(with(script, "bootstrap")).strip();
+        this.bootstrap = Tool.output(with(this.script, "bootstrap")).strip();
         this.surroundings = surroundings;
     }
 
@@ -289,7 +293,6 @@ final class DrillCluster {
 
     /** Returns the words of a command of {@code tidemark} for this cluster, with the variables of its script. */
     List<String> command(String... words) {
-        List<String> launcher = script.subList(0, script.size() - metadataLog.size());
         return with(launcher, Tool.tidemark(metadataLog, words).toArray(String[]::new));
     }
 

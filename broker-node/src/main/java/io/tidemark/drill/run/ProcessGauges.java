@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.function.ObjDoubleConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /** Measures the process of one witness from outside: by /proc, by its health port, and with the JDK's jcmd. */
 final class ProcessGauges {
@@ -27,6 +26,7 @@ final class ProcessGauges {
     private static final Pattern LIVE_BYTES = Pattern.compile("(?m)^Total +\\d+ +(\\d+)");
     private static final Pattern DIRECT_KB = Pattern.compile(" Other \\(reserved=\\d+KB, committed=(\\d+)KB");
 
+    private final String jcmd = requireTool();
     private final String role;
     private final long pid;
     private final QuorumVoter healthPort;
@@ -42,12 +42,7 @@ final class ProcessGauges {
 
     /** Throws DrillException if this machine has no jcmd. */
     static String requireTool() {
-        return Stream.concat(
-                        Stream.of(System.getProperty("java.home") + "/bin"),
-                        Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator)))
-                .map(bin -> Path.of(bin, "jcmd"))
-                .filter(file -> file.isAbsolute() && Files.isExecutable(file))
-                .findFirst()
+        return Tool.find("jcmd", System.getProperty("java.home") + "/bin")
                 .orElseThrow(
                         () -> new DrillException(
                                 "a soak needs jcmd of a JDK on the PATH; on Debian: apt-get install -y openjdk-17-jdk-headless"))
@@ -77,8 +72,8 @@ final class ProcessGauges {
         }
         // The histogram of classes begins with a full collection.
         Path commands = keep("jcmd", "GC.class_histogram\nVM.native_memory summary\n");
-        String memory = Tool.run(Tool.apart(List.of(
-                        requireTool(), "-J-XX:TieredStopAtLevel=1", Long.toString(pid), "-f", commands.toString())))
+        String memory = Tool.run(Tool.apart(
+                        List.of(jcmd, "-J-XX:TieredStopAtLevel=1", Long.toString(pid), "-f", commands.toString())))
                 .out();
         Matcher live = LIVE_BYTES.matcher(memory);
         Matcher direct = DIRECT_KB.matcher(memory);

@@ -1,6 +1,7 @@
 package io.tidemark.drill.run;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Streams;
 import com.google.common.util.concurrent.RateLimiter;
@@ -122,17 +123,21 @@ final class RepeatedBackups {
     }
 
     Optional<JsonNode> newestWhole() {
-        return Streams.findLast(all().filter(backup ->
-                backup.path("atomic").asBoolean() && backup.path("complete").asBoolean()));
+        return newestFirst()
+                .filter(backup -> backup.path("atomic").asBoolean()
+                        && backup.path("complete").asBoolean())
+                .findFirst();
     }
 
     /** Is empty if no backup was taken. */
     OptionalLong longestHoldMs() {
-        return all().mapToLong(backup -> backup.path("heldMs").asLong()).max();
+        return newestFirst().mapToLong(backup -> backup.path("heldMs").asLong()).max();
     }
 
-    private Stream<JsonNode> all() {
-        return read(output).lines().filter(line -> line.endsWith("}")).map(Tool::json);
+    private Stream<JsonNode> newestFirst() {
+        return Lists.reverse(read(output).lines().toList()).stream()
+                .filter(line -> line.endsWith("}"))
+                .map(Tool::json);
     }
 
     /** Reads every byte of all backups; throws DrillException if one is damaged. */

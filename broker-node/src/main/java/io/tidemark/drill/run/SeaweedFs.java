@@ -3,7 +3,6 @@ package io.tidemark.drill.run;
 import io.tidemark.drill.DrillException;
 import io.tidemark.drill.Waiting;
 import io.tidemark.store.Store;
-import java.io.File;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.Proxy;
@@ -17,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.IntSupplier;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /** Starts SeaweedFS, a real S3 server, on loopback and with dummy credentials. */
 public final class SeaweedFs {
@@ -99,12 +97,7 @@ public final class SeaweedFs {
     }
 
     private static Path program() {
-        return Stream.concat(
-                        Stream.of(System.getProperty("user.home") + "/.cache/tidemark/seaweedfs/bin"),
-                        Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator)))
-                .map(folder -> Path.of(folder, "weed"))
-                .filter(file -> file.isAbsolute() && Files.isExecutable(file))
-                .findFirst()
+        return Tool.find("weed", System.getProperty("user.home") + "/.cache/tidemark/seaweedfs/bin")
                 .orElseThrow(() ->
                         new DrillException("drills with a tier need SeaweedFS 4.18: put its program weed on the PATH"));
     }

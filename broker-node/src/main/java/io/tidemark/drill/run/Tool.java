@@ -9,7 +9,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /** Runs a command and returns its output. */
 public final class Tool {
@@ -78,6 +80,16 @@ public final class Tool {
      */
     static List<String> apart(List<String> words) {
         return DrillCluster.with(List.of("setsid"), words.toArray(String[]::new));
+    }
+
+    /** Finds a program in a folder, or else on the PATH. */
+    static Optional<Path> find(String program, String folder) {
+        return Stream.concat(
+                        Stream.of(folder),
+                        Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator)))
+                .map(bin -> Path.of(bin, program))
+                .filter(file -> file.isAbsolute() && Files.isExecutable(file))
+                .findFirst();
     }
 
     /** Parses the output of a command; throws DrillException if it is not JSON. */

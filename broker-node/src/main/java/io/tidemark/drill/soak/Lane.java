@@ -36,7 +36,7 @@ public final class Lane {
 
     private final Map<String, Place> places = new HashMap<>();
 
-    /** Where a reader stands, and since when. */
+    /** A reader has waited for the record with this number since this time. */
     private record Place(long next, long sinceMs) {}
 
     private Lane(SoakTopic topic, int partition) {

@@ -63,6 +63,7 @@ class FaultInjectorTest {
         cluster = new DrillCluster(
                 false,
                 true,
+                List.of(),
                 List.of(script.toString()),
                 List.of(),
                 data,

@@ -51,6 +51,7 @@ class MetadataLogTest {
         DrillCluster cluster = new DrillCluster(
                 false,
                 true,
+                List.of(),
                 List.of("echo"),
                 List.of("sh", "-c", "cat '" + told + "'"),
                 directory,
