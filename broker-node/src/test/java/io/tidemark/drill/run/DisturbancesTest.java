@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.within;
 import static org.awaitility.Awaitility.await;
 
 import io.tidemark.broker.TestSoftware;
+import io.tidemark.broker.storage.disk.RealDisk;
 import io.tidemark.drill.run.Network.Cable;
 import io.tidemark.drill.run.Network.Quality;
 import java.io.BufferedReader;
@@ -30,6 +31,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -232,6 +234,30 @@ class DisturbancesTest {
         assertThat(writeAndSync(file, "third")).isLessThan(Duration.ofMillis(3000));
         assertThat(fast).isLessThan(Duration.ofMillis(3000));
         assertThat(place.resolve("disk-1").resolve("log")).content().isEqualTo("firstsecondthird");
+    }
+
+    /** FUSE, like NFS, keeps an open file under a hidden name when it is deleted, so its folder is not empty. */
+    @Test
+    void aBrokerDeletesAFolderOnFuseWhileAFileInItIsOpen() throws Exception {
+        TestSoftware.require(TestSoftware.SLOW_DISKS);
+        Path mount = directory.resolve("node");
+        new SlowDisks(PROGRAMS, Files.createDirectory(directory.resolve("place"))).mount(1, mount);
+        opened.add(() -> Tool.output(List.of("umount", mount.toString())));
+        Path folder = Files.createDirectory(mount.resolve("orders-0"));
+        RealDisk disk = new RealDisk();
+
+        try (FileChannel reader = FileChannel.open(Files.writeString(folder.resolve("log"), "records"))) {
+            disk.delete(folder);
+
+            assertThat(folder).doesNotExist();
+            assertThat(disk.list(mount)).as("what a start deletes").allMatch(name -> name.endsWith("-delete"));
+            assertThat(reader.read(ByteBuffer.allocate(10))).isEqualTo(7);
+        }
+
+        Awaitility.await().untilAsserted(() -> {
+            disk.delete(mount.resolve("another"));
+            assertThat(mount).isEmptyDirectory();
+        });
     }
 
     private static Duration writeAndSync(Path file, String text) throws IOException {

@@ -12,14 +12,10 @@ import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemException;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -40,6 +36,7 @@ public final class RealDisk implements Disk {
     private final LongConsumer wrote;
     private final LongConsumer synced;
     private final OpenFiles openFiles;
+    private final Deletions deletions = new Deletions();
     /** The block size of the file system, 0 until it is needed. Java reads the table of all mounts to find it. */
     private volatile int blockBytes;
 
@@ -183,27 +180,10 @@ public final class RealDisk implements Disk {
 
     @Override
     public void delete(Path path) throws IOException {
-        try {
-            patiently(() -> Files.walkFileTree(path, new SimpleFileVisitor<>() {
-                @Override
-                public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
-                    Files.deleteIfExists(file);
-                    return FileVisitResult.CONTINUE;
-                }
-
-                @Override
-                public FileVisitResult postVisitDirectory(Path directory, IOException failure) throws IOException {
-                    if (failure != null) {
-                        throw failure;
-                    }
-                    Files.deleteIfExists(directory);
-                    return FileVisitResult.CONTINUE;
-                }
-            }));
-        } catch (NoSuchFileException e) {
-            // The path is missing, which is the requested outcome.
-            return;
-        }
+        patiently(() -> {
+            deletions.delete(path);
+            return null;
+        });
     }
 
     @Override
