@@ -73,6 +73,9 @@ final class Lineage {
             last = loadNewest(one -> !one.partial() && one.timeMs() <= knownToMs);
             newest = last;
         }
+        if (last != null && newest != last && !agreeOnPacks(last, newest)) {
+            newest = last;
+        }
         lastBackup = last;
         int lastPack = listing.lastPack();
         for (Catalog catalog :
@@ -83,6 +86,19 @@ final class Lineage {
             }
         }
         runs.put(Math.max(lastPack, runs.isEmpty() ? 0 : runs.lastKey()) + 1, run);
+    }
+
+    /**
+     * True if one table of runs names the packs of both catalogs. A killed run that could not read the last backup may
+     * have used the number of its lost pack again.
+     */
+    private static boolean agreeOnPacks(Catalog backup, Catalog partial) {
+        NavigableMap<Integer, String> both = new TreeMap<>(backup.runs());
+        both.putAll(partial.runs());
+        return Stream.of(backup, partial)
+                .allMatch(catalog -> Iterables.all(
+                        Iterables.concat(catalog.pieces().values()),
+                        piece -> both.floorEntry(piece.pack()).getValue().equals(catalog.run(piece.pack()))));
     }
 
     /** Fails unless the store is empty or has the backups of this cluster. It writes nothing. */

@@ -120,9 +120,8 @@ public final class Verifier {
         long knownTo = checked == null ? 0 : pieces.sharedTo(checked.piecesOf(partition));
         Map<Integer, String> found = new HashMap<>();
         for (Piece piece : pieces) {
-            // A run that began without a readable catalog may have used the number of a lost pack again.
-            if (piece.end() > knownTo
-                    || (catalog.depth() == 0 && !catalog.run(piece.pack()).equals(checked.run(piece.pack())))) {
+            // A run that could not read the last catalog may have used the number of a lost pack again.
+            if (piece.end() > knownTo || !catalog.run(piece.pack()).equals(checked.run(piece.pack()))) {
                 try {
                     backups.check(catalog, partition, piece);
                     damaged.remove(piece);

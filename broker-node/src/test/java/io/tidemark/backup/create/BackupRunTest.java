@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.google.common.collect.Iterables;
 import io.tidemark.backup.format.Contents;
+import io.tidemark.backup.format.Listing;
 import io.tidemark.backup.format.Summary;
 import io.tidemark.broker.core.replica.CompactedTo;
 import io.tidemark.model.Cut;
@@ -34,6 +35,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class BackupRunTest {
     private final ScriptedCluster cluster = new ScriptedCluster();
     private final ScriptedCluster.Log log = cluster.topic("orders").append(10);
+    private String lostPack;
+    private ByteBuffer lostBytes;
 
     private Summary backUpAndCompare() throws IOException {
         Summary backup = cluster.backUp();
@@ -237,6 +240,50 @@ class BackupRunTest {
             fetchedAgain.add(own.fetchedBytes);
         } while (killed != null);
         assertThat(fetchedAgain).as("all, a part, nothing").hasSizeGreaterThan(2);
+    }
+
+    /** Makes a backup with one new pack, loses that pack, and damages the catalog. The next run uses its number again. */
+    private Summary backupThatIsHidden() throws IOException {
+        backUpAndCompare();
+        log.append(1);
+        Summary backup = backUpAndCompare();
+        lostPack = Iterables.getLast(cluster.files("packs/"));
+        lostBytes = cluster.store.get(lostPack, 0, 1 << 20);
+        cluster.store.delete(lostPack);
+        flipCatalog(backup);
+        return backup;
+    }
+
+    private void flipCatalog(Summary backup) {
+        cluster.store.flipBit(Listing.catalog(backup.id(), false), 50);
+    }
+
+    @Test
+    void verifyTellsTwoPacksWithOneNumberApart() throws IOException {
+        Summary hidden = backupThatIsHidden();
+        Summary next = backUpAndCompare();
+        flipCatalog(hidden);
+        assertThat(cluster.damaged()).containsExactly(hidden.id());
+
+        cluster.store.flipBit(Iterables.getLast(cluster.files("packs/")), 50);
+        cluster.store.put(lostPack, lostBytes);
+        assertThat(cluster.damaged()).containsExactly(next.id());
+    }
+
+    @Test
+    void runDoesNotTakeAPackOfAKilledRunForThatOfTheLastBackup() throws IOException {
+        Summary hidden = backupThatIsHidden();
+        log.error = Errors.KAFKA_STORAGE_ERROR;
+        cluster.topic("other").append(10);
+        cluster.sizes = new Sizes(200, 400, 600, 1_000, 1_000, 4, 1, 2_000);
+        cluster.beforeCuts = () -> cluster.killAfter(0);
+        assertThatThrownBy(cluster::backUp).hasMessage("killed");
+        cluster.beforeCuts = () -> {};
+        cluster.revive();
+        flipCatalog(hidden);
+
+        cluster.backUp();
+        assertThat(cluster.damaged()).containsExactly(hidden.id());
     }
 
     @Test
