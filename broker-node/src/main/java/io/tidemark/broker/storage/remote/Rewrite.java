@@ -22,11 +22,16 @@ public final class Rewrite {
         this.originalsEnd = first.first();
     }
 
-    /** Adds the next of the objects that this one replaces. */
+    /**
+     * Adds the next of the objects that this one replaces. Only its footer counts for the markers from its first offset on. An
+     * earlier footer may name a marker that an unclean election has lost (H8), and would abort the producer's later
+     * transactions up to that offset. The records that it has aborted are removed by now.
+     */
     public void replaces(RemoteObject original, List<AbortedTransaction> aborted) {
         Check.that(original.first() == originalsEnd, "replaced objects are neighbours", original.first(), originalsEnd);
         originalsEnd = original.end();
         originalsMs = Math.max(originalsMs, original.agesFromMs());
+        abortedByMarker.tailMap(original.first()).clear();
         aborted.forEach(one -> abortedByMarker.put(one.markerOffset(), one));
     }
 

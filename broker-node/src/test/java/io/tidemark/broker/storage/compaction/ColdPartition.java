@@ -58,7 +58,7 @@ final class ColdPartition {
     private final Page.Source pages = ref -> Page.read(ref, files.get(ref.name()));
     private final List<ByteBuffer> waiting = new ArrayList<>();
     private final List<AbortedTransaction> aborted = new ArrayList<>();
-    private final ProducerStates producers = new ProducerStates();
+    private ProducerStates producers = new ProducerStates();
     private long end;
 
     /** Appends a batch for each text: {@code a=1 b} has a value and a tombstone, {@code 7:a=1} and {@code 7:abort} are transactional. */
@@ -113,6 +113,15 @@ final class ColdPartition {
         edit.endsWith(atEnd, EpochHistory.of(0, 0));
         commit(edit);
         return true;
+    }
+
+    /** H8: a leader that lacks the waiting batches continues at the remote end. */
+    ColdPartition electUncleanly() {
+        waiting.clear();
+        end = manifest.end();
+        producers = manifest.producers().copy();
+        aborted.removeIf(one -> one.markerOffset() >= end);
+        return this;
     }
 
     void dropBelow(long offset) throws IOException {

@@ -2,6 +2,7 @@ package io.tidemark.broker.storage.compaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Lists;
 import io.tidemark.broker.storage.log.LogSettings;
 import io.tidemark.broker.storage.remote.Compacted;
 import io.tidemark.broker.storage.remote.RemoteObject;
@@ -15,6 +16,8 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("core")
 class ColdRoundTest {
@@ -60,6 +63,25 @@ class ColdRoundTest {
 
         assertThat(cold.read(true)).containsExactly("1:a=2", "2:marker");
         assertThat(cold.manifest.compacted().completeFrom()).isEqualTo(3);
+    }
+
+    /** The table overflows, so some committed records are still transactional when the objects are merged. */
+    @ParameterizedTest
+    @ValueSource(strings = {"7:abort", "7:commit"})
+    void abortWhoseMarkerWasLostTakesNoLaterRecordsOfItsProducer(String newMarker) throws IOException {
+        cold.tableBytes = 1;
+        cold.write("7:a=1", "b=1 ".repeat(100), "7:abort").upload(1);
+        List<String> committed =
+                IntStream.range(0, 40).mapToObj(i -> "k" + i + "=1").toList();
+        cold.electUncleanly().write(newMarker);
+        Lists.partition(committed, 10).forEach(records -> cold.write("7:" + String.join(" ", records), "7:commit"));
+        cold.upload(9);
+
+        for (int i = 0; i < 3; i++) {
+            cold.compact(cold.manifest.end());
+            assertThat(cold.read(false)).map(record -> record.split(":")[1]).containsExactlyElementsOf(committed);
+            cold.nowMs += 200;
+        }
     }
 
     @Test
