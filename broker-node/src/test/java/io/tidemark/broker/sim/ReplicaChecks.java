@@ -166,8 +166,10 @@ final class ReplicaChecks {
                 && (!sim.hasDisks() || one.content.host == host)
                 && one.process == process
                 && one.exposedTo < host.highWatermark()) {
-            one.content.readTo(host.highWatermark());
-            exposes(process, host, host.replica(), one, history, before);
+            // The replica may have started over in that same turn (H8, H10).
+            Known last = skipped(one, host) ? anew(process, host, host.replica(), one) : one;
+            last.content.readTo(host.highWatermark());
+            exposes(process, host, host.replica(), last, history, before);
         }
     }
 
@@ -182,8 +184,7 @@ final class ReplicaChecks {
         boolean goesOn = earlier != null
                 && earlier.process == process
                 && replica.logEnd() >= earlier.content.end()
-                && LogContent.localStart(host) <= earlier.content.end()
-                && !startedOver(earlier, host);
+                && !skipped(earlier, host);
         if (sim.tier() != null
                 && earlier != null
                 && LogContent.localStart(host) > Math.max(replica.logStart(), earlier.content.end())) {
@@ -214,6 +215,11 @@ final class ReplicaChecks {
                     remembered.batches().forEach(batch -> remembered(producer, batch, host, one)));
         }
         return one;
+    }
+
+    /** True if the files of the log do not continue the batches that were read so far. */
+    private static boolean skipped(Known earlier, PartitionHost host) {
+        return LogContent.localStart(host) > earlier.content.end() || startedOver(earlier, host);
     }
 
     /** True if the log has a new base at its former end: it may have replaced its records by those of the store. */
