@@ -3,6 +3,7 @@ package io.tidemark.broker.sim;
 import com.google.common.collect.Iterables;
 import io.tidemark.broker.coordinator.transaction.TransactionContext;
 import io.tidemark.broker.partition.PartitionHost;
+import io.tidemark.broker.storage.log.LogBase;
 import io.tidemark.model.PartitionId;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -246,7 +247,10 @@ final class TransactionChecks {
         long most = now.highWatermark();
         long least = 0;
         if (scan.intact()) {
-            long compactedTo = host.log().cleaned().completeFrom();
+            // H10: a base may come from a log whose committed records had lost their transactional flag (G1.13).
+            long compactedInBase =
+                    Math.min(host.log().base().map(LogBase::offset).orElse(0L), scan.history.compactedLocallyTo);
+            long compactedTo = Math.max(host.log().cleaned().completeFrom(), compactedInBase);
             most = Math.min(
                     most,
                     scan.firstUnstable(
