@@ -104,11 +104,6 @@ final class SoakTroubles {
      * less than {@code tidemark cluster health}.
      */
     void requireRecovery() {
-        admins.look(List.of()).forEach((partition, view) -> {
-            if (!view.isFullyInSync()) {
-                throw new DrillException(partition + " has " + view);
-            }
-        });
         List<List<HttpProbe.Reply>> replies;
         try {
             replies = HttpProbe.ask(healthPorts, List.of("/readyz", "/problems"), PROBE_MS);
@@ -124,6 +119,12 @@ final class SoakTroubles {
                     throw new DrillException("node " + reply.node().id() + ": "
                             + (reply.answered() ? reply.body().strip() : reply.problem()));
                 });
+        // A node's own words come first, because they name the cause.
+        admins.look(List.of()).forEach((partition, view) -> {
+            if (!view.isFullyInSync()) {
+                throw new DrillException(partition + " has " + view);
+            }
+        });
     }
 
     private Object lockOf(int node) {

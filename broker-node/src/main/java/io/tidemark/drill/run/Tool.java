@@ -11,12 +11,15 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Runs a command and returns its output. */
 public final class Tool {
     private static final int LIMIT_S = 180;
     private static final ObjectMapper JSON = new ObjectMapper();
+    private static final Pattern LAUNCHER = Pattern.compile("setsid|env|[A-Z0-9_]+=.*");
 
     private Tool() {}
 
@@ -27,9 +30,14 @@ public final class Tool {
     public static String output(List<String> words) {
         Ended ended = run(words);
         if (ended.status != 0) {
-            throw new DrillException(String.join(" ", words) + " failed: " + (ended.err + ended.out).strip());
+            throw new DrillException(named(words) + " failed: " + (ended.err + ended.out).strip());
         }
         return ended.out;
+    }
+
+    /** Leaves out the launcher and its variables, which would bury the command. */
+    private static String named(List<String> words) {
+        return words.stream().dropWhile(LAUNCHER.asMatchPredicate()).collect(Collectors.joining(" "));
     }
 
     /** Throws DrillException only if the command cannot be run or takes more than 180 s. */
@@ -46,7 +54,7 @@ public final class Tool {
                         .start();
                 if (!process.waitFor(LIMIT_S, TimeUnit.SECONDS)) {
                     process.destroyForcibly();
-                    throw new DrillException(String.join(" ", words) + " did not end within " + LIMIT_S + " s: "
+                    throw new DrillException(named(words) + " did not end within " + LIMIT_S + " s: "
                             + Files.readString(err).strip());
                 }
                 return new Ended(process.exitValue(), Files.readString(out), Files.readString(err));
