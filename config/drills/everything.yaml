@@ -14,6 +14,7 @@ cluster:
     controller:
       leader.imbalance.check.interval.seconds: 20
       metadata.log.max.snapshot.interval.ms: 15000
+      metadata.log.kept.entries: 100
       metadata.max.retention.ms: 60000
     broker:
       auto.create.topics.enable: false

@@ -150,7 +150,7 @@ public final class ControllerNode implements AutoCloseable {
                 config.snapshots().maxIntervalMs(),
                 config.snapshots().maxLogBytes(),
                 QuorumSettings.SEGMENT_BYTES,
-                QuorumSettings.KEPT_ENTRIES,
+                config.snapshots().keptEntries(),
                 QuorumSettings.NO_OP_INTERVAL_MS,
                 config.history(),
                 clusterDefaults(config),

@@ -105,7 +105,14 @@ final class MetadataStateMachine extends BaseStateMachine {
         this.members = new QuorumMembers(this::division, clock, () -> recovery);
         LogHistory history = new LogHistory(this::raftLog, this::applied, this::leaderId);
         String name = "controller-" + nodeId;
-        this.feed = new RecordFeed(name, history, this::leaderId, members::identity, clock, random);
+        this.feed = new RecordFeed(
+                name,
+                Math.toIntExact(2 * settings.keptEntries()),
+                history,
+                this::leaderId,
+                members::identity,
+                clock,
+                random);
         this.historyReads = new HistoryReads(name, directory, () -> raftLog().getLastCommittedIndex());
         this.proposals = new Proposals(nodeId, decisions, clock, random, this::term, () -> applied.image());
         this.answers = new QueryAnswers(

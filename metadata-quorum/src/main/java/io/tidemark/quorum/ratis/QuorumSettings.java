@@ -21,7 +21,8 @@ import java.util.Optional;
  *     never
  * @param snapshotBytes a snapshot is also written after this many bytes of log
  * @param segmentBytes size of one log file
- * @param keptEntries log entries kept behind a snapshot, so that a short absence needs no snapshot
+ * @param keptEntries log entries kept behind a snapshot, so that a short absence needs no snapshot; twice
+ *     as many stay in memory for the brokers
  * @param noOpIntervalMs an idle leader writes an empty entry after this time
  * @param history how much of the log is kept for the metadata log tool
  * @param bootstrapConfigs the cluster's default configuration, written with the first entry of a new cluster
@@ -56,7 +57,6 @@ public record QuorumSettings(
     }
 
     public static final int SEGMENT_BYTES = 8 * 1024 * 1024;
-    public static final long KEPT_ENTRIES = 10_000;
 
     /**
      * A follower that returns to an idle quorum with an empty disk is only found by the next entry, so this bounds how

@@ -33,7 +33,6 @@ final class RecordFeed implements AutoCloseable {
     static final long LINGER_MS = 20;
     private static final int MAX_WAIT_MS = 10_000;
     private static final int MAX_ANSWER_BYTES = 4 * 1024 * 1024;
-    private static final int RING_ENTRIES = 20_000;
     private static final long RING_BYTES = 32L * 1024 * 1024;
 
     /** Reads entries that are no longer in the ring. Called on a separate thread; may read files. */
@@ -58,6 +57,7 @@ final class RecordFeed implements AutoCloseable {
     /** {@code identity} is the quorum's identity as this controller knows it. */
     RecordFeed(
             String name,
+            int ringEntries,
             History history,
             IntSupplier leaderId,
             Supplier<QuorumIdentity> identity,
@@ -67,7 +67,7 @@ final class RecordFeed implements AutoCloseable {
         this.leaderId = leaderId;
         this.identity = identity;
         this.clock = clock;
-        this.ring = new RecordRing(RING_ENTRIES, RING_BYTES);
+        this.ring = new RecordRing(ringEntries, RING_BYTES);
         this.thread = new ScheduledThreadPoolExecutor(1, Threads.daemon(name + "-feed"));
         this.thread.setRemoveOnCancelPolicy(true);
         this.slow = Executors.newSingleThreadExecutor(Threads.daemon(name + "-feed-history"));
