@@ -49,6 +49,9 @@ final class OffsetCopier {
 
     private MonoTime refreshed;
 
+    /** The commits for which the controllers have last confirmed the switch. Those of busy groups come again each round. */
+    private Set<GroupCommit> confirmed = Set.of();
+
     /** Returns a sentence for each reason why a group may lack its offsets. */
     List<String> commit(Round round, Reading reading, Map<PartitionId, MirrorProgress> progress) {
         refreshIfDue(round, reading);
@@ -75,6 +78,11 @@ final class OffsetCopier {
             if (!rows.isEmpty()) {
                 commits.add(new GroupCommit(group.id(), group.share(), rows));
             }
+        }
+        // M25: after a switch no gate holds the offsets, and an undo may have lifted the fence before this reading.
+        if (round.mirror().phase().switched() && !confirmed.containsAll(commits)) {
+            round.confirm();
+            confirmed = Set.copyOf(commits);
         }
         Map<String, GroupCommit.Result> results = round.local().commit(commits);
         busy.clear();

@@ -57,6 +57,15 @@ record Round(LocalCluster local, Mirror mirror) {
         return !mirror.equals(local.image().mirrors().named(mirror.name()));
     }
 
+    /** Fails if the mirror has changed at the controllers, which a broker with old metadata cannot see. */
+    void confirm() {
+        QuorumReply reply = local.submit(new QuorumCommand.OrderMirror(
+                new MirrorOrder.Found(mirror.name(), mirror.version(), List.of()), client()));
+        if (reply instanceof QuorumReply.Refused refusal) {
+            throw new CallFailed("the controllers do not confirm the state of the mirror: " + refusal.message());
+        }
+    }
+
     /** Returns the reports of the present leaders. A former one may have had more records. */
     Map<PartitionId, MirrorProgress> progress() {
         List<MirrorProgress> rows = local.progress(mirror.name());

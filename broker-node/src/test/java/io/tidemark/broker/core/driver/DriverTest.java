@@ -6,6 +6,7 @@ import io.tidemark.model.EpochAndOffset;
 import io.tidemark.model.Reachable;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.Acl;
+import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ConfigResource;
 import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.Mirror;
@@ -224,6 +225,30 @@ class DriverTest {
         assertThat(copied(101)).isEqualTo(100);
         source.clusterId = null;
         assertThat(round().obstacles()).singleElement().asString().startsWith("in-0: the source has records beyond");
+    }
+
+    @Test
+    void driverThatHasMissedAnUndoCopiesNoOffsetWhoseOutputIsMissing() {
+        order(new MirrorOrder.BeginSwitch("old", version(), "fence"));
+        complete();
+        assertThat(copied(60)).isEqualTo(60);
+        ClusterImage switched = copy.image();
+        order(new MirrorOrder.Step("old", version(), MirrorOrder.Kind.BEGIN_UNDO));
+        order(new MirrorOrder.Step("old", version(), MirrorOrder.Kind.UNDO));
+        copy.stale = switched;
+        source.ends("out", 5);
+        assertThat(copied(90)).isEqualTo(60);
+    }
+
+    @Test
+    void groupWithLocalMembersCostsTheControllersNothingAfterASwitch() {
+        order(new MirrorOrder.BeginSwitch("old", version(), "fence"));
+        complete();
+        copy.withMembers.add("g");
+        copied(60);
+        copy.commands = 0;
+        copied(60);
+        assertThat(copy.commands).isZero();
     }
 
     @Test

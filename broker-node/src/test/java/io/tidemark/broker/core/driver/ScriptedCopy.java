@@ -43,6 +43,10 @@ final class ScriptedCopy implements LocalCluster {
     long lost;
     long silentMs;
     boolean authorizer = true;
+    /** The image of a broker that receives no metadata; null if it is up to date. */
+    ClusterImage stale;
+
+    int commands;
     private ClusterImage image = ClusterImage.EMPTY;
 
     ScriptedCopy() {
@@ -76,11 +80,12 @@ final class ScriptedCopy implements LocalCluster {
 
     @Override
     public ClusterImage image() {
-        return image;
+        return stale == null ? image : stale;
     }
 
     @Override
     public QuorumReply submit(QuorumCommand command) {
+        commands++;
         long index = image.index() + 1;
         Decision decision = Controller.decide(
                 image,
