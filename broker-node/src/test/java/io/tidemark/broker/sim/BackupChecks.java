@@ -1,5 +1,6 @@
 package io.tidemark.broker.sim;
 
+import com.google.common.collect.Lists;
 import com.google.common.collect.Streams;
 import io.tidemark.backup.format.Catalog;
 import io.tidemark.backup.format.Contents;
@@ -83,13 +84,22 @@ record BackupChecks(Simulation sim, BackupChecks.Run run, KeptBackups.Backup bac
         if ((atCut || log.end() >= log.completeFrom()) && !history.compaction.hadIncompleteLeader()) {
             List<StoredRecord> written = history.records(log.start(), log.end());
             List<StoredRecord> copied = backup.records().get(id);
-            String difference = StoredRecord.difference(written, copied, sim.compacts());
+            String difference =
+                    StoredRecord.difference(certain(history, written), certain(history, copied), sim.compacts());
             require(difference == null, "log at the cut", () -> id + " " + difference + ": " + log);
             saw(!atCut ? "log stale" : copied.size() < written.size() ? "log compacted" : "log equal");
             if (history.losses() > 0 || history.isCopy()) {
                 saw(history.isCopy() ? "log of a restored topic" : "log after an unclean election");
             }
         }
+    }
+
+    /** H8: leaves out the keys that the cold tier compacts by the outcome of a marker which the log has lost. */
+    private List<StoredRecord> certain(PartitionHistory history, List<StoredRecord> records) {
+        List<String> doubtful = Lists.transform(history.withLostMarker, StoredRecord::key);
+        return records.stream()
+                .filter(record -> !sim.compacts() || !doubtful.contains(record.key()))
+                .toList();
     }
 
     /** W7: a run keeps no earlier pieces of a compacted log that have more than twice its size. */

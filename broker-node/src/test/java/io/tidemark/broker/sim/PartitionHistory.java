@@ -44,8 +44,8 @@ final class PartitionHistory {
     long purgedRemotelyTo;
     /** Below this offset, a replica of a seed with a cold tier may have compacted its segments. */
     long compactedLocallyTo;
-    /** True if an unclean election has lost the marker of uploaded records, which keep their former outcome. */
-    private boolean lostOutcome;
+    /** The uploaded records whose marker an unclean election has lost. They keep their former outcome (H8). */
+    final List<StoredRecord> withLostMarker = new ArrayList<>();
 
     private final PartitionId id;
     private final Map<Place, Long> written = new HashMap<>();
@@ -139,7 +139,7 @@ final class PartitionHistory {
     /** True if records may be lost for which compaction has removed others, or may do so. */
     boolean mayLackValues() {
         return (losses > 0 && compactedLocallyTo > 0)
-                || lostOutcome
+                || !withLostMarker.isEmpty()
                 || compaction.hadIncompleteLeader()
                 || (mirrored != null && mirrored.mayLackValues);
     }
@@ -416,9 +416,12 @@ final class PartitionHistory {
         abandoned.addAll(exposed.tailMap(end, true).values());
         exposed.tailMap(end, true).clear();
         sequences.clear();
-        lostOutcome |= uploadedTo > 0
-                && mirrored == null
-                && StoredRecord.open(records(0, end)).values().stream().anyMatch(first -> first < uploadedTo);
+        if (uploadedTo > 0 && mirrored == null) {
+            Map<Long, Long> open = StoredRecord.open(records(0, end));
+            records(0, Math.min(end, uploadedTo)).stream()
+                    .filter(record -> record.offset() >= open.getOrDefault(record.producer(), Long.MAX_VALUE))
+                    .forEach(withLostMarker::add);
+        }
         // The new leader may have been away when records were deleted.
         deletedTo = 0;
     }
