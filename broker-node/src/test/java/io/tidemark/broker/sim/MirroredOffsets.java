@@ -27,23 +27,28 @@ final class MirroredOffsets {
     /** Receives each offset that the copy's coordinator takes. */
     void copied(TidemarkSide side, MirroredRecords log, GroupCommit.Row row) {
         work.saw("offset copied", log.toString(), row.offset());
-        if (row.offset() > log.highestEnd) {
-            throw log.breach("MI5", "ends at " + log.highestEnd + ", and gets " + row);
+        if (row.offset() > reached(log)) {
+            throw log.breach("MI5", "ends at " + reached(log) + ", and gets " + row);
         }
         Map<MirroredRecords, Long> output = outputs.getOrDefault(row.metadata(), Map.of());
         for (MirroredRecords other : work.partitions(side)) {
             if (other.source != null
-                    && other.highestEnd < output.getOrDefault(other.source, 0L)
+                    && reached(other) < output.getOrDefault(other.source, 0L)
                     && !other.hasStopped
                     && !other.source.hasLost()
                     && other.source.leaked.isEmpty()
                     && work.partitions(work.source).contains(other.source)) {
                 throw other.breach(
                         "MI5",
-                        "ends at " + other.highestEnd + " of " + output.get(other.source) + ", but the group gets "
+                        "ends at " + reached(other) + " of " + output.get(other.source) + ", but the group gets "
                                 + row);
             }
         }
+    }
+
+    /** M13: the fillers for records that the source has deleted count too, although no check may see them exposed. */
+    private static long reached(MirroredRecords log) {
+        return Math.max(log.highestEnd, log.history.skippedTo);
     }
 
     /** Returns how the group's offset in a copy falls short of that one at the source; null if it does not. */

@@ -312,9 +312,9 @@ final class PartitionHistory {
         return exposed.isEmpty() ? null : exposed.lastEntry().getValue();
     }
 
-    /** Returns the batches exposed in [from, to). */
+    /** Returns the batches exposed in [from, to). After a skip (M13) a log may start behind all of them. */
     List<Batch> exposed(long from, long to) {
-        return new ArrayList<>(exposed.subMap(from, to).values());
+        return new ArrayList<>(exposed.subMap(Math.min(from, to), to).values());
     }
 
     /**
