@@ -36,6 +36,14 @@ class EverythingSeedsTest {
                 .contains("switched from Kafka", "switched from a twin", "topic named", "follower starts over");
     }
 
+    /** A leader of the source exposes a record before it learns that its topic was deleted, and the copy fetches it. */
+    @Test
+    void aCopyMayReceiveRecordsOfADeletedTopic() {
+        try (ErrorLog errors = new ErrorLog()) {
+            assertThat(errors.watch(Mix.EVERYTHING_FROM + 941).run(0).breach()).isNull();
+        }
+    }
+
     /** The first seed has no mirror, the second has twins, and the third moves in from Kafka. */
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2})

@@ -158,6 +158,18 @@ final class MirroredRecords {
         }
     }
 
+    /**
+     * Notes what a leader exposes from that offset on, and where its log starts, before it learns that its topic was
+     * deleted. Nothing is promised for these records, but a copy may receive them (MI1, M13).
+     */
+    void servedAfterDeletion(LogContent leader, long from) {
+        LongStream.range(from, leader.host.highWatermark())
+                .mapToObj(leader::at)
+                .filter(Objects::nonNull)
+                .forEach(this::exposed);
+        highestStart = Math.max(highestStart, leader.host.replica().logStart());
+    }
+
     /** True if a replica with a longer log has taken the lead since the switch, and brought this record back (B26). */
     private boolean hasReturned(Place place) {
         PartitionState state = history.state();

@@ -77,6 +77,10 @@ final class ReplicaChecks {
         PartitionHistory history = checks.history(host.id());
         if (history.deleted()) {
             // The broker does not know yet that the topic was deleted.
+            if (history.mirrored != null && !host.failed() && host.state() != null) {
+                content(process, host, host.replica(), history);
+            }
+            lastExposed(process, host, before);
             return;
         }
         if (host.failed()) {
@@ -156,16 +160,18 @@ final class ReplicaChecks {
         lastExposed(process, host, before);
     }
 
-    /** Records what a partition exposed in the turn in which the broker stopped serving it. */
+    /** Records what a partition exposed in the turn in which the broker stopped serving it, or after its deletion. */
     void lastExposed(Process process, PartitionHost host, Before before) {
         Known one = known.get(new Place(process.id(), host.id()));
         PartitionHistory history = checks.history(host.id());
-        if (before != null
-                && !history.deleted()
-                && one != null
-                && (!sim.hasDisks() || one.content.host == host)
-                && one.process == process
-                && one.exposedTo < host.highWatermark()) {
+        if (before == null || one == null || one.process != process || (sim.hasDisks() && one.content.host != host)) {
+            return;
+        }
+        if (history.deleted()) {
+            if (history.mirrored != null && (before.leads() || host.replica().leads())) {
+                history.mirrored.servedAfterDeletion(one.content, one.exposedTo);
+            }
+        } else if (one.exposedTo < host.highWatermark()) {
             // The replica may have started over in that same turn (H8, H10).
             Known last = skipped(one, host) ? anew(process, host, host.replica(), one) : one;
             last.content.readTo(host.highWatermark());
