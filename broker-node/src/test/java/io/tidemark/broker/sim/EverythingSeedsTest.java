@@ -44,6 +44,14 @@ class EverythingSeedsTest {
         }
     }
 
+    /** T2.29: an unclean election loses the last epochs of a transactional id, whose producer then starts again. */
+    @Test
+    void aRestartedProducerIsNotTakenForItsPredecessor() {
+        try (ErrorLog errors = new ErrorLog()) {
+            assertThat(errors.watch(Mix.EVERYTHING_FROM + 1049).run(0).breach()).isNull();
+        }
+    }
+
     /** The first seed has no mirror, the second has twins, and the third moves in from Kafka. */
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2})

@@ -48,14 +48,21 @@ public final class Coordinator {
      * @param newestConnection the newest connection to this broker at the election (T0.10)
      * @param records the last record of each id that does not rest, without tombstones
      * @param logEnd the log end offset
+     * @param mayLackRecords true if an unclean election may have lost records of this log (T2.29)
      */
     public record Loaded(
-            int epoch, long newestConnection, Collection<StateRecord> records, RestingIds resting, long logEnd) {}
+            int epoch,
+            long newestConnection,
+            Collection<StateRecord> records,
+            RestingIds resting,
+            long logEnd,
+            boolean mayLackRecords) {}
 
     private final TransactionSettings settings;
     private final int epoch;
     private final long newestConnection;
     private final long loadedEnd;
+    private final boolean mayLackRecords;
     private final TransactionTable table;
     private final StateLog log;
     private final CommitHold hold;
@@ -84,12 +91,13 @@ public final class Coordinator {
         this.epoch = loaded.epoch();
         this.newestConnection = loaded.newestConnection();
         this.loadedEnd = loaded.logEnd();
+        this.mayLackRecords = loaded.mayLackRecords();
         this.table = new TransactionTable(loaded.resting(), now.ms(), wall.ms());
         this.log = new StateLog(loaded.logEnd());
         this.hold = new CommitHold(epoch);
         this.nextExpiryMs = now.ms() + settings.idExpirationCheckMs();
         for (StateRecord record : loaded.records()) {
-            table.put(record, now.ms(), wall.ms());
+            table.load(record);
             if (record.transaction().state().ending()) {
                 // T2.24: the record does not say which partitions have their markers. They wait for a record of this
                 // epoch, which keeps the predecessor's unreplicated Complete record from coming back.
@@ -156,7 +164,9 @@ public final class Coordinator {
             freeProducerIds.removeIf(free -> free < init.lowestId());
         }
         long freeId = freeProducerIds.isEmpty() ? Transaction.NO_ID : freeProducerIds.peek();
-        Decision decision = RequestRules.decide(row == null ? null : row.transaction(), request, freeId, wallMs);
+        Transaction known = row == null ? null : row.transaction();
+        boolean epochsInDoubt = mayLackRecords && row != null && row.hasLoadedProducerId();
+        Decision decision = RequestRules.decide(known, request, epochsInDoubt, freeId, wallMs);
         if (hold.defers(id, decision)) {
             waiting.add(id, new Waiting(token, request, deadlineMs, ErrorCode.CONCURRENT_TRANSACTIONS));
         } else if (decision instanceof Decision.Write write) {

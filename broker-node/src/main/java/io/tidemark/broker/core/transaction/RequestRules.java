@@ -10,9 +10,10 @@ import java.util.List;
 final class RequestRules {
     private RequestRules() {}
 
-    static Decision decide(Transaction known, Request request, long freeId, long wallMs) {
+    /** @param epochsInDoubt true if lost records may have given out later epochs of the known producer id (T2.29) */
+    static Decision decide(Transaction known, Request request, boolean epochsInDoubt, long freeId, long wallMs) {
         if (request instanceof Request.Init init) {
-            return init(known, init, freeId, wallMs);
+            return init(known, init, epochsInDoubt, freeId, wallMs);
         } else if (request instanceof Request.Inquire inquiry) {
             return inquire(known, inquiry, wallMs);
         } else if (known == null) {
@@ -38,7 +39,8 @@ final class RequestRules {
     }
 
     /** T2.4 to T2.8. */
-    private static Decision init(Transaction known, Request.Init request, long freeId, long wallMs) {
+    private static Decision init(
+            Transaction known, Request.Init request, boolean epochsInDoubt, long freeId, long wallMs) {
         Producer named = request.producer();
         if (known == null) {
             return withNewId(freeId, named, request, wallMs);
@@ -53,7 +55,7 @@ final class RequestRules {
             return new Decision.Fence(known.aborted(named, wallMs));
         } else if (retry && known.state() == TransactionState.EMPTY) {
             return Decision.REPEAT;
-        } else if (known.producer().exhausted() || known.producer().id() < request.lowestId()) {
+        } else if (known.producer().exhausted() || known.producer().id() < request.lowestId() || epochsInDoubt) {
             Producer former = new Producer(known.producer().id(), Producer.NO_EPOCH);
             return withNewId(freeId, restarted ? former : named, request, wallMs);
         }

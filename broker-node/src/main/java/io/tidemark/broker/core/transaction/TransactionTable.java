@@ -14,6 +14,7 @@ final class TransactionTable {
     static final class Row {
         private StateRecord record;
         private long changedMs;
+        private long loadedProducerId = Transaction.NO_ID;
 
         /** The time at which the open transaction is aborted. */
         private long deadlineMs;
@@ -30,6 +31,11 @@ final class TransactionTable {
 
         long changedMs() {
             return changedMs;
+        }
+
+        /** True if an earlier coordinator has given out the current producer id. */
+        boolean hasLoadedProducerId() {
+            return transaction().holder().id() == loadedProducerId;
         }
     }
 
@@ -57,7 +63,14 @@ final class TransactionTable {
     Row get(String id) {
         Row row = byId.get(id);
         StateRecord loaded = row == null ? resting.take(id) : null;
-        return loaded == null ? row : put(loaded, loadedMs, loadedWallMs);
+        return loaded == null ? row : load(loaded);
+    }
+
+    /** Applies the last record that the log had for an id at the election. */
+    Row load(StateRecord record) {
+        Row row = put(record, loadedMs, loadedWallMs);
+        row.loadedProducerId = record.transaction().holder().id();
+        return row;
     }
 
     /** Returns the row with an open or ending transaction of this producer id; null if there is none. */

@@ -125,7 +125,7 @@ public class StateLoadBenchmark {
         }
         return new Coordinator(
                 TransactionSettings.DEFAULTS,
-                new Coordinator.Loaded(1, 0, replay.ids().takeActive(), replay.ids(), replay.next()),
+                new Coordinator.Loaded(1, 0, replay.ids().takeActive(), replay.ids(), replay.next(), false),
                 new MonoTime(0),
                 new WallTime(WALL_MS));
     }

@@ -140,7 +140,7 @@ class StateReplayTest {
         replay.replay(log(List.of(records)), 0);
         Coordinator coordinator = new Coordinator(
                 TransactionSettings.DEFAULTS,
-                new Coordinator.Loaded(1, 0, replay.ids().takeActive(), replay.ids(), records.length),
+                new Coordinator.Loaded(1, 0, replay.ids().takeActive(), replay.ids(), records.length, false),
                 new MonoTime(0),
                 new WallTime(wallMs));
         step(coordinator, 0, new CoordinatorEvent.MetadataChanged(id -> new Leaders.Leader(1, 0), true));

@@ -43,6 +43,7 @@ final class DrivenCoordinator {
     private long freeId = FIRST_FREE_ID;
     private int highWatermark;
     private boolean writable = true;
+    private boolean lostRecords;
 
     /** Starts a coordinator that has loaded these states of {@link Samples#ID}. */
     DrivenCoordinator(Transaction... states) {
@@ -65,7 +66,7 @@ final class DrivenCoordinator {
         core = new Coordinator(
                 TransactionSettings.DEFAULTS,
                 new Coordinator.Loaded(
-                        ++coordinatorEpoch, newestConnection, last.values(), RestingIds.NONE, log.size()),
+                        ++coordinatorEpoch, newestConnection, last.values(), RestingIds.NONE, log.size(), lostRecords),
                 new MonoTime(nowMs),
                 new WallTime(wallMs));
         writable(writable);
@@ -76,6 +77,13 @@ final class DrivenCoordinator {
     void electWithoutTail() {
         log.subList(highWatermark, log.size()).clear();
         elect();
+    }
+
+    /** Starts the next leader epoch with only so many records, although more were replicated. */
+    void electUncleanly(int kept) {
+        lostRecords = true;
+        highWatermark = kept;
+        electWithoutTail();
     }
 
     void writable(boolean now) {

@@ -242,6 +242,27 @@ class InitProducerIdTest {
         assertThat(coordinator.call(end(NEW, epoch(5), ABORT)).error()).isEqualTo(PRODUCER_FENCED);
     }
 
+    /** A partition that knows the lost epoch would take the first batch of its second holder for a repetition. */
+    @ParameterizedTest
+    @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+    void t2_29_epochThatAnUncleanElectionHasLostIsNotGivenAgain(boolean open, boolean changesAgain) {
+        if (open) {
+            coordinator.call(register(epoch(5), A));
+        }
+        int kept = coordinator.log.size();
+        Producer lost = coordinator.callAndSettle(init(Producer.NONE)).producer();
+        coordinator.electUncleanly(kept);
+        if (changesAgain) {
+            coordinator.pass(TIMEOUT_MS);
+            coordinator.replicate();
+            coordinator.elect();
+        }
+
+        assertThat(coordinator.callAndSettle(init(Producer.NONE)).producer()).isEqualTo(NEXT);
+        assertThat(coordinator.call(register(lost, A)).error()).isEqualTo(PRODUCER_FENCED);
+        assertThat(coordinator.call(init(Producer.NONE)).producer()).isEqualTo(NEXT.next());
+    }
+
     @Test
     void m21_producerIdFromAnEarlierLevelIsReplacedOnceAndFenced() {
         coordinator.turn(new CoordinatorEvent.ProducerIdGranted(NEXT.id() - 1));

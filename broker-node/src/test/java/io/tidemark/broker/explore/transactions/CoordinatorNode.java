@@ -54,7 +54,7 @@ final class CoordinatorNode extends LogNode {
         core = new Coordinator(
                 TransactionSettings.DEFAULTS,
                 new Coordinator.Loaded(
-                        origin.epoch(), origin.newestConnection(), List.of(last), RestingIds.NONE, log.size()),
+                        origin.epoch(), origin.newestConnection(), List.of(last), RestingIds.NONE, log.size(), false),
                 new MonoTime(0),
                 WALL);
     }
