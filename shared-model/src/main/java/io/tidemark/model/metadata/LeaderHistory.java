@@ -110,6 +110,13 @@ public record LeaderHistory(List<Election> elections, int uncommittedFrom) {
         return epoch;
     }
 
+    /** True if the whole ISR was lost after this leader epoch, and the broker was elected then or later. */
+    public boolean ledAfterLossOfIsr(int broker, int epoch) {
+        return elections.stream()
+                .dropWhile(election -> election.epoch() <= epoch || !election.followsLossOfIsr())
+                .anyMatch(election -> election.leader() == broker);
+    }
+
     /** Returns the leader epoch from which on records do not count when logs are compared; -1 if none are compared. */
     public int comparedBefore() {
         return uncommittedFrom >= 0 ? uncommittedFrom : lossOfIsrEpoch();

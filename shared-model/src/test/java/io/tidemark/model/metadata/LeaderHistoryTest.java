@@ -110,6 +110,24 @@ class LeaderHistoryTest {
     }
 
     @Test
+    void everyLeaderSinceALossOfTheIsrIsRemembered() {
+        begin(MetadataLevel.LOG_COMPARISON);
+        elect(2, 2, 3);
+        assertThat(history().ledAfterLossOfIsr(2, 0)).isFalse();
+
+        elect(-1);
+        elect(3, 3);
+        elect(1, 1, 3);
+        elect(-1);
+        elect(3, 3);
+        assertThat(List.of(1, 2, 3))
+                .filteredOn(broker -> history().ledAfterLossOfIsr(broker, 0))
+                .containsExactly(1, 3);
+        assertThat(history().ledAfterLossOfIsr(1, 4)).isFalse();
+        assertThat(history().ledAfterLossOfIsr(3, 6)).isFalse();
+    }
+
+    @Test
     void lowerMinIsrMakesRecordsCommittable() {
         begin(MetadataLevel.LOG_COMPARISON);
         elect(-1);

@@ -79,16 +79,15 @@ record Divergence(int self, LogView log, PartitionState state) {
     }
 
     /**
-     * True if the leader's log stems from the broker that wrote this epoch, through an election after a loss of the
-     * whole ISR, or if that broker has given way to it. Otherwise a running leader has made the writer discard these
-     * records.
+     * True if the leader's log may stem from another broker that wrote this epoch and has led again after a loss of the
+     * whole ISR, or if the writer has given way to it. Later elections change nothing, because their winners may have
+     * copied the writer's log. Otherwise a running leader has made the writer discard these records.
      */
     private boolean lostByItsWriter(int epoch) {
         LeaderHistory history = state.history();
         int writer = history.leaderOf(epoch);
-        int lossEpoch = history.lossOfIsrEpoch();
         boolean gaveWay = epoch < history.comparedBefore() && history.gaveWaySince(writer, epoch);
-        return gaveWay || lossEpoch > epoch && (writer == state.leader() || writer == history.leaderOf(lossEpoch));
+        return gaveWay || writer != self && history.ledAfterLossOfIsr(writer, epoch);
     }
 
     private boolean hasRecordsFrom(long offset) {
