@@ -52,6 +52,15 @@ class EverythingSeedsTest {
         }
     }
 
+    /** Two snapshots are from before a rewind (M18). In the last seed the whole ISR is lost twice (B27). */
+    @ParameterizedTest
+    @ValueSource(longs = {391, 10_423, 943})
+    void restoredSnapshotsOfATwinLoseNothingSilently(long number) {
+        try (ErrorLog errors = new ErrorLog()) {
+            SimulationTest.keepsItsPromises(errors, Mix.EVERYTHING_FROM + number);
+        }
+    }
+
     /** The first seed has no mirror, the second has twins, and the third moves in from Kafka. */
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2})

@@ -308,6 +308,11 @@ final class PartitionHistory {
         return entry == null || entry.getValue().next() <= offset ? null : entry.getValue();
     }
 
+    /** True if this batch was exposed once, and an unclean election or a rewind has taken it. */
+    boolean wasGivenUp(Batch batch) {
+        return abandoned.contains(batch);
+    }
+
     Batch lastExposed() {
         return exposed.isEmpty() ? null : exposed.lastEntry().getValue();
     }

@@ -332,11 +332,6 @@ final class ReplicaChecks {
             }
             history.givenUp(epoch, common, sim.queue().now());
             checks.restores().uncleanElection(host.id());
-            // Its log may continue with batches that an earlier election lost: from now on they are exposed again.
-            one.exposedTo = Math.min(one.exposedTo, history.end());
-        } else if (history.mirrored != null && checks.restores().mayLack(process.id(), host.id())) {
-            // A snapshot from before a rewind brings the cut records back.
-            one.exposedTo = Math.min(one.exposedTo, history.end());
         }
         if (epoch > history.leaderEpoch()) {
             TierPointer pointer = host.pointer();
@@ -459,6 +454,11 @@ final class ReplicaChecks {
             // A follower may have any batches where its leader has deleted all records, but does not serve them.
             one.exposedTo = Math.max(one.exposedTo, replica.logStart());
         }
+        boolean latest = epoch >= 0 && epoch == history.leaderEpoch();
+        if (latest && history.losses() > 0) {
+            // This log may continue with batches that were given up earlier: from now on they are exposed again.
+            one.exposedTo = Math.min(one.exposedTo, history.end());
+        }
         while (one.exposedTo < mark) {
             PartitionHistory.Batch batch = one.content.at(one.exposedTo);
             if (batch == null || batch.next() > mark) {
@@ -469,8 +469,13 @@ final class ReplicaChecks {
                 }
                 break;
             }
-            if (epoch >= 0 && epoch == history.leaderEpoch()) {
-                checks.restores().leaderExposes(history, batch);
+            if (latest && checks.restores().givesUpFor(history, batch)) {
+                // A snapshot from before a rewind has other batches in the place of the missing ones.
+                one.exposedTo = Math.min(one.exposedTo, history.end());
+                continue;
+            }
+            if (latest) {
+                checks.restores().leaderExposes(process.id(), history, batch);
             }
             history.exposes(process.id(), led || replica.leads(), known, batch);
             one.exposedTo = batch.next();

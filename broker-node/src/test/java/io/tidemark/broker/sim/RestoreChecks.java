@@ -158,11 +158,24 @@ final class RestoreChecks {
         doubts.remove(id);
     }
 
-    /** Called before the latest leader exposes a batch. */
-    void leaderExposes(PartitionHistory history, PartitionHistory.Batch batch) {
+    /** Gives up the records that the latest leader lacks if it is about to expose this batch after them or in their place. */
+    boolean givesUpFor(PartitionHistory history, PartitionHistory.Batch batch) {
         Doubt doubt = doubts.get(history.id());
-        if (doubt != null && doubt.missing != null && batch.base() >= doubt.missing.from) {
-            giveUp(doubt, history);
+        if (doubt == null || doubt.missing == null || batch.base() < doubt.missing.from) {
+            return false;
+        }
+        giveUp(doubt, history);
+        return true;
+    }
+
+    /**
+     * Called before the latest leader exposes a batch. A snapshot from before a rewind brings the cut records back below its
+     * own high watermark (M18). No ISR has committed them again, so the members of the ELR may lack them.
+     */
+    void leaderExposes(int leader, PartitionHistory history, PartitionHistory.Batch batch) {
+        if (mayLack(leader, history.id()) && batch.base() >= history.end() && history.wasGivenUp(batch)) {
+            sim.trace().note("records return", history.id().partition(), batch.base());
+            doubts.get(history.id()).behind.addAll(history.state().elr());
         }
     }
 
