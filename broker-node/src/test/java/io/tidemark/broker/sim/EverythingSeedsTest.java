@@ -61,6 +61,15 @@ class EverythingSeedsTest {
         }
     }
 
+    /** A backup has a record whose marker is lost (H8), and a group gets its offsets right after a skip (M13). */
+    @ParameterizedTest
+    @ValueSource(longs = {1_551, 10_012})
+    void checksAllowTheLimitsOfTheTierAndOfMirrors(long number) {
+        try (ErrorLog errors = new ErrorLog()) {
+            SimulationTest.keepsItsPromises(errors, Mix.EVERYTHING_FROM + number);
+        }
+    }
+
     /** The first seed has no mirror, the second has twins, and the third moves in from Kafka. */
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2})
