@@ -421,7 +421,7 @@ final class PartitionHistory {
         abandoned.addAll(exposed.tailMap(end, true).values());
         exposed.tailMap(end, true).clear();
         sequences.clear();
-        if (uploadedTo > 0 && mirrored == null) {
+        if (uploadedTo > 0) {
             Map<Long, Long> open = StoredRecord.open(records(0, end));
             records(0, Math.min(end, uploadedTo)).stream()
                     .filter(record -> record.offset() >= open.getOrDefault(record.producer(), Long.MAX_VALUE))
