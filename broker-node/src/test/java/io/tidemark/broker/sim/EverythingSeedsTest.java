@@ -70,6 +70,18 @@ class EverythingSeedsTest {
         }
     }
 
+    /**
+     * A follower starts over in the turn that removes it, and another one between a compacted record and its marker (H10). In
+     * the last seed, compaction merges an object whose footer names a lost marker (H21).
+     */
+    @ParameterizedTest
+    @ValueSource(longs = {1_656, 10_198, 10_125})
+    void rareSituationsOfTheColdTierHold(long number) {
+        try (ErrorLog errors = new ErrorLog()) {
+            SimulationTest.keepsItsPromises(errors, Mix.EVERYTHING_FROM + number);
+        }
+    }
+
     /** The first seed has no mirror, the second has twins, and the third moves in from Kafka. */
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2})
