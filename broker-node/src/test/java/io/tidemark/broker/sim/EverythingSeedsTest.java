@@ -61,9 +61,9 @@ class EverythingSeedsTest {
         }
     }
 
-    /** A backup has a record whose marker is lost (H8), and a group gets its offsets right after a skip (M13). */
+    /** A backup and a twin have a record whose marker is lost (H8), and a group gets its offsets right after a skip (M13). */
     @ParameterizedTest
-    @ValueSource(longs = {1_551, 10_012})
+    @ValueSource(longs = {1_551, 11_017, 10_012})
     void checksAllowTheLimitsOfTheTierAndOfMirrors(long number) {
         try (ErrorLog errors = new ErrorLog()) {
             SimulationTest.keepsItsPromises(errors, Mix.EVERYTHING_FROM + number);

@@ -427,6 +427,10 @@ final class PartitionHistory {
                     .filter(record -> record.offset() >= open.getOrDefault(record.producer(), Long.MAX_VALUE))
                     .forEach(withLostMarker::add);
         }
+        if (mirrored != null) {
+            // The store compacts these records by their former outcome (H8), so a copy may lack older values.
+            mirrored.mayLackValues |= mirrored.compacted() && !withLostMarker.isEmpty();
+        }
         // The new leader may have been away when records were deleted.
         deletedTo = 0;
     }
