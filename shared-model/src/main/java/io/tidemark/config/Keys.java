@@ -388,9 +388,8 @@ public final class Keys {
                 number("metadata.log.max.record.bytes.between.snapshots", 20_971_520, 1, MAX_LONG)
                         .says("Bytes of metadata log after which a snapshot is written."),
                 integer("metadata.log.kept.entries", 10_000, 1, 1_000_000)
-                        .says(
-                                "Entries of the metadata log that stay behind a snapshot, also in memory; a node that has missed more gets"
-                                        + " the whole image."),
+                        .says("Entries of the metadata log that stay behind a snapshot, also in memory; a node that has"
+                                + " missed more gets the whole image."),
                 number("metadata.max.retention.ms", 604_800_000, -1, MAX_LONG)
                         .says("Milliseconds that the metadata log is kept after the controllers need it no more; -1 for"
                                 + " no limit."),
