@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
@@ -83,5 +84,28 @@ record SoakSite(
             }
             Waiting.seconds(RETRY_S);
         }
+    }
+
+    /**
+     * Wraps a command that refuses to do its work twice. An attempt that has failed, such as by a timeout, may have done
+     * that work, so the refusal counts as success afterwards.
+     *
+     * @param refusal a part of the refusal's message
+     */
+    static Runnable repeatable(Runnable command, String refusal) {
+        AtomicBoolean mayBeDone = new AtomicBoolean();
+        return () -> {
+            try {
+                command.run();
+            } catch (DrillException e) {
+                boolean refused = e.getMessage().contains(refusal);
+                if (!refused) {
+                    mayBeDone.set(true);
+                }
+                if (!refused || !mayBeDone.get()) {
+                    throw e;
+                }
+            }
+        };
     }
 }

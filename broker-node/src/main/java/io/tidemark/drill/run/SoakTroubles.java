@@ -196,10 +196,14 @@ final class SoakTroubles {
                 DrillCluster.with(List.of("disk"), remedy),
                 Integer.toString(broker),
                 cluster.disk(broker, disk).toString());
-        SoakSite.insist("disk " + remedy[0] + " on broker " + broker, tell, () -> {
+        Runnable order = () -> {
             revive(broker);
             cluster.query(words.toArray(String[]::new));
-        });
+        };
+        SoakSite.insist(
+                "disk " + remedy[0] + " on broker " + broker,
+                tell,
+                SoakSite.repeatable(order, "is online and formatted"));
     }
 
     /** This destroys one copy of some partitions. The next storm waits until they are in sync again. */
