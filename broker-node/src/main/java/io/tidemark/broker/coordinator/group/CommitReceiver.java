@@ -97,9 +97,7 @@ public record CommitReceiver(
         return coordinator
                 .shareGroupDescribe(context, List.of(group))
                 .thenCompose(described -> {
-                    if (!described.get(0).members().isEmpty()) {
-                        throw Errors.NON_EMPTY_GROUP.exception();
-                    }
+                    requireNone(described.get(0).members());
                     return coordinator.describeShareGroupAllOffsets(
                             context,
                             new DescribeShareGroupOffsetsRequestGroup()
@@ -121,6 +119,10 @@ public record CommitReceiver(
     }
 
     private CompletableFuture<Void> commit(GroupCoordinator coordinator, String group, Multimap<String, Row> changes) {
+        if (changes.isEmpty()) {
+            // Errors come with the partitions, so the answer to a commit without any would hide the members.
+            return requireNoMembers(coordinator, List.of(group));
+        }
         OffsetCommitRequestData request = new OffsetCommitRequestData().setGroupId(group);
         changes.asMap()
                 .forEach((topic, rows) -> request.topics()
@@ -139,6 +141,27 @@ public record CommitReceiver(
                 .commitOffsets(self.apply(ApiKeys.OFFSET_COMMIT), request, BufferSupplier.NO_CACHING)
                 .thenAccept(done ->
                         done.topics().forEach(topic -> topic.partitions().forEach(row -> check(row.errorCode()))));
+    }
+
+    /** Each protocol has its own call, which shows no members for a group of another one. */
+    private CompletableFuture<Void> requireNoMembers(GroupCoordinator coordinator, List<String> group) {
+        AuthorizableRequestContext context = self.apply(ApiKeys.DESCRIBE_GROUPS);
+        return CompletableFuture.allOf(
+                coordinator
+                        .describeGroups(context, group)
+                        .thenAccept(found -> requireNone(found.get(0).members())),
+                coordinator
+                        .consumerGroupDescribe(context, group)
+                        .thenAccept(found -> requireNone(found.get(0).members())),
+                coordinator
+                        .streamsGroupDescribe(context, group, false)
+                        .thenAccept(found -> requireNone(found.get(0).members())));
+    }
+
+    private static void requireNone(List<?> members) {
+        if (!members.isEmpty()) {
+            throw Errors.NON_EMPTY_GROUP.exception();
+        }
     }
 
     private CompletableFuture<Void> alter(GroupCoordinator coordinator, String group, Multimap<String, Row> changes) {

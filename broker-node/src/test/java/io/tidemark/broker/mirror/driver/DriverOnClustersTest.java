@@ -29,6 +29,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
@@ -40,6 +41,7 @@ import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.requests.ConsumerGroupHeartbeatRequest;
 import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.utils.Utils;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterEach;
@@ -86,6 +88,8 @@ class DriverOnClustersTest {
         everythingIsCopied();
         statusIsShown();
         localMembersKeepTheirGroup();
+        groupThatIsAheadIsBusyWhileItHasMembers("classic");
+        groupThatIsAheadIsBusyWhileItHasMembers("consumer");
         anotherBrokerTakesOver();
         queueBeginsAtTheSwitch();
     }
@@ -176,6 +180,26 @@ class DriverOnClustersTest {
         assertThat(send(heartbeat.setMemberEpoch(-1))).containsExactly(Errors.NONE);
         sync();
         assertThat(offsets(copy)).isEqualTo(offsets(source));
+    }
+
+    /** The driver has no offset to commit for such a group, so no refused commit shows the members. */
+    private void groupThatIsAheadIsBusyWhileItHasMembers(String protocol) throws Exception {
+        String group = "ahead-" + protocol;
+        copy.commit(group, ORDERS.topic(), 0, 2);
+        source.commit(group, ORDERS.topic(), 0, 1);
+        Map<String, Object> settings = Map.of(
+                "bootstrap.servers", copy.brokers.bootstrap(),
+                "group.id", group,
+                "group.protocol", protocol,
+                "enable.auto.commit", false);
+        try (var member = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+            member.subscribe(List.of(ORDERS.topic()));
+            eventually(() -> assertThat(member.poll(QueueClients.POLL)).isNotEmpty());
+            assertThat(sync().driver().busyGroups()).containsExactly(group);
+        }
+        MirrorStatus.DriverReport withoutMembers = sync().driver();
+        assertThat(withoutMembers.busyGroups()).isEmpty();
+        assertThat(withoutMembers.notes()).anyMatch(note -> note.contains("further here") && note.contains(group));
     }
 
     private void anotherBrokerTakesOver() throws Exception {
