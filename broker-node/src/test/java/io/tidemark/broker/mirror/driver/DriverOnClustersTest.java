@@ -188,10 +188,14 @@ class DriverOnClustersTest {
         copy.commit(group, ORDERS.topic(), 0, 2);
         source.commit(group, ORDERS.topic(), 0, 1);
         Map<String, Object> settings = Map.of(
-                "bootstrap.servers", copy.brokers.bootstrap(),
-                "group.id", group,
-                "group.protocol", protocol,
-                "enable.auto.commit", false);
+                "bootstrap.servers",
+                copy.brokers.bootstrap(),
+                "group.id",
+                group,
+                "group.protocol",
+                protocol,
+                "enable.auto.commit",
+                false);
         try (var member = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
             member.subscribe(List.of(ORDERS.topic()));
             eventually(() -> assertThat(member.poll(QueueClients.POLL)).isNotEmpty());
