@@ -7,6 +7,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs enough seeds with all features for these to meet; scripts/dev/sim.sh runs more of them. */
@@ -36,47 +37,21 @@ class EverythingSeedsTest {
                 .contains("switched from Kafka", "switched from a twin", "topic named", "follower starts over");
     }
 
-    /** A leader of the source exposes a record before it learns that its topic was deleted, and the copy fetches it. */
-    @Test
-    void aCopyMayReceiveRecordsOfADeletedTopic() {
-        try (ErrorLog errors = new ErrorLog()) {
-            assertThat(errors.watch(Mix.EVERYTHING_FROM + 941).run(0).breach()).isNull();
-        }
-    }
-
-    /** T2.29: an unclean election loses the last epochs of a transactional id, whose producer then starts again. */
-    @Test
-    void aRestartedProducerIsNotTakenForItsPredecessor() {
-        try (ErrorLog errors = new ErrorLog()) {
-            assertThat(errors.watch(Mix.EVERYTHING_FROM + 1049).run(0).breach()).isNull();
-        }
-    }
-
-    /** Two snapshots are from before a rewind (M18). In the last seed the whole ISR is lost twice (B27). */
-    @ParameterizedTest
-    @ValueSource(longs = {391, 10_423, 943})
-    void restoredSnapshotsOfATwinLoseNothingSilently(long number) {
-        try (ErrorLog errors = new ErrorLog()) {
-            SimulationTest.keepsItsPromises(errors, Mix.EVERYTHING_FROM + number);
-        }
-    }
-
-    /** A backup and a twin have a record whose marker is lost (H8), and a group gets its offsets right after a skip (M13). */
-    @ParameterizedTest
-    @ValueSource(longs = {1_551, 11_017, 10_012})
-    void checksAllowTheLimitsOfTheTierAndOfMirrors(long number) {
-        try (ErrorLog errors = new ErrorLog()) {
-            SimulationTest.keepsItsPromises(errors, Mix.EVERYTHING_FROM + number);
-        }
-    }
-
-    /**
-     * A follower starts over in the turn that removes it, and another one between a compacted record and its marker (H10). In
-     * the last seed, compaction merges an object whose footer names a lost marker (H21).
-     */
-    @ParameterizedTest
-    @ValueSource(longs = {1_656, 10_198, 10_125})
-    void rareSituationsOfTheColdTierHold(long number) {
+    @ParameterizedTest(name = "{0}: {1}")
+    @CsvSource(delimiter = '|', textBlock = """
+            941   | the copy fetches a record that a leader has exposed before it learned that the topic was deleted
+            1049  | an unclean election loses the last epochs of a transactional id, whose producer starts again (T2.29)
+            391   | a restored snapshot is from before a rewind (M18)
+            10423 | a restored snapshot is from before a rewind (M18)
+            943   | a twin with a restored snapshot loses its whole ISR twice (B27)
+            1551  | a backup has an uploaded record whose marker is lost (H8)
+            11017 | a twin has an uploaded record whose marker is lost (H8)
+            10012 | a group gets its offsets right after a skip (M13)
+            1656  | a follower starts over in the turn that removes it
+            10198 | a follower starts over between a compacted record and its marker (H10)
+            10125 | compaction merges an object whose footer names a lost marker (H21)
+            """)
+    void rareSituationKeepsThePromises(long number, String situation) {
         try (ErrorLog errors = new ErrorLog()) {
             SimulationTest.keepsItsPromises(errors, Mix.EVERYTHING_FROM + number);
         }
