@@ -6,6 +6,7 @@ import io.tidemark.config.DiskConfig;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.BrokerDisks;
 import io.tidemark.model.metadata.DiskState;
+import io.tidemark.model.metadata.OwnResource;
 import io.tidemark.model.metadata.Site;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -153,7 +154,7 @@ public final class DiskOrders {
         return inTurn(() -> {
             Drive drive = drive(path);
             if (drive.serving() != null && format) {
-                throw new DiskRefusal(path + " is online and formatted");
+                throw new DiskRefusal(path + OwnResource.FORMATTED);
             }
             return keeper.drives.size() == 1
                     ? CompletableFuture.completedFuture(null)

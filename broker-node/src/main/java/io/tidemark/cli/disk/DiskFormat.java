@@ -20,7 +20,7 @@ final class DiskFormat extends DiskOrder {
     void run(Directories directories) throws IOException {
         String path = directories.path(typed);
         if (directories.isOnline(path)) {
-            throw new Failure(path + " is online and formatted; 'tidemark disk drain' empties it");
+            throw new Failure(path + OwnResource.FORMATTED + "; 'tidemark disk drain' empties it");
         }
         confirmation.require(terminal, directories.loss(path));
         directories.order(OwnResource.DISK_FORMAT, path);

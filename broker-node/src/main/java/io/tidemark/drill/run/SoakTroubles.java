@@ -10,6 +10,7 @@ import io.tidemark.drill.soak.Breaches;
 import io.tidemark.drill.soak.Storms;
 import io.tidemark.drill.soak.Storms.Blow;
 import io.tidemark.drill.soak.Trouble;
+import io.tidemark.model.metadata.OwnResource;
 import io.tidemark.node.HttpProbe;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -201,9 +202,7 @@ final class SoakTroubles {
             cluster.query(words.toArray(String[]::new));
         };
         SoakSite.insist(
-                "disk " + remedy[0] + " on broker " + broker,
-                tell,
-                SoakSite.repeatable(order, "is online and formatted"));
+                "disk " + remedy[0] + " on broker " + broker, tell, SoakSite.repeatable(order, OwnResource.FORMATTED));
     }
 
     /** This destroys one copy of some partitions. The next storm waits until they are in sync again. */

@@ -54,6 +54,10 @@ public final class OwnResource {
     public static final String DISK_ONLINE = "~disk.online";
 
     public static final String DISK_FORMAT = "~disk.format";
+
+    /** Follows the path in the refusal of {@link #DISK_FORMAT} for a directory that needs none. */
+    public static final String FORMATTED = " is online and formatted";
+
     public static final String DISK_FORGET = "~disk.forget";
     public static final String DISK_DRAIN = "~disk.drain";
     /**

@@ -188,7 +188,7 @@ public final class LogDirectory {
             // Renamed first, because a folder that is half deleted must never become a log.
             Path doomed = path().resolve(HiddenName.of(folder.id().topicId()) + "."
                     + folder.id().partition() + "." + folder.move() + "."
-                    + folder.committed().end() + "-delete");
+                    + folder.committed().end() + Disk.DELETED_SUFFIX);
             disk.delete(doomed);
             disk.rename(folder.path(), doomed);
             disk.delete(doomed);

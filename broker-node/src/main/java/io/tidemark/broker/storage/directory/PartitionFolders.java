@@ -28,7 +28,6 @@ import org.slf4j.LoggerFactory;
  */
 final class PartitionFolders {
     private static final Logger LOG = LoggerFactory.getLogger(PartitionFolders.class);
-    private static final String DELETED_SUFFIX = "-delete";
     private static final String UNKNOWN_SUFFIX = "-unknown";
     private static final String UNIDENTIFIED_SUFFIX = ".unidentified";
     private static final String DAMAGED_SUFFIX = "-damaged";
@@ -52,7 +51,7 @@ final class PartitionFolders {
         Set<String> removed = new HashSet<>();
         for (String name : disk.list(root).stream().sorted().toList()) {
             Path path = root.resolve(name);
-            if (name.endsWith(DELETED_SUFFIX)) {
+            if (name.endsWith(Disk.DELETED_SUFFIX)) {
                 removed.add(withoutTopicId(name));
                 disk.delete(path);
                 continue;
@@ -98,7 +97,7 @@ final class PartitionFolders {
     }
 
     private static String removedName(LogName log, TopicId topicId) {
-        return LogFileNames.of(log, "." + topicId + DELETED_SUFFIX);
+        return LogFileNames.of(log, "." + topicId + Disk.DELETED_SUFFIX);
     }
 
     /** The name of the log may have dots itself; the topic id has none. */
@@ -164,7 +163,8 @@ final class PartitionFolders {
     }
 
     private static Path removed(Path renamed) {
-        Check.that(renamed.toString().endsWith(DELETED_SUFFIX), "only removed partitions are deleted: %s", renamed);
+        Check.that(
+                renamed.toString().endsWith(Disk.DELETED_SUFFIX), "only removed partitions are deleted: %s", renamed);
         return renamed;
     }
 }

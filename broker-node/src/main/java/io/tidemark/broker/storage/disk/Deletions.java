@@ -1,5 +1,6 @@
 package io.tidemark.broker.storage.disk;
 
+import io.tidemark.broker.storage.io.Disk;
 import java.io.IOException;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.FileSystemException;
@@ -34,7 +35,7 @@ final class Deletions {
             renamed.add(earlier);
         }
         if (!deleted(path)) {
-            Path later = path.resolveSibling("in-use." + UUID.randomUUID() + "-delete");
+            Path later = path.resolveSibling("in-use." + UUID.randomUUID() + Disk.DELETED_SUFFIX);
             renamed.add(Files.move(path, later, StandardCopyOption.ATOMIC_MOVE));
         }
     }

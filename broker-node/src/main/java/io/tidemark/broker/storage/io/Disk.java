@@ -13,6 +13,9 @@ import java.util.Optional;
  * or deleted survives it only if its directory was synced afterwards.
  */
 public interface Disk {
+    /** Ends the name of a folder whose deletion has begun. A start deletes those in a data directory. */
+    String DELETED_SUFFIX = "-delete";
+
     /** Opens for reading and writing; throws NoSuchFileException if there is no such file. */
     File open(Path path) throws IOException;
 
