@@ -105,7 +105,12 @@ public final class GroupApis {
         calls.answer(
                 call,
                 (coordinator, context) -> coordinator.syncGroup(context, request.data(), BufferSupplier.NO_CACHING),
-                SyncGroupResponse::new);
+                data -> new SyncGroupResponse(data.setErrorCode(syncError(data.errorCode()))));
+    }
+
+    /** Java's consumer throws from poll if a coordinator that loads says so here. The rebalance is lost, so it joins again. */
+    private static short syncError(short error) {
+        return error == Errors.COORDINATOR_LOAD_IN_PROGRESS.code() ? Errors.REBALANCE_IN_PROGRESS.code() : error;
     }
 
     private void heartbeat(Call call) {

@@ -62,6 +62,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Group APIs while the coordinator does not exist or is still loading. The loop of its partitions does not run in these
@@ -270,6 +272,16 @@ class GroupApisTest {
         FakeCall call = new FakeCall(AbstractRequest.parseRequest(key, version, bytes).request);
         apis.handle(call);
         return call.answer.get(10, TimeUnit.SECONDS);
+    }
+
+    /** Java's consumer throws from poll if SyncGroup or Heartbeat has the error COORDINATOR_LOAD_IN_PROGRESS. */
+    @ParameterizedTest
+    @CsvSource({"JOIN_GROUP, COORDINATOR_LOAD_IN_PROGRESS", "SYNC_GROUP, REBALANCE_IN_PROGRESS", "HEARTBEAT, NONE"})
+    void loadingCoordinatorDoesNotEndAClassicMember(ApiKeys key, Errors expected) throws Exception {
+        loadForever();
+        for (short version : key.allVersions()) {
+            assertThat(answer(key, version, body(key, version)).errorCounts()).containsOnlyKeys(expected);
+        }
     }
 
     @Test
