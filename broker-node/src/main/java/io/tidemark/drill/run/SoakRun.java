@@ -248,8 +248,7 @@ final class SoakRun {
                 inTime(
                         "the reading of the restored cluster",
                         1,
-                        () -> restored[0] = beforeBackup.check(
-                                second.bootstrap(), "the restored cluster's reader", () -> backupMs));
+                        () -> restored[0] = beforeBackup.checkRestored(second.bootstrap(), backupMs));
                 second.down();
             });
         }

@@ -149,8 +149,12 @@ public final class Lane {
 
     /** Returns those numbers of a range that neither retention nor compaction can have removed by now. */
     LongStream due(long from, long to, long nowMs) {
+        return uncompacted(Math.max(from, firstKept(nowMs)), to);
+    }
+
+    /** Returns those numbers of a range that compaction cannot have removed. */
+    LongStream uncompacted(long from, long to) {
         long written = sent();
-        return LongStream.range(Math.max(from, firstKept(nowMs)), to)
-                .filter(number -> !isTable() || !Contents.mayBeCompacted(number, written));
+        return LongStream.range(from, to).filter(number -> !isTable() || !Contents.mayBeCompacted(number, written));
     }
 }

@@ -5,12 +5,14 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
+import java.util.stream.LongStream;
 
 /** Checks the records that one reader or one group gets from a {@link Lane}, from its start on. Thread-safe. */
 public final class Reading {
     private final Lane lane;
     private final String reader;
     private final Breaches breaches;
+    private final boolean retentionRests;
 
     /** The number of the last value of each key, in a table. */
     private final Map<ByteBuffer, Long> live = new HashMap<>();
@@ -19,9 +21,15 @@ public final class Reading {
     private long count;
 
     public Reading(Lane lane, String reader, Breaches breaches) {
+        this(lane, reader, breaches, false);
+    }
+
+    /** @param retentionRests true in a restored cluster, where retention excuses only the records before the first */
+    public Reading(Lane lane, String reader, Breaches breaches, boolean retentionRests) {
         this.lane = lane;
         this.reader = reader;
         this.breaches = breaches;
+        this.retentionRests = retentionRests;
     }
 
     /** Returns the reading of a reader that must get every record, and for which the lane's writer waits. */
@@ -81,7 +89,8 @@ public final class Reading {
         if (number <= next) {
             return;
         }
-        LongSummaryStatistics lost = lane.due(next, number, nowMs).summaryStatistics();
+        LongStream due = retentionRests && count > 0 ? lane.uncompacted(next, number) : lane.due(next, number, nowMs);
+        LongSummaryStatistics lost = due.summaryStatistics();
         if (lost.getCount() > 0) {
             breaches.add(
                     Breach.LOST,

@@ -144,6 +144,15 @@ class LaneReadingTest {
                 .containsExactly("the reader got record 450 at offset 450 of orders-0, but not its tombstone 850");
     }
 
+    @ParameterizedTest
+    @CsvSource({"BY_SIZE", "BY_SIZE_IN_TRANSACTIONS", "BY_TIME"})
+    void retentionExcusesNoHoleInARestoredLog(Keeping keeping) {
+        write(keeping);
+        reading = new Reading(lane, "the reader", breaches, true);
+        read(LongStream.range(100, WRITTEN).filter(number -> number != 200));
+        assertThat(breaches.examples(Breach.LOST)).containsExactly("the reader lacks records 200 to 200 of orders-0");
+    }
+
     @Test
     void theWriterWaitsBeforeRetentionCanOvertakeAReader() {
         write(Keeping.BY_SIZE);

@@ -31,17 +31,27 @@ public final class Promised {
         this.offsets = offsets;
     }
 
+    /** Checks the soak's own cluster. */
+    void checkOriginal(String bootstrap) {
+        check(bootstrap, "the last reader", System::currentTimeMillis, false);
+    }
+
+    /** Checks a cluster that was restored from a backup of this time. Returns the number of records. */
+    public long checkRestored(String bootstrap, long backupMs) {
+        return check(bootstrap, "the restored cluster's reader", () -> backupMs, true);
+    }
+
     /**
      * Reads all topics and offsets of a cluster without clients and faults. Returns the number of records.
      *
      * @param clockMs gives the time up to which retention may have acted
      */
-    public long check(String bootstrap, String name, LongSupplier clockMs) {
+    private long check(String bootstrap, String name, LongSupplier clockMs, boolean retentionRests) {
         Stint stint = Workload.single(bootstrap, "drill");
         Reader reader = new Reader(clockMs);
         Map<Lane, Reading> readings = new HashMap<>();
         for (Lane lane : acked.keySet()) {
-            readings.put(lane, new Reading(lane, name, workload.breaches));
+            readings.put(lane, new Reading(lane, name, workload.breaches, retentionRests));
             reader.add(lane.partition(), readings.get(lane));
         }
         Transactions.Seen payments = workload.payments.new Seen(name, workload.breaches);

@@ -154,7 +154,7 @@ public final class Workload {
         readers.end();
         // A last commit without an answer may not have reached the follower in all partitions.
         paymentsSeen.judgeUpTo(payments.committedEnd());
-        promised().check(bootstrap, "the last reader", System::currentTimeMillis);
+        promised().checkOriginal(bootstrap);
     }
 
     private List<String> readersBehind() {
