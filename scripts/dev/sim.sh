@@ -22,7 +22,7 @@
 #                 clusters of the last five ranges are backed up, and topics are restored from the backups;
 #                 from 13000000000 on, such a cluster mirrors a model of Kafka (even seeds) or a twin (odd seeds)
 #                 from 14000000000 on, such a cluster has a cold tier, and some have backups or mirrors;
-#                 from 15000000000 on, each cluster has all features together
+#                 from 15000000000 on, each cluster has all features together, except queues
 #   --transactions  the same as --from 4000000000
 #   --mixed       the same as --from 7000000000
 #   --each        prints a line for each seed
