@@ -37,12 +37,12 @@ final class ReplicaPlacement {
         for (BrokerState state : new TreeMap<>(image.brokers()).values()) {
             if (image.disks().isCordoned(state.id())) {
                 cordoned.add(state.id());
-            } else if (state.fenced() || !state.shuttingDown()) {
+            } else {
                 racks.putIfAbsent(state.rack(), racks.size());
                 Broker broker = new Broker(
                         state.id(),
                         racks.get(state.rack()),
-                        state.fenced(),
+                        !state.active(),
                         image.retiring().contains(state.id()));
                 BrokerShares.Share share = image.shares().of(state.id());
                 broker.refusesRecords = full.refusing().contains(state.id());
@@ -59,8 +59,8 @@ final class ReplicaPlacement {
     }
 
     /**
-     * Uses all registered brokers except those in the middle of a controlled shutdown. A broker that has stopped may
-     * return, like any fenced one. Retiring and full brokers are left out while the others suffice.
+     * Uses all registered brokers. One that shuts down counts as fenced already, so that topics can be created at every
+     * moment of a rolling restart. Retiring and full brokers are left out while the others suffice.
      */
     static ReplicaPlacement over(ClusterImage image, FullDisks full, Seeded chance) {
         return new ReplicaPlacement(image, full, chance);

@@ -23,8 +23,9 @@ class DifferentialTest {
     private static final int LISTS = Integer.getInteger("differential.lists", 500);
     /** This many lists reach every intended difference. */
     private static final int MANY_LISTS = 2_000;
-    /** Random steps reach this difference only once in a thousand lists. */
-    private static final String RARE = "R7.53 the same members in another order are the same ISR";
+    /** Random steps reach these differences only once in a thousand lists. */
+    private static final Set<String> RARE =
+            Set.of("R7.53 the same members in another order are the same ISR", IntendedDifferences.NO_ELECTION);
 
     private final Map<String, Integer> explained = new TreeMap<>();
     private final Map<String, Integer> answers = new TreeMap<>();
@@ -75,7 +76,8 @@ class DifferentialTest {
         assertThat(LISTS * STEPS).isGreaterThanOrEqualTo(100_000);
         Set<String> expected = new TreeSet<>(IntendedDifferences.names());
         if (LISTS < MANY_LISTS) {
-            assertThat(expected.remove(RARE)).isTrue();
+            assertThat(expected).containsAll(RARE);
+            expected.removeAll(RARE);
         }
         assertThat(explained.keySet()).containsAll(expected);
         assertThat(answers)

@@ -27,6 +27,10 @@ final class IntendedDifferences {
     static final String REPORTED_FENCED =
             "R7.12 what a broker has applied counts, also what it said of it before it was unfenced";
 
+    static final String SHUTS_DOWN = "R7.82 a broker that shuts down gets replicas like a fenced one";
+
+    static final String NO_ELECTION = "R7.63 a balancing of leaders that elects nobody completes no reassignment";
+
     private static final String LAST_LED = "B1 nobody is elected for having led last";
     private static final String NOT_REGISTERED = "R7.11 a broker that is not registered is told so";
     private static final String NO_ENTRY = "R7.80 what can never be is refused before anybody looks at the cluster";
@@ -137,6 +141,7 @@ final class IntendedDifferences {
             new Rule("B4 brokers that go together are taken away together", IntendedDifferences::together),
             new Rule("R7.61 the last target counts", IntendedDifferences::target),
             new Rule(CANCEL, IntendedDifferences::waiting),
+            new Rule(NO_ELECTION, IntendedDifferences::withoutElection),
             new Rule(
                     "R7.62 a leader that was in no seat is one by an unclean election",
                     IntendedDifferences::uncleanCancel),
@@ -155,7 +160,7 @@ final class IntendedDifferences {
 
     /** Returns the names of all differences. */
     static List<String> names() {
-        List<String> names = new ArrayList<>(List.of(TAKEOVER, REPORTED_FENCED, NOT_REGISTERED, NO_ENTRY));
+        List<String> names = new ArrayList<>(List.of(TAKEOVER, REPORTED_FENCED, SHUTS_DOWN, NOT_REGISTERED, NO_ENTRY));
         WHOLE.forEach(rule -> names.add(rule.name()));
         PARTS.forEach(rule -> names.add(rule.name()));
         return names;
@@ -270,6 +275,17 @@ final class IntendedDifferences {
         return c.step() instanceof Step.Reassign reassign && reassign.target() == null && c.otherAnswers()
                 ? cancelled(c)
                 : kafka;
+    }
+
+    /**
+     * An unclean election has put the added replica into the ISR. Kafka completes the move when it next looks at the
+     * partition. We do so with the next change, which is at the latest the leader's word that it has recovered.
+     */
+    private static View withoutElection(Case c, View kafka) {
+        View before = c.before();
+        boolean onlyCompleted =
+                !before.adding().isEmpty() && kafka.adding().isEmpty() && kafka.leader() == before.leader();
+        return c.step() instanceof Step.Balance && before.recovering() && onlyCompleted ? before : kafka;
     }
 
     /** Kafka puts the first replica into the empty ISR, whichever it is, and calls its election clean. */

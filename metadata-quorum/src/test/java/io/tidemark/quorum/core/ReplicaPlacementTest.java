@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.MetadataLevel;
-import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumCommand.RegisterBroker;
 import io.tidemark.quorum.core.balance.FullDisks;
 import java.util.ArrayList;
@@ -96,14 +95,28 @@ class ReplicaPlacementTest {
                 .allSatisfy(replicas -> assertThat(replicas.get(3)).isEqualTo(1));
     }
 
+    /** Otherwise a topic with a replica on every broker could not be created at some moments of a rolling restart. */
+    @Test
+    void brokerThatShutsDownIsPlacedAsAfterItsStop() {
+        TestCluster stopping = cluster(4, Set.of(), "a", "b", "c");
+        TestCluster stopped = cluster(4, Set.of(), "a", "b", "c");
+        stopping.shutDown(2);
+        stopped.fence(2);
+        for (int replicas = 1; replicas <= 4; replicas++) {
+            assertThat(place(stopping.image, 12, replicas, 1))
+                    .isEqualTo(place(stopped.image, 12, replicas, 1))
+                    .noneMatch(partition -> partition.get(0) == 2);
+        }
+    }
+
     @Test
     void impossiblePlacementNamesTheReason() {
-        TestCluster c = cluster(3, Set.of(), "");
-        c.run(new QuorumCommand.ShutDownBroker(c.ref(1)));
+        TestCluster c = cluster(2, Set.of(), "");
         ReplicaPlacement two = ReplicaPlacement.over(c.image, FullDisks.NONE, new Seeded(1));
         assertThat(two.problem(2)).isNull();
         assertThat(two.problem(3)).contains("3").contains("2");
-        c.fence(2, 3);
+        c.shutDown(1);
+        c.fence(2);
         assertThat(ReplicaPlacement.over(c.image, FullDisks.NONE, new Seeded(1)).problem(1))
                 .contains("fenced");
         assertThat(ReplicaPlacement.over(ClusterImage.EMPTY, FullDisks.NONE, new Seeded(1))

@@ -335,14 +335,14 @@ final class SideBySide {
                     create.replicationFactor(),
                     create.assignment(),
                     create.configs());
-            if (error == 0 && ourError == 0 && create.assignment() == null) {
+            if (ourError == 0 && create.assignment() == null && takesOurPlacement(error, create.topic())) {
                 error = kafka.createTopic(create.topic(), -1, -1, replicas(create.topic(), 0), create.configs());
             }
             return error;
         } else if (step instanceof Step.Grow grow) {
             TopicState topic = ours.image.topic(grow.topic());
             int error = kafka.createPartitions(grow.topic(), grow.count(), grow.assignment());
-            if (error == 0 && ourError == 0 && grow.assignment() == null) {
+            if (ourError == 0 && grow.assignment() == null && takesOurPlacement(error, grow.topic())) {
                 int present = 0;
                 while (kafka.partition(grow.topic(), present) != null) {
                     present++;
@@ -452,5 +452,19 @@ final class SideBySide {
                 beat.wantFence(),
                 beat.wantShutDown(),
                 ours.image.index());
+    }
+
+    /** True if Kafka could place the topic's last partition, or lacked nothing but the brokers that are shutting down. */
+    private boolean takesOurPlacement(int kafkaError, String topic) {
+        List<PartitionState> partitions = ours.image.topic(topic).partitions();
+        long usable = ours.image.brokers().values().stream()
+                .filter(broker -> broker.fenced() || !broker.shuttingDown())
+                .count();
+        if (kafkaError == ErrorCode.INVALID_REPLICATION_FACTOR.code()
+                && partitions.get(partitions.size() - 1).replicas().size() > usable) {
+            explained.merge(IntendedDifferences.SHUTS_DOWN, 1, Integer::sum);
+            return true;
+        }
+        return kafkaError == 0;
     }
 }
