@@ -18,6 +18,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestPartition;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestTopic;
@@ -97,7 +98,7 @@ public record CommitReceiver(
         return coordinator
                 .shareGroupDescribe(context, List.of(group))
                 .thenCompose(described -> {
-                    requireNone(described.get(0).members());
+                    requireNone(described.get(0).errorCode(), described.get(0).members());
                     return coordinator.describeShareGroupAllOffsets(
                             context,
                             new DescribeShareGroupOffsetsRequestGroup()
@@ -144,22 +145,28 @@ public record CommitReceiver(
     }
 
     /** Each protocol has its own call, which shows no members for a group of another one. */
-    private CompletableFuture<Void> requireNoMembers(GroupCoordinator coordinator, List<String> group) {
+    CompletableFuture<Void> requireNoMembers(GroupCoordinator coordinator, List<String> group) {
         AuthorizableRequestContext context = self.apply(ApiKeys.DESCRIBE_GROUPS);
         return CompletableFuture.allOf(
                 coordinator
                         .describeGroups(context, group)
-                        .thenAccept(found -> requireNone(found.get(0).members())),
+                        .thenAccept(found -> requireNone(
+                                found.get(0).errorCode(), found.get(0).members())),
                 coordinator
                         .consumerGroupDescribe(context, group)
-                        .thenAccept(found -> requireNone(found.get(0).members())),
+                        .thenAccept(found -> requireNone(
+                                found.get(0).errorCode(), found.get(0).members())),
                 coordinator
                         .streamsGroupDescribe(context, group, false)
-                        .thenAccept(found -> requireNone(found.get(0).members())));
+                        .thenAccept(found -> requireNone(
+                                found.get(0).errorCode(), found.get(0).members())));
     }
 
-    private static void requireNone(List<?> members) {
-        if (!members.isEmpty()) {
+    /** A coordinator that moves or loads names no members, and answers with a retriable error. */
+    private static void requireNone(short errorCode, List<?> members) {
+        if (Errors.forCode(errorCode).exception() instanceof RetriableException unknown) {
+            throw unknown;
+        } else if (!members.isEmpty()) {
             throw Errors.NON_EMPTY_GROUP.exception();
         }
     }
