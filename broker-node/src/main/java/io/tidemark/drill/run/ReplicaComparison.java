@@ -50,12 +50,16 @@ final class ReplicaComparison {
         differences.addAll(ReplicaFiles.differences(replicas, partition.id(), mark));
     }
 
-    /** Compares a partition that no client has read, up to the high watermark in the checkpoints. */
-    void addUnread(TopicPartition partition, List<Integer> brokers) {
+    /**
+     * Compares a partition that no client has read, up to the high watermark in the checkpoints. Returns that offset,
+     * which is 0 if nothing was compared.
+     */
+    long addUnread(TopicPartition partition, List<Integer> brokers) {
         Map<Integer, Path> replicas = new TreeMap<>();
         brokers.forEach(broker -> replicas.put(broker, directories.apply(broker, partition)));
-        differences.addAll(
-                ReplicaFiles.differences(replicas, partition, ReplicaFiles.mark(replicas, partition, List.of())));
+        long mark = ReplicaFiles.mark(replicas, partition, List.of());
+        differences.addAll(ReplicaFiles.differences(replicas, partition, mark));
+        return mark;
     }
 
     /** Returns how many replicas differ; empty if no difference was found but not all replicas were compared. */
