@@ -26,6 +26,7 @@ import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.TransactionDescription;
+import org.apache.kafka.clients.admin.TransactionState;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -267,6 +268,52 @@ class UncleanReturnTest {
                 assertThat(transaction.get().producerEpoch()).isEqualTo(1);
             }
         }
+    }
+
+    /** T2.29: the partition knows an epoch that the snapshot lacks, and would take its next batch for a repetition. */
+    @Test
+    void coordinatorOnASnapshotLosesNoRecordOfARestartedProducer(@TempDir Path root) throws Exception {
+        String state = Topic.TRANSACTION_STATE_TOPIC_NAME;
+        Map<String, String> settings = Map.of(
+                "transaction.version", "1",
+                "transaction.state.log.num.partitions", "1",
+                "transaction.state.log.replication.factor", "1",
+                "transaction.state.log.min.isr", "1");
+        try (BrokerCluster cluster = new BrokerCluster(root, 1, 2, settings);
+                TransactionClients clients = new TransactionClients(cluster)) {
+            clients.producer("id").close();
+            PartitionState before = cluster.partition(state, 0);
+            int restored = before.leader();
+            clients.create(new NewTopic(TOPIC, Map.of(0, List.of(restored == 1 ? 2 : 1))));
+            copy(cluster.directory(restored), root.resolve("copy"));
+            commitWithNewProducer(clients, "before");
+            cluster.quorum().kill(101);
+            cluster.kill(restored);
+            cluster.quorum().startNode(101);
+            damage(cluster.directory(restored), Damage.OLDER_COPY, root.resolve("copy"));
+            cluster.start(restored);
+            PartitionState after = Awaitility.await("the election of the restored broker")
+                    .atMost(BrokerCluster.PATIENCE)
+                    .until(
+                            () -> cluster.partition(state, 0),
+                            now -> now.hasLeader() && now.leaderEpoch() > before.leaderEpoch());
+            assertThat(after.history().cleanSince(-1))
+                    .as("the copy passes for intact")
+                    .isTrue();
+
+            commitWithNewProducer(clients, "after");
+
+            assertThat(clients.read(TOPIC)).containsExactly("before", "after");
+        }
+    }
+
+    /** Returns when the transaction has its marker. */
+    private static void commitWithNewProducer(TransactionClients clients, String value) throws Exception {
+        try (KafkaProducer<String, String> producer = clients.producer("id")) {
+            TransactionClients.begin(producer, TOPIC, 1, value);
+            producer.commitTransaction();
+        }
+        clients.awaitState("id", TransactionState.COMPLETE_COMMIT);
     }
 
     /** Commits an offset of "group", and gives the transactional id "id" its next epoch. */

@@ -97,6 +97,14 @@ public record LeaderHistory(List<Election> elections, int uncommittedFrom) {
     }
 
     /**
+     * True if a known winner came from outside the ISR. Even a clean election of that kind may have lost committed
+     * records, because a disk that was set back to a snapshot can pass for intact.
+     */
+    public boolean mayHaveLostRecords() {
+        return elections.stream().anyMatch(election -> election.basis() != Basis.ISR);
+    }
+
+    /**
      * Returns the leader epoch of the last election after a loss of the whole ISR; -1 if there is none, or if an
      * unclean election came later.
      */

@@ -147,6 +147,23 @@ class LeaderHistoryTest {
         assertThat(history().cleanSince(3)).isTrue();
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void recordsAreInDoubtUntilAnElectionFromOutsideTheIsrIsForgotten(boolean unclean) {
+        begin(MetadataLevel.LOG_COMPARISON);
+        elect(2, 2, 3);
+        assertThat(history().mayHaveLostRecords()).isFalse();
+
+        elect(-1);
+        change(3, List.of(3), unclean, false);
+        change(null, List.of(1, 2, 3), false, false);
+        for (int election = 0; election < 8; election++) {
+            assertThat(history().mayHaveLostRecords()).isTrue();
+            elect(1 + election % 2, 1, 2, 3);
+        }
+        assertThat(history().mayHaveLostRecords()).isFalse();
+    }
+
     @Test
     void oldElectionsAreForgotten() {
         begin(MetadataLevel.LOG_COMPARISON);

@@ -75,7 +75,7 @@ final class CoordinatorLoad implements StateReader.Load {
     @Override
     public void reachedEnd(long endOffset) {
         long logEnd = host.replica().stagedEnd();
-        boolean mayLackRecords = !host.state().history().cleanSince(-1);
+        boolean mayLackRecords = host.state().history().mayHaveLostRecords();
         MonoTime now = loop.now();
         WallTime wall = context.wallTime();
         beside(() -> {

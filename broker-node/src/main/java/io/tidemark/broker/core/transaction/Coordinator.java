@@ -48,7 +48,7 @@ public final class Coordinator {
      * @param newestConnection the newest connection to this broker at the election (T0.10)
      * @param records the last record of each id that does not rest, without tombstones
      * @param logEnd the log end offset
-     * @param mayLackRecords true if an unclean election may have lost records of this log (T2.29)
+     * @param mayLackRecords true if an election from outside the ISR may have lost records of this log (T2.29)
      */
     public record Loaded(
             int epoch,

@@ -43,7 +43,7 @@ final class RequestRules {
             Transaction known, Request.Init request, boolean epochsInDoubt, long freeId, long wallMs) {
         Producer named = request.producer();
         if (known == null) {
-            return withNewId(freeId, named, request, wallMs);
+            return withNewId(Producer.first(freeId), named, request, wallMs);
         }
         boolean restarted = named.equals(Producer.NONE);
         boolean retry = !restarted && named.equals(known.previous());
@@ -55,17 +55,21 @@ final class RequestRules {
             return new Decision.Fence(known.aborted(named, wallMs));
         } else if (retry && known.state() == TransactionState.EMPTY) {
             return Decision.REPEAT;
-        } else if (known.producer().exhausted() || known.producer().id() < request.lowestId() || epochsInDoubt) {
-            Producer former = new Producer(known.producer().id(), Producer.NO_EPOCH);
-            return withNewId(freeId, restarted ? former : named, request, wallMs);
+        }
+        Producer previous = restarted ? new Producer(known.producer().id(), Producer.NO_EPOCH) : named;
+        if (known.producer().exhausted()) {
+            return withNewId(Producer.first(freeId), previous, request, wallMs);
+        } else if (known.producer().id() < request.lowestId() || epochsInDoubt) {
+            // Flink takes epoch 0 for an unused transactional id, and ends its search for open transactions there.
+            return withNewId(Producer.first(freeId).next(), previous, request, wallMs);
         }
         return new Decision.Write(Transaction.empty(known.producer().next(), named, request.timeoutMs(), wallMs));
     }
 
-    private static Decision withNewId(long freeId, Producer previous, Request.Init request, long wallMs) {
-        return freeId == Transaction.NO_ID
+    private static Decision withNewId(Producer free, Producer previous, Request.Init request, long wallMs) {
+        return free.id() == Transaction.NO_ID
                 ? Decision.NEEDS_ID
-                : new Decision.Write(Transaction.empty(Producer.first(freeId), previous, request.timeoutMs(), wallMs));
+                : new Decision.Write(Transaction.empty(free, previous, request.timeoutMs(), wallMs));
     }
 
     /** T2.9. */

@@ -40,6 +40,9 @@ class InitProducerIdTest {
     private static final Producer NEXT = Producer.first(DrivenCoordinator.FIRST_FREE_ID);
     private static final Producer LAST = epoch(32766);
 
+    /** Replaces a producer id that still has epochs. Epoch 0 would tell Flink that the transactional id is unused. */
+    private static final Producer REPLACEMENT = NEXT.next();
+
     private final DrivenCoordinator coordinator = new DrivenCoordinator(stored(epoch(5)));
 
     @ParameterizedTest
@@ -258,17 +261,26 @@ class InitProducerIdTest {
             coordinator.elect();
         }
 
-        assertThat(coordinator.callAndSettle(init(Producer.NONE)).producer()).isEqualTo(NEXT);
+        assertThat(coordinator.callAndSettle(init(Producer.NONE)).producer()).isEqualTo(REPLACEMENT);
         assertThat(coordinator.call(register(lost, A)).error()).isEqualTo(PRODUCER_FENCED);
-        assertThat(coordinator.call(init(Producer.NONE)).producer()).isEqualTo(NEXT.next());
+        assertThat(coordinator.call(init(Producer.NONE)).producer()).isEqualTo(REPLACEMENT.next());
+    }
+
+    @Test
+    void t2_29_runningProducerKeepsItsIdUntilItAsksForAnEpoch() {
+        coordinator.electUncleanly(coordinator.log.size());
+        assertThat(coordinator.call(register(epoch(5), A)).error()).isEqualTo(NONE);
+        assertThat(coordinator.callAndSettle(init(epoch(5))).producer()).isEqualTo(REPLACEMENT);
+        coordinator.elect();
+        assertThat(coordinator.call(init(epoch(5))).producer()).as("a retry").isEqualTo(REPLACEMENT);
     }
 
     @Test
     void m21_producerIdFromAnEarlierLevelIsReplacedOnceAndFenced() {
         coordinator.turn(new CoordinatorEvent.ProducerIdGranted(NEXT.id() - 1));
         Request restart = new Request.Init(ID, Producer.NONE, TIMEOUT_MS, 1, NEXT.id());
-        assertThat(coordinator.call(restart).producer()).isEqualTo(NEXT);
+        assertThat(coordinator.call(restart).producer()).isEqualTo(REPLACEMENT);
         assertThat(coordinator.call(init(epoch(5))).error()).isEqualTo(PRODUCER_FENCED);
-        assertThat(coordinator.call(restart).producer()).isEqualTo(NEXT.next());
+        assertThat(coordinator.call(restart).producer()).isEqualTo(REPLACEMENT.next());
     }
 }
