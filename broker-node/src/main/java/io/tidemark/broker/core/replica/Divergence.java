@@ -81,13 +81,14 @@ record Divergence(int self, LogView log, PartitionState state) {
     /**
      * True if the leader's log may stem from another broker that wrote this epoch and has led again after a loss of the
      * whole ISR, or if the writer has given way to it. Later elections change nothing, because their winners may have
-     * copied the writer's log. Otherwise a running leader has made the writer discard these records.
+     * copied the writer's log. Otherwise a running leader has made the writer discard these records. Records from after
+     * the loss were never committed if the ISR has stayed below the min ISR since.
      */
     private boolean lostByItsWriter(int epoch) {
         LeaderHistory history = state.history();
         int writer = history.leaderOf(epoch);
-        boolean gaveWay = epoch < history.comparedBefore() && history.gaveWaySince(writer, epoch);
-        return gaveWay || writer != self && history.ledAfterLossOfIsr(writer, epoch);
+        return epoch < history.comparedBefore()
+                && (history.gaveWaySince(writer, epoch) || writer != self && history.ledAfterLossOfIsr(writer, epoch));
     }
 
     private boolean hasRecordsFrom(long offset) {
