@@ -81,8 +81,8 @@ record Divergence(int self, LogView log, PartitionState state) {
     /**
      * True if the leader's log may stem from another broker that wrote this epoch and has led again after a loss of the
      * whole ISR, or if the writer has given way to it. Later elections change nothing, because their winners may have
-     * copied the writer's log. Otherwise a running leader has made the writer discard these records. Records from after
-     * the loss were never committed if the ISR has stayed below the min ISR since.
+     * copied the writer's log. Otherwise a running leader has made the writer discard these records. Records that were
+     * written after an earlier loss of the ISR were never committed, if the ISR has stayed below the min ISR since.
      */
     private boolean lostByItsWriter(int epoch) {
         LeaderHistory history = state.history();
