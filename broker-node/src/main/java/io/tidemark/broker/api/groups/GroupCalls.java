@@ -36,7 +36,10 @@ final class GroupCalls {
         return groups;
     }
 
-    /** Makes the client retry while the offsets of one of these topics are being saved or given back. */
+    /**
+     * Makes the client retry until the coordinator has applied a deletion or a restore of these topics. Until then it
+     * saves their offsets or gives them back, and takes the name for another topic or for none.
+     */
     <T> Question<T> onceSettled(List<String> topics, Question<T> question) {
         return topics.stream().anyMatch(groups::isSettling)
                 ? (coordinator, context) ->

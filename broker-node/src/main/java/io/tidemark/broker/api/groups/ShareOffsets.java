@@ -1,5 +1,6 @@
 package io.tidemark.broker.api.groups;
 
+import com.google.common.collect.Lists;
 import io.tidemark.broker.api.RowLimit;
 import io.tidemark.broker.coordinator.share.GroupPersister;
 import io.tidemark.broker.net.Call;
@@ -71,7 +72,11 @@ record ShareOffsets(GroupCalls calls, Supplier<ClusterImage> image) {
         if (!rights.may(AclOperation.DESCRIBE, ResourceType.GROUP, group.groupId())) {
             return CompletableFuture.failedFuture(Errors.GROUP_AUTHORIZATION_FAILED.exception());
         } else if (group.topics() == null) {
-            return calls.ask(call, (coordinator, context) -> coordinator.describeShareGroupAllOffsets(context, group))
+            return calls.ask(
+                            call,
+                            calls.onceSettled(
+                                    calls.groups().returning(),
+                                    (coordinator, context) -> coordinator.describeShareGroupAllOffsets(context, group)))
                     .thenApply(found -> found.setTopics(found.topics().stream()
                             .filter(topic -> rights.has(AclOperation.DESCRIBE, ResourceType.TOPIC, topic.topicName()))
                             .toList()));
@@ -88,8 +93,10 @@ record ShareOffsets(GroupCalls calls, Supplier<ClusterImage> image) {
                         topic -> rights.may(AclOperation.DESCRIBE, ResourceType.TOPIC, topic.topicName())));
         return calls.ask(
                         call,
-                        (coordinator, context) ->
-                                coordinator.describeShareGroupOffsets(context, group.setTopics(allowed.get(true))))
+                        calls.onceSettled(
+                                Lists.transform(allowed.get(true), DescribeShareGroupOffsetsRequestTopic::topicName),
+                                (coordinator, context) -> coordinator.describeShareGroupOffsets(
+                                        context, group.setTopics(allowed.get(true)))))
                 .thenApply(found -> found.setTopics(Stream.concat(
                                 found.topics().stream(),
                                 allowed.get(false).stream().map(ShareOffsets::denied))
@@ -147,7 +154,12 @@ record ShareOffsets(GroupCalls calls, Supplier<ClusterImage> image) {
         }
         calls.answer(
                 call,
-                (coordinator, context) -> coordinator.alterShareGroupOffsets(context, asked.groupId(), allowed),
+                calls.onceSettled(
+                        allowed.topics().stream()
+                                .map(AlterShareGroupOffsetsRequestTopic::topicName)
+                                .toList(),
+                        (coordinator, context) ->
+                                coordinator.alterShareGroupOffsets(context, asked.groupId(), allowed)),
                 done -> done.errorCode() == Errors.NONE.code()
                         ? response.merge(done, ids).build()
                         : new AlterShareGroupOffsetsResponse(
@@ -175,7 +187,8 @@ record ShareOffsets(GroupCalls calls, Supplier<ClusterImage> image) {
         GroupCalls.Question<DeleteShareGroupOffsetsResponseData> deletion = (coordinator, context) -> coordinator
                 .deleteShareGroupOffsets(context, allowed)
                 .thenCompose(done -> deleteKept(asked.groupId(), done));
-        calls.answer(call, deletion, done -> {
+        List<String> names = Lists.transform(allowed.topics(), DeleteShareGroupOffsetsRequestTopic::topicName);
+        calls.answer(call, calls.onceSettled(names, deletion), done -> {
             rows.addAll(done.responses());
             return new DeleteShareGroupOffsetsResponse(
                     done.errorCode() == Errors.NONE.code()

@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
@@ -38,6 +39,7 @@ import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicCollection;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.GroupNotEmptyException;
@@ -107,12 +109,15 @@ class TopicRestoreTest {
                 .get();
     }
 
-    /** A request that names the partition reads the stored state, also if the group's coordinator knows of none. */
     private static SharePartitionOffsetInfo shareState(String queue) throws Exception {
-        TopicPartition partition = new TopicPartition(queue, 0);
+        return shareState(queue, new TopicPartition(queue, 0));
+    }
+
+    /** A request that names the partition reads the stored state, also if the group's coordinator knows of none. */
+    private static SharePartitionOffsetInfo shareState(String group, TopicPartition partition) throws Exception {
         return admin.listShareGroupOffsets(
-                        Map.of(queue, new ListShareGroupOffsetsSpec().topicPartitions(List.of(partition))))
-                .partitionsToOffsetInfo(queue)
+                        Map.of(group, new ListShareGroupOffsetsSpec().topicPartitions(List.of(partition))))
+                .partitionsToOffsetInfo(group)
                 .get()
                 .get(partition);
     }
@@ -300,6 +305,47 @@ class TopicRestoreTest {
         }
         restore(id, "busy");
         assertThat(shareState("busy").startOffset()).isEqualTo(3);
+    }
+
+    /** A coordinator learns of the replacement late, because it first waits for open transactions with offsets. */
+    @Test
+    @SuppressWarnings("removal")
+    void requestsAboutStartOffsetsMeanTheRestoredTopicAtOnce() throws Exception {
+        TopicPartition partition = new TopicPartition("swapped", 0);
+        TopicId old = filled("swapped", 5);
+        List<String> groups = List.of("described", "altered", "cleared");
+        groups.forEach(group -> clients.seek(group, partition, 3));
+        delete("swapped");
+        filled("swapped", 5);
+        groups.forEach(group -> clients.seek(group, partition, 1));
+        try (KafkaProducer<String, String> producer = clients.producer(Map.of("transactional.id", "swapped"))) {
+            producer.initTransactions();
+            producer.beginTransaction();
+            // These ids choose the three partitions of __consumer_offsets.
+            List<String> holders = List.of("x", "y", "z");
+            for (String group : holders) {
+                admin.alterConsumerGroupOffsets(group, at("swapped", 0)).all().get();
+                producer.sendOffsetsToTransaction(at("swapped", 1), new ConsumerGroupMetadata(group));
+            }
+            restore(old, "swapped");
+            List<KafkaFuture<Void>> changes = List.of(
+                    admin.alterShareGroupOffsets("altered", Map.of(partition, 4L))
+                            .all(),
+                    admin.deleteShareGroupOffsets("cleared", Set.of("swapped")).all());
+            SharePartitionOffsetInfo described = shareState("described", partition);
+            for (KafkaFuture<Void> change : changes) {
+                change.get();
+            }
+            producer.abortTransaction();
+            for (String group : holders) {
+                assertThat(offsets(group))
+                        .as("the offsets went with the newcomer")
+                        .isEmpty();
+            }
+            assertThat(Stream.of(described, shareState("altered", partition), shareState("cleared", partition))
+                            .map(state -> state == null ? -1 : state.startOffset()))
+                    .containsExactly(3L, 4L, -1L);
+        }
     }
 
     private static void order(BackupOrder order) throws Exception {

@@ -34,9 +34,13 @@ public record QueueClients(Admin admin, Map<String, Object> connection) {
 
     /** A group that has offsets gives its members their partitions with the first heartbeat. -1 stands for no offset. */
     public void seek(String queue, long offset) {
+        seek(queue, new TopicPartition(queue, 0), offset);
+    }
+
+    public void seek(String group, TopicPartition partition, long offset) {
         await().atMost(BrokerCluster.PATIENCE)
                 .ignoreExceptions()
-                .untilAsserted(() -> admin.alterShareGroupOffsets(queue, Map.of(new TopicPartition(queue, 0), offset))
+                .untilAsserted(() -> admin.alterShareGroupOffsets(group, Map.of(partition, offset))
                         .all()
                         .get());
     }
