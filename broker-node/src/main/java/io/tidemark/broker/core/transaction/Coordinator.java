@@ -182,7 +182,7 @@ public final class Coordinator {
             if (unchanged.error() == ErrorCode.NONE) {
                 succeed(token, request, row);
             } else {
-                log.hold(token, new Answer(unchanged.error(), Producer.NONE, epoch));
+                log.hold(token, new Answer(forClient(unchanged.error(), row), Producer.NONE, epoch));
             }
         } else if (decision instanceof Decision.NeedsId) {
             waiting.add(id, new Waiting(token, request, deadlineMs, ErrorCode.COORDINATOR_LOAD_IN_PROGRESS));
@@ -194,6 +194,13 @@ public final class Coordinator {
             }
             awaitEnd(token, request, row, deadlineMs);
         }
+    }
+
+    /** T2.29: the record forgets a replaced producer id with the next transaction, but its holder is still fenced. */
+    private ErrorCode forClient(ErrorCode error, Row row) {
+        return mayLackRecords && row != null && error == ErrorCode.INVALID_PRODUCER_ID_MAPPING
+                ? ErrorCode.PRODUCER_FENCED
+                : error;
     }
 
     /** Returns the reason why the rules do not see the request, or NONE. */

@@ -275,6 +275,21 @@ class InitProducerIdTest {
         assertThat(coordinator.call(init(epoch(5))).producer()).as("a retry").isEqualTo(REPLACEMENT);
     }
 
+    /** A restart of the whole cluster is such an election. Programs catch PRODUCER_FENCED to learn of a successor. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void t2_29_replacedProducerStaysFencedWhenItsSuccessorWrites(boolean changesAgain) {
+        coordinator.electUncleanly(coordinator.log.size());
+        coordinator.callAndSettle(init(Producer.NONE));
+        coordinator.call(register(REPLACEMENT, A));
+        if (changesAgain) {
+            coordinator.elect();
+        }
+
+        assertThat(coordinator.call(register(epoch(5), A)).error()).isEqualTo(PRODUCER_FENCED);
+        assertThat(coordinator.call(end(NEW, epoch(5), ABORT)).error()).isEqualTo(PRODUCER_FENCED);
+    }
+
     @Test
     void m21_producerIdFromAnEarlierLevelIsReplacedOnceAndFenced() {
         coordinator.turn(new CoordinatorEvent.ProducerIdGranted(NEXT.id() - 1));
