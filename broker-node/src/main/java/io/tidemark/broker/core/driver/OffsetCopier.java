@@ -158,7 +158,10 @@ final class OffsetCopier {
         switch (result.outcome()) {
             case DONE -> ahead.remove(group);
             case AHEAD -> ahead.add(group);
-            case BUSY -> busy.put(group, commit.share());
+            case BUSY -> {
+                busy.put(group, commit.share());
+                ahead.remove(group);
+            }
             case FAILED -> missing.add("cannot commit the offsets of group " + group + ": " + result.reason());
         }
     }

@@ -183,6 +183,18 @@ class DriverTest {
     }
 
     @Test
+    void statusAdvisesNoResetOfAGroupThatHasGotMembers() {
+        copy.offsets.put("g", 70L);
+        copied(20);
+        copy.withMembers.add("g");
+        copied(21);
+        assertThat(round().driver().busyGroups()).containsExactly("g");
+        assertThat(round().notes()).noneMatch(line -> line.contains("further here"));
+        copy.withMembers.clear();
+        assertThat(round().notes()).anyMatch(line -> line.contains("further here"));
+    }
+
+    @Test
     void quietMirrorWritesNothingButRefreshesOffsetsDaily() {
         copied(5);
         long index = copy.image().index();
