@@ -47,6 +47,7 @@ class EverythingSeedsTest {
             1551  | a backup has an uploaded record whose marker is lost (H8)
             11017 | a twin has an uploaded record whose marker is lost (H8)
             10012 | a group gets its offsets right after a skip (M13)
+            12914 | a follower's high watermark passes the fillers of a skip before its log start does (M13)
             1656  | a follower starts over in the turn that removes it
             10198 | a follower starts over between a compacted record and its marker (H10)
             10125 | compaction merges an object whose footer names a lost marker (H21)

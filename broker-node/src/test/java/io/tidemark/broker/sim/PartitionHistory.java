@@ -341,14 +341,14 @@ final class PartitionHistory {
             // leader.
             return;
         }
+        Batch known = exposed.get(batch.base());
+        if (!leads && known == null && batch.next() <= skippedTo) {
+            return;
+        }
         if (batch.base() < end) {
-            Batch known = exposed.get(batch.base());
             if (!batch.equals(known)) {
                 throw new Violation("I13", "broker " + broker + " exposes " + at(batch) + " where there was " + known);
             }
-            return;
-        }
-        if (!leads && batch.next() <= skippedTo) {
             return;
         }
         if (!leads) {
