@@ -167,7 +167,11 @@ final class SimSite implements Site, Brokers {
             quorum.submit(held);
             held = null;
         } else if (work.first.faultsGoOn() && chance.oneIn(10)) {
-            work.first.queue().after(chance.delay(0, 3_000_000), () -> quorum.submit(command));
+            work.first.queue().after(chance.delay(0, 3_000_000), () -> {
+                if (!outlivesItsMirror(order)) {
+                    quorum.submit(command);
+                }
+            });
             throw Errors.NETWORK_EXCEPTION.exception();
         }
         QuorumReply.Answer answer =
@@ -175,6 +179,13 @@ final class SimSite implements Site, Brokers {
         if (answer.reply() instanceof QuorumReply.Refused refused) {
             throw Errors.forCode(refused.error().clientCode()).exception(refused.message());
         }
+    }
+
+    /** Seconds hold a mirror's whole life here. No real request lasts that long, and it would start the mirror again (M2). */
+    private boolean outlivesItsMirror(MirrorOrder order) {
+        return order instanceof MirrorOrder.Start start
+                && tidemark().image().mirrors().named(start.name()) == null
+                && !work.partitions(side).isEmpty();
     }
 
     @Override
