@@ -57,7 +57,7 @@ final class FetchCall {
 
     private List<FetchSession.Partition> looking = List.of();
     private int next;
-    /** True during the first look. Only that one reports the follower's position to the leader (R4.10). */
+    /** True during the first look. That one reports all positions of a follower to the leader (R4.10). */
     private boolean firstLook = true;
 
     private boolean stepping;
@@ -364,6 +364,7 @@ final class FetchCall {
 
     /** Receives an outcome that is sent at once, without waiting for more data. */
     void answerNow(FetchSession.Partition partition, FetchResponseData.PartitionData row) {
+        partition.notRecorded();
         if (done) {
             // The fetch was abandoned in the meantime; the next one must find the outcome again.
             session.keepDirty(partition);

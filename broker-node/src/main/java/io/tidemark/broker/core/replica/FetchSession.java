@@ -140,6 +140,14 @@ public final class FetchSession {
         }
 
         /**
+         * The read was refused or has diverged, so the partition has not recorded the position. The reader may never
+         * hear of that, if its fetch is abandoned and the next read succeeds.
+         */
+        public void notRecorded() {
+            told = true;
+        }
+
+        /**
          * True if the last read found another incarnation of the replica. That one has taken the registration along, when it
          * moved away or its disk failed.
          */

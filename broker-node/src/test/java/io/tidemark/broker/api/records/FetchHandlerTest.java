@@ -287,6 +287,34 @@ class FetchHandlerTest extends HandDrivenBroker {
                 .contains("2 at 1 ");
     }
 
+    /** The follower gets no error, so it does not name the position again. In an idle partition it would leave the ISR. */
+    @Test
+    void followerPositionIsRecordedIfOnlyASupersededFetchWasRefused() throws IOException {
+        onTwoLoops();
+        quorum.register(2, "", new Endpoint(TestBroker.LISTENER, "127.0.0.1", 2));
+        int session = session(follow(FetchMetadata.INITIAL, Map.of()));
+        quorum.submit(new QuorumCommand.CreateTopics(
+                List.of(new QuorumCommand.NewTopic("new", 8, 2, List.of(), Map.of())), false, "test"));
+        TopicState topic = quorum.get().topic("new");
+        int there = onOtherLoop(topic)[0];
+        follow(topic, new FetchMetadata(session, 1), 0, there);
+        follow(topic, new FetchMetadata(session, 2), 0);
+        turnOther(); // the partition is not hosted yet, and the refusal goes to the first loop
+
+        publisher.publish(quorum.get());
+        for (turnOther(); !blocking.isEmpty(); turnOther()) {
+            blocking.poll().run();
+        }
+        turn(); // the refusal arrives, and the second fetch looks again
+        turnOther();
+
+        assertThat(LeaderProbe.known(partitions
+                        .loop(1)
+                        .host(new PartitionId(topic.id(), there))
+                        .replica()))
+                .contains("2 at 0 ");
+    }
+
     /**
      * Found by the simulation (seed 404746): the follower never received the error, and so did not request the
      * partition again.
