@@ -96,6 +96,11 @@ final class FollowerProgress {
         return seen && (session == null || session.connected());
     }
 
+    /** True if a later incarnation fetches on an open connection. After that one closes, a new session names all positions. */
+    boolean fetchesAsLaterThan(long epoch) {
+        return brokerEpoch > epoch && session != null && session.connected();
+    }
+
     long lastFetchMs() {
         return lastFetchMs;
     }

@@ -59,11 +59,16 @@ final class LeaderReads {
             error = fetch.leaderEpoch() >= 0 ? ErrorCode.UNKNOWN_LEADER_EPOCH : ErrorCode.NOT_LEADER_OR_FOLLOWER;
         }
         long senderEpoch = fetch.clock().brokerEpoch();
-        if (error == ErrorCode.NONE && senderEpoch != -1 && view != null && view.epoch() > senderEpoch) {
+        if (error == ErrorCode.NONE && senderEpoch != -1 && isReplaced(senderEpoch, view, follower)) {
             // R4.11: a late fetch of an earlier incarnation.
             error = ErrorCode.NOT_LEADER_OR_FOLLOWER;
         }
         return error;
+    }
+
+    /** A leader whose metadata is late may hear from the next incarnation before it learns of its registration. */
+    private static boolean isReplaced(long epoch, BrokerView view, FollowerProgress follower) {
+        return (view != null && view.epoch() > epoch) || follower.fetchesAsLaterThan(epoch);
     }
 
     /** A follower reads all that is written, synced or not (B16). */
