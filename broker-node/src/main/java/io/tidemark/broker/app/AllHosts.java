@@ -51,6 +51,17 @@ final class AllHosts {
         }
     }
 
+    /** Like {@link #post(Consumer)}, for upkeep that can wait: a loop serves its connections between slices of it (X22). */
+    void postInSlices(Consumer<PartitionHost> work) {
+        for (PartitionLoop loop : partitions.loops()) {
+            loop.post(() -> loop.slices().forEachHost(host -> {
+                if (reached.test(host)) {
+                    work.accept(host);
+                }
+            }));
+        }
+    }
+
     /** Like {@link #post(Consumer)}, for the partitions of one topic; nothing happens if that is null. */
     void post(TopicState topic, Consumer<PartitionHost> work) {
         if (topic == null) {

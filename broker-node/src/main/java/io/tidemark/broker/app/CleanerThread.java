@@ -82,7 +82,7 @@ final class CleanerThread implements Cleaner.Host {
         if (msSinceLook() >= backoffMs) {
             lookedNanos = System.nanoTime();
             long wallMs = soundTime.getAsLong();
-            hosts.post(host -> host.compaction().offerTo(cleaner, wallMs));
+            hosts.postInSlices(host -> host.compaction().offerTo(cleaner, wallMs));
         } else {
             offerLogsOfCoordinators(hosts, soundTime.getAsLong());
         }
@@ -108,7 +108,7 @@ final class CleanerThread implements Cleaner.Host {
         } else if (elapsedMs >= Math.min(longestPlanMs, Scrubber.planEveryMs(intervalMs))) {
             plannedNanos = System.nanoTime();
             longestPlanMs = Long.MAX_VALUE;
-            hosts.post(host -> host.scrub().offerTo(scrubber));
+            hosts.postInSlices(host -> host.scrub().offerTo(scrubber));
             // An offer that comes later counts for the next plan.
             after(TimeUnit.MILLISECONDS.toNanos(SHORTEST_TICK_MS), () -> scrubber.plan(intervalMs, elapsedMs));
         }

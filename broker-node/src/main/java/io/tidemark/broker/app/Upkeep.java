@@ -109,13 +109,13 @@ final class Upkeep implements Part {
     private void expireProducers() {
         long nowMs = soundTime();
         if (nowMs != SegmentLog.NO_CLOCK) {
-            hosts.post(host -> host.upkeep().forgetSilentProducers(nowMs));
+            hosts.postInSlices(host -> host.upkeep().forgetSilentProducers(nowMs));
         }
     }
 
     private void applyRetention() {
         long nowMs = soundTime();
-        hosts.post(host -> host.upkeep().applyRetention(nowMs, clocks.controllerMs()));
+        hosts.postInSlices(host -> host.upkeep().applyRetention(nowMs, clocks.controllerMs()));
     }
 
     /**

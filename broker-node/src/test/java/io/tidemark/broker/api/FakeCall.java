@@ -1,6 +1,7 @@
 package io.tidemark.broker.api;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.AbstractRequest;
@@ -19,6 +20,9 @@ public final class FakeCall extends LocalCall {
     /** The broker whose certificate the client has shown; -1 for none. */
     public int peerBroker = -1;
 
+    /** The threads for batches that are slow to validate; null for none. */
+    public Executor validators;
+
     public FakeCall(AbstractRequest body) {
         super(body, CLIENT, 7, TestBroker.LISTENER);
     }
@@ -26,6 +30,11 @@ public final class FakeCall extends LocalCall {
     @Override
     public int peerBroker() {
         return peerBroker;
+    }
+
+    @Override
+    public Executor slowValidation() {
+        return validators;
     }
 
     @Override

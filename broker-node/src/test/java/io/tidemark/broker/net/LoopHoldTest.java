@@ -37,6 +37,7 @@ import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.MemoryRecordsBuilder;
+import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
@@ -49,6 +50,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Costly requests are answered, and the event loop can serve other connections meanwhile (X22). The measure is the
@@ -167,7 +170,7 @@ class LoopHoldTest {
 
     @Test
     void produceAndFetchOfThousandsOfPartitions() {
-        MemoryRecords batch = plain(1);
+        MemoryRecords batch = plain(1, RecordBatch.NO_TIMESTAMP);
         assertThat(answer(WideRequests.produce(-1, WIDE, i -> batch), 9).errorCounts())
                 .isEqualTo(Map.of(Errors.NONE, WIDE));
         FetchResponse response = (FetchResponse) answer(WideRequests.fetch(WIDE, 0), 11);
@@ -182,9 +185,11 @@ class LoopHoldTest {
         assertThat(answer(latestOffsets(), 1).errorCounts()).isEqualTo(Map.of(Errors.NONE, WIDE));
     }
 
-    @Test
-    void largestProduce() {
-        MemoryRecords batch = plain(9_000);
+    /** Records without a timestamp need Kafka's validator. */
+    @ParameterizedTest
+    @ValueSource(longs = {1, RecordBatch.NO_TIMESTAMP})
+    void largestProduce(long timestamp) {
+        MemoryRecords batch = plain(9_000, timestamp);
         assertThat(100 * batch.sizeInBytes()).isBetween(90 << 20, 100 << 20);
         assertThat(answer(WideRequests.produce(-1, 100, i -> batch), 9).errorCounts())
                 .isEqualTo(Map.of(Errors.NONE, 100));
@@ -213,10 +218,10 @@ class LoopHoldTest {
                                         .setTimestamp(-1)))));
     }
 
-    private static MemoryRecords plain(int records) {
+    private static MemoryRecords plain(int records, long timestamp) {
         return MemoryRecords.withRecords(
                 Compression.NONE,
-                rows(records, i -> new SimpleRecord(new byte[100])).toArray(SimpleRecord[]::new));
+                rows(records, i -> new SimpleRecord(timestamp, new byte[100])).toArray(SimpleRecord[]::new));
     }
 
     private static ProduceRequestData produce(List<MemoryRecords> batches) {

@@ -32,15 +32,20 @@ final class PlainRecords {
      */
     static boolean areSound(
             ByteBuffer records, BatchHeader header, int maxRecordBytes, boolean keyed, long earliestMs, long latestMs) {
-        boolean asProduced = header.baseOffset() == 0
+        return isUsual(header)
+                && new PlainRecords(records, records.position(), records.limit())
+                        .walk(header, maxRecordBytes, keyed, earliestMs, latestMs);
+    }
+
+    /** False if the header alone shows that the batch is left to Kafka's validator. */
+    static boolean isUsual(BatchHeader header) {
+        return header.baseOffset() == 0
                 && (header.attributes() & ~(BatchHeader.TRANSACTIONAL | RecordCursor.CODEC_BITS)) == 0
                 && header.count() > 0
                 && header.lastOffsetDelta() == header.count() - 1
                 && (!header.hasProducerId() || header.baseSequence() >= 0)
-                && header.baseTimestamp() >= 0;
-        return asProduced
-                && new PlainRecords(records, records.position(), records.limit())
-                        .walk(header, maxRecordBytes, keyed, earliestMs, latestMs);
+                && header.baseTimestamp() >= 0
+                && header.maxTimestamp() >= 0;
     }
 
     /** Like {@link #areSound}, for a batch from a log, to which no limits apply (M9). */

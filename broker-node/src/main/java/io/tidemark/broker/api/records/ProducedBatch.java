@@ -54,6 +54,9 @@ final class ProducedBatch implements ClientBatch {
     private static final long QUICK_REBUILT_BYTES = 256 << 10;
     private static final long QUICK_REQUEST_NANOS = 15_000_000;
 
+    /** The limit for a batch that needs Kafka's validator, which creates objects for each record. */
+    private static final int QUICK_RECORDS_OF_KAFKA = 2_000;
+
     static final ThreadLocal<BufferSupplier> BUFFERS = ThreadLocal.withInitial(BufferSupplier::create);
 
     /** Receives the outcome of the batch. */
@@ -150,14 +153,19 @@ final class ProducedBatch implements ClientBatch {
         if (header.count() > QUICK_RECORDS || outcome.validatedFor(0) > QUICK_REQUEST_NANOS) {
             return true;
         }
+        boolean many = header.count() > QUICK_RECORDS_OF_KAFKA;
+        if (many && (settings.logAppendTime() || !PlainRecords.isUsual(header))) {
+            return true;
+        }
         boolean kept = settings.compression().equals("producer");
         if (kept && (header.attributes() & RecordCursor.CODEC_BITS) == CompressionType.NONE.id) {
             return false;
         }
         try {
             CompressionType source = compression();
-            long limit = isRebuilt(settings, source) ? QUICK_REBUILT_BYTES : QUICK_UNPACKED_BYTES;
-            return InflationGuard.bound(body(), source, limit) > limit;
+            boolean rebuilt = isRebuilt(settings, source);
+            long limit = rebuilt ? QUICK_REBUILT_BYTES : QUICK_UNPACKED_BYTES;
+            return (many && rebuilt) || InflationGuard.bound(body(), source, limit) > limit;
         } catch (RuntimeException e) {
             return false; // The validation fails as quickly, and answers the client.
         }

@@ -1,8 +1,11 @@
 package io.tidemark.broker.partition.loop;
 
+import io.tidemark.broker.partition.PartitionHost;
 import java.util.ArrayDeque;
+import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 
 /**
  * Spreads work that concerns very many partitions over several turns of a loop, which serves its other connections in
@@ -61,6 +64,23 @@ public final class Slices {
                 waiting.add(task);
             }
         });
+    }
+
+    /** Runs {@code work} for each partition that the loop has now, unless it is removed before its slice. Called on the loop only. */
+    public void forEachHost(Consumer<PartitionHost> work) {
+        forEach(List.copyOf(loop.hosts()).iterator(), work);
+    }
+
+    private void forEach(Iterator<PartitionHost> left, Consumer<PartitionHost> work) {
+        for (int rows = 0; rows < ROWS && left.hasNext(); rows++) {
+            PartitionHost host = left.next();
+            if (loop.host(host.id()) == host) {
+                work.accept(host);
+            }
+        }
+        if (left.hasNext()) {
+            next(() -> forEach(left, work));
+        }
     }
 
     /** Called at the end of each turn. */
