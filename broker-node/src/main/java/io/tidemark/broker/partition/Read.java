@@ -347,7 +347,7 @@ final class Read extends Work {
         if (forRepair() && isCold()) {
             TierPointer pointer = partition.pointer();
             return new CompactedTo(
-                    pointer.compactedTo(),
+                    partition.replica().coldCompleteFrom(pointer),
                     pointer.settlement(),
                     pointer.settlement().settledTo());
         }

@@ -42,6 +42,8 @@ final class PartitionHistory {
     long uploadedTo;
     /** Below this offset, compaction may have removed tombstones and markers from the store. */
     long purgedRemotelyTo;
+    /** A log that ends below this offset may lack the records for which the store lacks older ones (G1.37). */
+    long compactedRemotelyTo;
     /** Below this offset, a replica of a seed with a cold tier may have compacted its segments. */
     long compactedLocallyTo;
     /** The uploaded records whose marker an unclean election has lost. They keep their former outcome (H8). */
@@ -421,6 +423,9 @@ final class PartitionHistory {
         abandoned.addAll(exposed.tailMap(end, true).values());
         exposed.tailMap(end, true).clear();
         sequences.clear();
+        if (end < compactedRemotelyTo) {
+            compaction.incompleteLeader(end);
+        }
         if (uploadedTo > 0) {
             Map<Long, Long> open = StoredRecord.open(records(0, end));
             records(0, Math.min(end, uploadedTo)).stream()

@@ -61,6 +61,7 @@ final class TierChecks {
             follows(after.partition(id), old, content);
             PartitionHistory history = sim.checks().history(id);
             history.uploadedTo = Math.max(history.uploadedTo, pointer.remoteEnd());
+            history.compactedRemotelyTo = pointer.compactedTo();
             history.purgedRemotelyTo =
                     Math.max(history.purgedRemotelyTo, pointer.settlement().purgedTo());
             if (!Tiering.covers(after, after.anyTopic(id.topicId()).name())) {

@@ -354,10 +354,13 @@ public final class Replica {
     }
 
     private void lead(ReplicaEvent.MetadataChanged changed, Leading before, long now, Effects effects) {
-        if (log.incomplete()) {
+        long completeFrom = Math.max(log.completeFrom(), pointer.compactedTo());
+        if (log.end() < completeFrom) {
             effects.sayAlways(
                     "leads with a compacted log that ends at offset %d: keys that were last written between there and offset %d have lost their earlier values, too",
-                    log.end(), log.completeFrom());
+                    log.end(), completeFrom);
+        }
+        if (log.incomplete()) {
             log.completeFrom(log.end());
             effects.add(new Effect.StoreCompleteFrom(log.end()));
         }
@@ -577,6 +580,14 @@ public final class Replica {
         boolean agrees =
                 leading != null ? !TieredLog.lacksRemoteEnd(log, pointer) : following != null && following.confirmed();
         return agrees ? TieredLog.releasedTo(log, pointer) : 0;
+    }
+
+    /**
+     * Returns the offset that a copy of the store's compacted records must reach to be complete (G1.37). After an unclean election the
+     * log can end below the offset of the pointer, and a copy would wait for records that are lost (H22).
+     */
+    public long coldCompleteFrom(TierPointer store) {
+        return leads() ? Math.min(store.compactedTo(), log.end()) : store.compactedTo();
     }
 
     /** G1.31: how far all replicas are settled, as the leader has last found or told. */

@@ -70,6 +70,19 @@ class TieredLogTest {
                 new Effects());
     }
 
+    /** An unclean election has shortened the first log. A follower's log may only lag. */
+    @ParameterizedTest
+    @CsvSource({"1, 0-0-55 3:0 5:30, 55", "1, 0-0-70 3:0 5:30, 60", "2, 0-0-55 3:0 5:30, 60"})
+    void copyOfTheStoreIsCompleteAtTheLeadersEndAtTheLatest(int broker, String log, long completeFrom) {
+        TierPointer compacted = new TierPointer(2, "manifest", 10, 50, 40, 5, 1, 0, 0, Settlement.NONE, 60);
+        Replica replica = recovered(broker, log);
+        replica.step(NOW, new ReplicaEvent.PointerMoved(compacted));
+        String effects = replica.step(NOW, election(LEADER, EPOCH)).list().toString();
+
+        assertThat(replica.coldCompleteFrom(compacted)).isEqualTo(completeFrom);
+        assertThat(effects.contains("lost their earlier values")).isEqualTo(completeFrom < 60);
+    }
+
     @ParameterizedTest
     @CsvSource({
         "0-0-50 3:0 5:30,        true",
