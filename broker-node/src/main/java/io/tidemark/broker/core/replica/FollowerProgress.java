@@ -98,7 +98,9 @@ final class FollowerProgress {
 
     /** True if a later incarnation fetches on an open connection. After that one closes, a new session names all positions. */
     boolean fetchesAsLaterThan(long epoch) {
-        return brokerEpoch > epoch && session != null && session.connected();
+        return brokerEpoch > epoch
+                && ((session != null && session.connected())
+                        || elsewhere.stream().anyMatch(said -> said.session.connected()));
     }
 
     long lastFetchMs() {

@@ -21,7 +21,7 @@ public final class SessionClock {
         connected = true;
     }
 
-    /** The connection of the last fetch is closed. Only the words for a follower that leaves depend on it (B24). */
+    /** The connection of the last fetch is closed (R4.11, B24). */
     public void disconnected() {
         connected = false;
     }

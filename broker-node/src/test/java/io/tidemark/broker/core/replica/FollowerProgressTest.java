@@ -110,6 +110,20 @@ class FollowerProgressTest {
         assertThat(follower.brokerEpoch()).isEqualTo(13);
     }
 
+    /** A leader that was paused reads the follower's connections in any order. */
+    @Test
+    void r4_11_anyOpenSessionKeepsAnEarlierIncarnationOut() {
+        SessionClock abandoned = new SessionClock();
+        says(clock, 100, 100);
+        says(abandoned, 200, 100);
+        abandoned.disconnected();
+        assertThat(follower.fetchesAsLaterThan(11)).isTrue();
+        assertThat(follower.fetchesAsLaterThan(12)).isFalse();
+
+        clock.disconnected();
+        assertThat(follower.fetchesAsLaterThan(11)).isFalse();
+    }
+
     @Test
     void r4_13_caughtUpAtTheLogEndOrWithinTheLagLimit() {
         fetch(0, 100, 100);
