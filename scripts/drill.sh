@@ -17,7 +17,7 @@
 #   --data DIR       where the cluster's directory is created, and removed afterwards (a temporary directory)
 #   --keep           keeps the cluster's directory, with the nodes' logs
 #   --runs N         runs each drill N times, to see whether all runs end alike; the reports of run K go to DIR/run-K
-#   --minutes N      runs the drill everything for N minutes (5)
+#   --minutes N      runs the drill everything for N minutes, from 5 to 1440 (5)
 #   --seed N         chooses the faults of the drill everything (1)
 #   --cluster-id ID [--inventory FILE] [--cluster-data DIR] [--force]
 #                    uses a running cluster instead of starting one, on this machine or over ssh. The inventory is found

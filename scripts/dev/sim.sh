@@ -95,7 +95,7 @@ if [[ -n $build ]]; then
   mvn -B -q -Dstyle.color=never -pl broker-node -am -DskipTests test-compile dependency:build-classpath \
     -Dmdep.outputFile=target/test.classpath >&2 || die "the build failed"
 fi
-[[ -s broker-node/target/test.classpath ]] || die "nothing was built yet"
+[[ -s broker-node/target/test.classpath ]] || die "the tests are not compiled yet: leave out --no-build"
 classes=broker-node/target/test-classes:broker-node/target/classes:$(<broker-node/target/test.classpath)
 commit=$(git describe --always --dirty --abbrev=12 2>/dev/null || echo unknown)
 

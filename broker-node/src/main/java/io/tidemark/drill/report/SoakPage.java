@@ -40,7 +40,7 @@ public final class SoakPage {
                     escape(SoakText.meaning(curve)));
         }
         page.append("</table>\n<p class=\"small\">The growth leaves out the warm-up, and the peaks and dips of"
-                + " single faults. A curve fails if it keeps rising, and grows by more than its slack.</p>\n");
+                + " single faults. A curve fails if it rises evenly by more than its slack.</p>\n");
         page.append("<h2>The drill's file</h2>\n<pre>")
                 .append(escape(outcome.run().source()))
                 .append("</pre>\n");

@@ -43,7 +43,7 @@ public final class SoakText {
         text.append("\n  ").append(work(outcome)).append("\n\n");
         return text.append(String.format(
                         Locale.ROOT,
-                        "%-4s %-28s %8d acked %4d lost %4d dup  %d faults in %d min of seed %d, %d curves grow%n",
+                        "%-4s %-28s %8d acked %4d lost %4d dup  %d faults in %d min of seed %d, %d curves leak%n",
                         outcome.held() ? "HELD" : "NOT",
                         outcome.drill().name(),
                         outcome.work().get("acked"),
@@ -83,7 +83,8 @@ public final class SoakText {
     }
 
     static String meaning(Curve curve) {
-        return curve.gauge().meaning() + (curve.trend() == Trend.UNKNOWN ? ": too few samples" : "");
+        String remark = curve.isDoubtful() ? ": it grew, but not evenly; a longer run decides" : "";
+        return curve.gauge().meaning() + (curve.trend() == Trend.UNKNOWN ? ": too few samples" : remark);
     }
 
     static String work(SoakOutcome outcome) {

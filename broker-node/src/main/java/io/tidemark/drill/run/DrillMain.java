@@ -103,7 +103,7 @@ public final class DrillMain implements Callable<Integer> {
         }
     }
 
-    /** Returns 0 if the promise held, 1 if it did not, 2 for a mistake in a file, 3 if the drill could not be run. */
+    /** Returns 0 if the promise held, 1 if it did not, 2 for a mistake in a file or a flag, 3 if the drill could not be run. */
     @Override
     public Integer call() throws IOException {
         try {
@@ -116,12 +116,16 @@ public final class DrillMain implements Callable<Integer> {
             }
             return run(files.get(0));
         } catch (PlanException e) {
-            System.err.println("drill: " + e.getMessage());
-            return BAD_FILE;
+            return wrongUsage(e.getMessage());
         } catch (DrillException | KafkaException e) {
             System.err.println("drill: not run: " + e.getMessage());
             return NOT_RUN;
         }
+    }
+
+    private static int wrongUsage(String problem) {
+        System.err.println("drill: " + problem);
+        return BAD_FILE;
     }
 
     private static String read(Path file) {
@@ -151,7 +155,7 @@ public final class DrillMain implements Callable<Integer> {
                         cluster.layout(),
                         "drill-" + Long.toString(Instant.now().getEpochSecond(), Character.MAX_RADIX) + "-");
         if (drill.soak().isEmpty() && (minutes != null || seed != null)) {
-            throw new PlanException(file.toString(), 1, "--minutes and --seed are for a soak, such as everything");
+            return wrongUsage("--minutes and --seed are for a soak, such as everything");
         }
         String target = kafka ? equal ? "-kafka-equal" : "-kafka" : "";
         String name = drill.name() + target;
@@ -208,7 +212,7 @@ public final class DrillMain implements Callable<Integer> {
             throws IOException {
         long lengthMs = minutes == null ? drill.lengthMs() : TimeUnit.MINUTES.toMillis(minutes);
         if (!SoakPlan.allows(lengthMs)) {
-            throw new PlanException(file.toString(), 1, "--minutes needs a number from 5 to 1440");
+            return wrongUsage("--minutes needs a number from 5 to 1440");
         }
         if (clusterId != null || kafka) {
             throw new DrillException("a soak starts its own Tidemark: leave out --cluster-id and --target");

@@ -50,6 +50,11 @@ public record Curve(Gauge gauge, List<Point> points, long lengthMs) {
         return growth > (keepsRising ? 1 : 4) * gauge.slack() ? Trend.LEAKS : Trend.STEADY;
     }
 
+    /** True if the curve has grown by more than its slack, but in a shape that does not prove a leak. */
+    public boolean isDoubtful() {
+        return trend() == Trend.STEADY && growth().orElseThrow() > gauge.slack();
+    }
+
     /** Is empty if a part has no point. */
     public OptionalDouble growth() {
         return IntStream.rangeClosed(1, 3).anyMatch(number -> part(number).isEmpty())

@@ -1,9 +1,12 @@
 package io.tidemark.drill.run;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.drill.DrillException;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -78,6 +81,21 @@ class DrillMainTest {
                         "--list",
                         directory.resolve("none.yaml").toString()))
                 .isEqualTo(NOT_RUN);
+    }
+
+    @Test
+    void wrongFlagIsNotBlamedOnTheFile() throws Exception {
+        Path file = Files.writeString(directory.resolve("small.yaml"), DRILL);
+        ByteArrayOutputStream errors = new ByteArrayOutputStream();
+        PrintStream before = System.err;
+        System.setErr(new PrintStream(errors, true, UTF_8));
+        try {
+            assertThat(DrillMain.status(new CommandLine(new DrillMain()), "--minutes", "5", file.toString()))
+                    .isEqualTo(2);
+        } finally {
+            System.setErr(before);
+        }
+        assertThat(errors.toString(UTF_8)).contains("drill: --minutes and --seed are for a soak");
     }
 
     /** The run fails because there is no script that creates a cluster. */

@@ -31,6 +31,15 @@ class CurveTest {
         return curve(Gauge.BROKER_HEAP, 120, slacks).trend();
     }
 
+    @Test
+    void growthThatEndsIsDoubtfulOnlyAboveTheSlack() {
+        assertThat(curve(Gauge.BROKER_HEAP, 120, minute -> minute > 60 ? 2 : 0).isDoubtful())
+                .isTrue();
+        assertThat(curve(Gauge.BROKER_HEAP, 120, minute -> minute > 60 ? 1 : 0).isDoubtful())
+                .isFalse();
+        assertThat(curve(Gauge.BROKER_HEAP, 120, minute -> minute).isDoubtful()).isFalse();
+    }
+
     @ParameterizedTest
     @EnumSource
     void aLongerSoakFindsASlowerLeak(Gauge gauge) {
