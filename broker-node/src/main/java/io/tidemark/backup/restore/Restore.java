@@ -58,6 +58,7 @@ public record Restore(
         describe();
         meter.begin("restoring", 0);
         new Upload(archive, cluster, this::describe, meter).run(hidden(), false);
+        topics.forEach(RestoredTopic::filled);
         meter.begin("saving the offsets of groups", 0);
         for (RestoredTopic topic : hidden()) {
             List<SavedOffset> offsets = topic.offsets.stream()
@@ -114,10 +115,7 @@ public record Restore(
                     .forEach(target -> described.put(target.name(), target));
             for (RestoredTopic topic : topics) {
                 Target target = described.get(topic.copy.name());
-                if (target != null) {
-                    topic.learn(target);
-                }
-                if (target == null || topic.target == null) {
+                if (target == null || !topic.learn(target)) {
                     throw Errors.UNKNOWN_TOPIC_ID.exception("the unfinished copy of the topic " + topic.copy.name()
                             + " is gone; it may have been purged");
                 }

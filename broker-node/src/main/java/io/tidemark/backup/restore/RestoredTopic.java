@@ -27,6 +27,8 @@ public final class RestoredTopic {
     /** The topic has a record that is at least this old, if it has any. */
     long oldestMs;
 
+    private boolean filled;
+
     public RestoredTopic(Source source, NewCopy copy, List<GroupOffset> offsets) {
         this.source = source;
         this.copy = copy;
@@ -39,12 +41,27 @@ public final class RestoredTopic {
         return Uuid.fromString(target.id());
     }
 
-    /** Ignores a description that lags behind an earlier one, or that shows the topic while it is being created. */
-    void learn(Target described) {
-        if (described.leaders().size() == copy.partitions()
-                && (target == null || described.epochSum() >= target.epochSum())) {
+    /**
+     * Ignores a description that lags behind an earlier one, or that shows the topic while it is being created. Returns
+     * false if the description has not shown the restore's copy.
+     */
+    boolean learn(Target described) {
+        boolean same = target != null && target.id().equals(described.id());
+        if (filled && !same) {
+            return false;
+        }
+        if (described.leaders().size() == copy.partitions() && (!same || described.epochSum() >= target.epochSum())) {
             target = described;
         }
+        return target != null;
+    }
+
+    /**
+     * Binds the restore to the present copy. A broker with late metadata may still describe a purged copy of this restore,
+     * and the copy that gets the offsets and confirms its logs must be the one that gets the name.
+     */
+    void filled() {
+        filled = true;
     }
 
     /** False if the partition's leader may have changed since it confirmed the log. A new one may have fewer records. */
