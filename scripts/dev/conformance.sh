@@ -91,7 +91,7 @@ run_lane() {
   [[ $3 -eq 1 ]] || log=$log-$2
   if [[ $target == tidemark ]]; then
     # The brokers of these classes load a class of the tests: a principal builder, an exporter, an assignor or a policy.
-    [[ ! $class =~ \.(GroupAuthorizerIntegration|ClientTelemetry|ShareConsumerRackAware|.*WithPolic.*)Test$ ]] || plug_ins=:$TESTS
+    [[ ! $class =~ \.(GroupAuthorizerIntegration|ConsumerIntegration|ClientTelemetry|ShareConsumerRackAware|.*WithPolic.*)Test$ ]] || plug_ins=:$TESTS
     "$JAVA" "${JVM_OPTIONS[@]}" "-Djava.io.tmpdir=$work/tmp" -cp "$work/nodes:$CLASS_PATH$plug_ins" \
       io.tidemark.conformance.NodesMain "$socket" >"$log-nodes.log" 2>&1 &
     nodes=$!
