@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.backup.format.Backups;
 import io.tidemark.model.metadata.BackupOrder.Target;
 import io.tidemark.store.Store;
+import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +20,8 @@ class RestoredTopicTest {
 
     @BeforeEach
     void load() throws Exception {
-        try (Store store = Store.open(ReleasedBackupTest.backup().toString())) {
+        Path folder = Path.of(getClass().getResource("backup-0.4").toURI());
+        try (Store store = Store.open(folder.toString())) {
             Backups backups = new Backups(store);
             Source source = Source.of(backups.load(backups.catalogs().lastKey()), "orders"::equals)
                     .get(0);
