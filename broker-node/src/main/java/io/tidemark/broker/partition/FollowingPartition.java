@@ -21,6 +21,8 @@ public final class FollowingPartition {
     /** Records of the fetch answer in progress, null if there is none. */
     private ByteBuffer records;
 
+    private boolean removed;
+
     FollowingPartition(OpenPartition partition, LogWriter writer) {
         this.partition = partition;
         this.writer = writer;
@@ -138,6 +140,21 @@ public final class FollowingPartition {
      */
     public void offer(LogBase base, int leaderEpoch, long logStart) {
         heard(new ReplicaEvent.BaseOffered(leaderEpoch, base.offset(), logStart, base.epochs(), base.toBytes()));
+    }
+
+    void start(int leader, int leaderEpoch) {
+        if (!removed) {
+            partition.loop().fetchers().start(this, leader, leaderEpoch);
+        }
+    }
+
+    /**
+     * Ends the fetches for good, without waiting for the partition's work, which a disk may hold up. The fetcher knows
+     * partitions by their id, and a successor can take that id at once.
+     */
+    void remove() {
+        removed = true;
+        partition.loop().fetchers().stop(this);
     }
 
     /** Called when the fetcher has dropped this partition. */

@@ -428,6 +428,7 @@ public final class PartitionHost {
      */
     public void remove(Removal removal, Runnable left) {
         stopMoving();
+        following.remove();
         whenGone = end.remove(removal).thenApply(removed -> {
             left.run();
             return removed;

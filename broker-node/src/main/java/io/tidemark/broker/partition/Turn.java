@@ -207,7 +207,7 @@ public final class Turn implements WorkOrder.Owner {
         } else if (effect instanceof Effect.StageRest rest) {
             stage(rest);
         } else if (effect instanceof Effect.StartFetching start) {
-            loop.fetchers().start(following, start.leader(), start.leaderEpoch());
+            following.start(start.leader(), start.leaderEpoch());
         } else if (effect instanceof Effect.StopFetching) {
             loop.fetchers().stop(following);
         } else if (effect instanceof Effect.AskLeaderOffsets ask) {

@@ -51,6 +51,7 @@ class EverythingSeedsTest {
             1656  | a follower starts over in the turn that removes it
             10198 | a follower starts over between a compacted record and its marker (H10)
             10125 | compaction merges an object whose footer names a lost marker (H21)
+            7650  | a replica returns to a broker on which its removal waits for a hanging disk
             4929  | a late broker describes a purged copy to a restore (W9)
             4599  | an unclean election loses the end of a compacted log whose start is uploaded (H22)
             """)
