@@ -47,6 +47,7 @@ import org.apache.kafka.common.errors.ElectionNotNeededException;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.errors.GroupNotEmptyException;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
+import org.apache.kafka.common.errors.NoReassignmentInProgressException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.TopicExistsException;
@@ -347,6 +348,20 @@ final class Admins implements AutoCloseable {
                 () -> get(admin.alterPartitionReassignments(
                                 Map.of(partition, Optional.of(new NewPartitionReassignment(replicas))))
                         .all()));
+    }
+
+    /** Cancels the reassignment of a partition, unless it has ended. */
+    void cancelMove(TopicPartition partition) {
+        try {
+            insist(
+                    "cancel the move of " + partition,
+                    () -> get(admin.alterPartitionReassignments(Map.of(partition, Optional.empty()))
+                            .all()));
+        } catch (DrillException e) {
+            if (!(failure(e) instanceof NoReassignmentInProgressException)) {
+                throw e;
+            }
+        }
     }
 
     /** Sends any other request, once. */

@@ -32,6 +32,10 @@ final class Guests {
     private final Consumer<String> tell;
     private final SplittableRandom random;
     private final Path inventory;
+
+    /** The partitions that were reassigned to the present guest. */
+    private final List<TopicPartition> given = new ArrayList<>();
+
     private int id;
 
     /** @param oneCopy must be held to destroy a copy of records */
@@ -68,11 +72,13 @@ final class Guests {
             throw new UncheckedIOException(e);
         }
         SoakSite.insist("the start of broker " + id, tell, () -> cluster.query("start", Integer.toString(id), "--new"));
+        given.clear();
         for (SoakTopic topic : topics) {
             List<Integer> replicas = new ArrayList<>(cluster.brokers());
             replicas.remove(random.nextInt(replicas.size()));
             replicas.add(random.nextInt(2), id);
             TopicPartition partition = new TopicPartition(topic.name(), random.nextInt(topic.partitions()));
+            given.add(partition);
             SoakSite.insist("the move of " + partition, tell, () -> admins.reassign(partition, replicas.subList(0, 3)));
         }
     }
@@ -89,6 +95,11 @@ final class Guests {
             cluster.signal(Set.of(id), "KILL");
         }
         try {
+            if (killed) {
+                // A move to a dead broker never ends, and a retirement waits for the moves of clients.
+                given.forEach(partition -> SoakSite.insist(
+                        "the cancellation of the move of " + partition, tell, () -> admins.cancelMove(partition)));
+            }
             SoakSite.insist(
                     "the retirement of broker " + id,
                     tell,
