@@ -12,6 +12,7 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
@@ -42,6 +43,7 @@ public final class ApiDispatcher implements CallHandler {
     private final String clusterId;
     private final int brokerId;
     private final Predicate<String> formerClusters;
+    private final BooleanSupplier hasMetadata;
     /** The current responses, which are replaced when the metadata level changes. */
     private volatile Offered offered;
 
@@ -54,6 +56,7 @@ public final class ApiDispatcher implements CallHandler {
         this.clusterId = builder.clusterId;
         this.brokerId = builder.brokerId;
         this.formerClusters = builder.formerClusters;
+        this.hasMetadata = builder.hasMetadata;
         this.handlers = new EnumMap<>(builder.handlers);
         this.authorized = builder.authorization.isPresent() || builder.audit.enabled();
         if (authorized) {
@@ -74,6 +77,7 @@ public final class ApiDispatcher implements CallHandler {
         private Optional<Authorization> authorization = Optional.empty();
         private AuditLog audit = AuditLog.OFF;
         private Predicate<String> formerClusters = id -> false;
+        private BooleanSupplier hasMetadata = () -> true;
 
         /** @param image returns the image that this broker has applied, for the levels of features */
         public Builder(Supplier<ClusterImage> image, String clusterId, int brokerId) {
@@ -117,6 +121,15 @@ public final class ApiDispatcher implements CallHandler {
             return this;
         }
 
+        /**
+         * Until this is true, each request but ApiVersions closes its connection, after which clients retry. An answer
+         * without metadata would deny that a topic or a feature exists, and some clients give up after that.
+         */
+        public Builder hasMetadata(BooleanSupplier value) {
+            hasMetadata = value;
+            return this;
+        }
+
         public ClusterFeatures features() {
             return features;
         }
@@ -136,6 +149,9 @@ public final class ApiDispatcher implements CallHandler {
         ApiHandler handler = handlers.get(call.header().apiKey());
         if (handler == null) {
             call.closeConnection(call.header().apiKey() + " is not offered");
+        } else if (!hasMetadata.getAsBoolean() && call.header().apiKey() != ApiKeys.API_VERSIONS) {
+            call.closeConnection(
+                    "the broker is starting and has no metadata from the controllers yet; the client will retry");
         } else {
             if (!authorized) {
                 call.grant(Rights.ALL);

@@ -125,7 +125,8 @@ public final class BrokerCluster implements AutoCloseable {
         }
     }
 
-    private Broker create(int id) {
+    /** Returns a broker that listens on its port, but has not registered. */
+    Broker create(int id) {
         String listener = "PLAINTEXT://127.0.0.1:" + ports.computeIfAbsent(id, broker -> FreePorts.next());
         Map<String, String> properties = new HashMap<>(Map.of(
                 "process.roles",
