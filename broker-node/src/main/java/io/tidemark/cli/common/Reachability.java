@@ -1,6 +1,7 @@
 package io.tidemark.cli.common;
 
 import io.tidemark.config.HostPort;
+import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.tls.PortLanguage;
 import java.io.DataInputStream;
 import java.io.EOFException;
@@ -20,6 +21,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.ApiVersionsRequest;
+import org.apache.kafka.common.requests.ApiVersionsResponse;
 import org.apache.kafka.common.requests.MetadataRequest;
 import org.apache.kafka.common.requests.MetadataResponse;
 import org.apache.kafka.common.requests.RequestHeader;
@@ -34,6 +36,8 @@ final class Reachability {
     private static final int MOST_BYTES = 1 << 20;
     /** Every broker since Kafka 1.0 has this version. */
     private static final short METADATA_VERSION = 4;
+    /** The first version of ApiVersions that lists features. An older broker answers it too, with an error. */
+    private static final short FEATURES_VERSION = 3;
 
     private Reachability() {}
 
@@ -92,14 +96,23 @@ final class Reachability {
                     address + " speaks TLS; give --command-config a file with security.protocol=SSL or SASL_SSL");
         }
         try (Socket socket = connect(address)) {
-            ask(socket, new ApiVersionsRequest.Builder().build((short) 0));
+            ApiVersionsResponse versions =
+                    (ApiVersionsResponse) ask(socket, new ApiVersionsRequest.Builder().build(FEATURES_VERSION));
             if (protocol.endsWith("SSL")) {
                 return Optional.of(address + " does not speak TLS, but security.protocol is " + protocol);
             }
-            return protocol.equals("PLAINTEXT") ? ofMetadata(socket, address) : Optional.empty();
+            return protocol.equals("PLAINTEXT") && !isStarting(versions)
+                    ? ofMetadata(socket, address)
+                    : Optional.empty();
         } catch (IOException | RuntimeException noPlainBroker) {
             return Optional.empty();
         }
+    }
+
+    /** A broker without metadata knows no metadata level, and ends connections as if it wanted a login. */
+    private static boolean isStarting(ApiVersionsResponse versions) {
+        return versions.data().supportedFeatures().find(MetadataLevel.FEATURE) != null
+                && versions.data().finalizedFeatures().find(MetadataLevel.FEATURE) == null;
     }
 
     private static Optional<String> ofMetadata(Socket socket, HostPort address) throws IOException {

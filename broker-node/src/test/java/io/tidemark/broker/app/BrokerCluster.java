@@ -126,7 +126,7 @@ public final class BrokerCluster implements AutoCloseable {
     }
 
     /** Returns a broker that listens on its port, but has not registered. */
-    Broker create(int id) {
+    public Broker create(int id) {
         String listener = "PLAINTEXT://127.0.0.1:" + ports.computeIfAbsent(id, broker -> FreePorts.next());
         Map<String, String> properties = new HashMap<>(Map.of(
                 "process.roles",
