@@ -8,6 +8,7 @@ import io.tidemark.node.Uuids;
 import io.tidemark.quorum.FreePorts;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -75,12 +76,16 @@ class BrokerMainTest {
         }
     }
 
-    /** The disk is completely full, and all of its data belongs to a topic that was deleted in the meantime. */
+    /**
+     * The disk is completely full, and all of its data belongs to a topic that was deleted in the meantime. The
+     * controller purges that topic if over 90 % of the disk is used, so the 32 MB that a start frees must be less than
+     * a tenth of the disk.
+     */
     @Test
     void brokerStartsOnAFullDiskAndDeletesOldTopics() throws Exception {
         TestSoftware.require(TestSoftware.SMALL_DISKS);
         Path disk = Files.createDirectories(folder.resolve("disk"));
-        assertThat(run("mount", "-t", "tmpfs", "-o", "size=200m", "tidemark-test", disk.toString()))
+        assertThat(run("mount", "-t", "tmpfs", "-o", "size=400m", "tidemark-test", disk.toString()))
                 .isZero();
         mounted = disk;
         Path data = disk.resolve("data");
@@ -95,8 +100,14 @@ class BrokerMainTest {
             write(cluster.bootstrap());
             Awaitility.await().atMost(PATIENCE).until(() -> Files.exists(data.resolve("disk.reserve")));
             refusesRecordsUntilThereIsRoom(cluster.bootstrap(), disk);
-            fill(disk, 0);
+            Path checkpoint = data.resolve("replication-offset-checkpoint");
+            Awaitility.await("a checkpoint with the log, without which a start would set it aside")
+                    .atMost(PATIENCE)
+                    .until(() -> Files.exists(checkpoint)
+                            && Files.readString(checkpoint).contains("given-up"));
             first.destroyForcibly().waitFor();
+            fill(disk, 0);
+            assertThat(logs(data)).containsExactly("given-up-0");
             admin.deleteTopics(List.of("given-up")).all().get();
 
             start(voters(cluster), data, "-Djava.io.tmpdir=" + folder);
@@ -110,10 +121,11 @@ class BrokerMainTest {
         }
     }
 
+    /** The folders of first partitions, under any name: a deleted topic's folder is renamed until it is purged. */
     private static List<String> logs(Path data) throws IOException {
         try (Stream<Path> files = Files.list(data)) {
             return files.map(file -> file.getFileName().toString())
-                    .filter(name -> name.startsWith("given-up"))
+                    .filter(name -> name.contains("-0"))
                     .toList();
         }
     }
@@ -129,7 +141,7 @@ class BrokerMainTest {
         }
     }
 
-    /** G2.7: the reserve is 2 % of the disk, 4 MB. */
+    /** G2.7: the reserve is 2 % of the disk, 8 MB. */
     private static void refusesRecordsUntilThereIsRoom(String bootstrap, Path disk) throws IOException {
         Map<String, Object> once = Map.of("bootstrap.servers", bootstrap, "enable.idempotence", false, "retries", 0);
         try (KafkaProducer<byte[], byte[]> producer =
@@ -152,12 +164,13 @@ class BrokerMainTest {
     /** Writes a file until only {@code left} bytes of the disk are free. */
     private static void fill(Path disk, long left) throws IOException {
         byte[] piece = new byte[4096];
+        FileStore store = Files.getFileStore(disk);
         try (OutputStream filler = Files.newOutputStream(disk.resolve("filler"))) {
-            while (left == 0 || Files.getFileStore(disk).getUsableSpace() > left) {
+            while (left == 0 || store.getUsableSpace() > left) {
                 filler.write(piece);
             }
         } catch (IOException e) {
-            assertThat(Files.getFileStore(disk).getUsableSpace()).isZero();
+            assertThat(store.getUsableSpace()).isZero();
         }
     }
 
