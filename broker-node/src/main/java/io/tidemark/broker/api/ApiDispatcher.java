@@ -12,7 +12,6 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
@@ -43,7 +42,6 @@ public final class ApiDispatcher implements CallHandler {
     private final String clusterId;
     private final int brokerId;
     private final Predicate<String> formerClusters;
-    private final BooleanSupplier hasMetadata;
     /** The current responses, which are replaced when the metadata level changes. */
     private volatile Offered offered;
 
@@ -56,7 +54,6 @@ public final class ApiDispatcher implements CallHandler {
         this.clusterId = builder.clusterId;
         this.brokerId = builder.brokerId;
         this.formerClusters = builder.formerClusters;
-        this.hasMetadata = builder.hasMetadata;
         this.handlers = new EnumMap<>(builder.handlers);
         this.authorized = builder.authorization.isPresent() || builder.audit.enabled();
         if (authorized) {
@@ -77,9 +74,8 @@ public final class ApiDispatcher implements CallHandler {
         private Optional<Authorization> authorization = Optional.empty();
         private AuditLog audit = AuditLog.OFF;
         private Predicate<String> formerClusters = id -> false;
-        private BooleanSupplier hasMetadata = () -> true;
 
-        /** @param image returns the image that this broker has applied, for the levels of features */
+        /** @param image returns the image that this broker has applied */
         public Builder(Supplier<ClusterImage> image, String clusterId, int brokerId) {
             this.image = image;
             this.clusterId = clusterId;
@@ -121,15 +117,6 @@ public final class ApiDispatcher implements CallHandler {
             return this;
         }
 
-        /**
-         * Until this is true, each request but ApiVersions closes its connection, after which clients retry. An answer
-         * without metadata would deny that a topic or a feature exists, and some clients give up after that.
-         */
-        public Builder hasMetadata(BooleanSupplier value) {
-            hasMetadata = value;
-            return this;
-        }
-
         public ClusterFeatures features() {
             return features;
         }
@@ -149,7 +136,8 @@ public final class ApiDispatcher implements CallHandler {
         ApiHandler handler = handlers.get(call.header().apiKey());
         if (handler == null) {
             call.closeConnection(call.header().apiKey() + " is not offered");
-        } else if (!hasMetadata.getAsBoolean() && call.header().apiKey() != ApiKeys.API_VERSIONS) {
+        } else if (image.get().isEmpty() && call.header().apiKey() != ApiKeys.API_VERSIONS) {
+            // An answer would deny that a topic or a feature exists, and some clients give up after that.
             call.closeConnection(
                     "the broker is starting and has no metadata from the controllers yet; the client will retry");
         } else {

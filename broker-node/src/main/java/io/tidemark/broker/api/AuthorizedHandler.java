@@ -32,7 +32,7 @@ record AuthorizedHandler(
     public void handle(Call call) {
         CallContext context = new CallContext(call);
         boolean peerBroker = call.peerBroker() >= 0;
-        if (!peerBroker && authorization.isPresent() && !authorization.get().decidesFor(context)) {
+        if (!peerBroker && authorization.isPresent() && !authorization.get().hasStarted()) {
             // U3.1. Clients retry after a closed connection, but give up after an authorization error.
             call.closeConnection("the broker is starting and has not loaded the ACLs yet; the client will retry");
             return;

@@ -177,7 +177,6 @@ public final class Broker {
 
         loops.join(network);
         ApiDispatcher.Builder apis = new ApiDispatcher.Builder(broker.image(), node.clusterId(), broker.id())
-                .hasMetadata(() -> broker.image().get().level() > 0)
                 .features(new ClusterFeatures(
                         config.transactions().version(),
                         coordinators.shares().context().settings().version()));

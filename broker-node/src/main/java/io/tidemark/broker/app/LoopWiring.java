@@ -157,7 +157,7 @@ final class LoopWiring implements Part {
         Map<PartitionId, Long> highWatermarks = hosts.highWatermarks(use.directory());
         ClusterImage image = publisher.image();
         // First, so that a name in the checkpoint never vouches for the id of an earlier topic.
-        if (image.index() >= 0) {
+        if (!image.isEmpty()) {
             use.gate.run(() -> use.assigned().store(image.partitionsOf(broker.id())));
         }
         use.directory().files().checkpointHighWatermarks(highWatermarks);

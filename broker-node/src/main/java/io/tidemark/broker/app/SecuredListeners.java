@@ -120,7 +120,7 @@ final class SecuredListeners implements MetricSource {
                 interBroker && tls != null
                         ? ofANode(tls.certificates()).and(withRole(tls.certificates(), keys))
                         : chain -> false,
-                () -> image.get().index() >= 0,
+                () -> !image.get().isEmpty(),
                 deadlines,
                 audit);
     }

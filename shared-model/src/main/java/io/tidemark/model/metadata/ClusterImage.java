@@ -195,6 +195,11 @@ public final class ClusterImage {
         return index;
     }
 
+    /** True before the first entry. A broker has such an image until the controllers have sent it the metadata. */
+    public boolean isEmpty() {
+        return index < 0;
+    }
+
     /** Index of the last entry that took effect; -1 before the first. */
     public long tip() {
         return tip;

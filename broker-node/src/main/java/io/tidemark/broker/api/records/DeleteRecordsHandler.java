@@ -65,7 +65,7 @@ public final class DeleteRecordsHandler implements ApiHandler {
                         .setLowWatermark(NOTHING_KNOWN);
                 rows.partitions().add(row);
                 if (topic == null) {
-                    row.setErrorCode(TopicLookup.unknown(now, allowed).code());
+                    row.setErrorCode(TopicLookup.unknown(allowed).code());
                 } else if (Topic.isInternal(topic.name())) {
                     row.setErrorCode(Errors.INVALID_TOPIC_EXCEPTION.code());
                 } else if (Protection.covers(now, topic.name())) {

@@ -56,7 +56,7 @@ final class DescribeProducersHandler implements ApiHandler {
                 PartitionResponse row = new PartitionResponse().setPartitionIndex(partition);
                 rows.partitions().add(row);
                 if (topic == null) {
-                    row.setErrorCode(TopicLookup.unknown(now, allowed).code());
+                    row.setErrorCode(TopicLookup.unknown(allowed).code());
                 } else {
                     partitionRows.ask(topic, partition, error -> row.setErrorCode(error.code()), host -> {
                         List<ProducerState> producers = producers(host);

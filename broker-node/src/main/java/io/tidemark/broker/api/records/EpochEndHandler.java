@@ -55,7 +55,7 @@ public final class EpochEndHandler implements ApiHandler {
                                 .setEndOffset(-1);
                 rows.partitions().add(row);
                 if (topic == null) {
-                    row.setErrorCode(TopicLookup.unknown(current, allowed).code());
+                    row.setErrorCode(TopicLookup.unknown(allowed).code());
                 } else {
                     partitionRows.ask(
                             topic,

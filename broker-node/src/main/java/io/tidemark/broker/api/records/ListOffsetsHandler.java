@@ -57,7 +57,7 @@ public final class ListOffsetsHandler implements ApiHandler {
                 Row row = new Row(request, asked, !broker, gather);
                 rows.partitions().add(row.response);
                 if (topic == null) {
-                    row.error(TopicLookup.unknown(current, allowed));
+                    row.error(TopicLookup.unknown(allowed));
                 } else {
                     partitionRows.ask(topic, asked.partitionIndex(), row::error, row::ask);
                 }

@@ -93,7 +93,7 @@ final class SessionReader implements Watcher {
         FetchSession.Name name = partition.name;
         TopicState topic = byId ? access.find(current, name.topicId()) : current.topic(name.topic());
         if (topic == null) {
-            return byId ? Errors.UNKNOWN_TOPIC_ID : TopicLookup.unknown(current, access.allowsMissing(name.topic()));
+            return byId ? Errors.UNKNOWN_TOPIC_ID : TopicLookup.unknown(access.allowsMissing(name.topic()));
         }
         if (!access.allows(topic)) {
             return Errors.TOPIC_AUTHORIZATION_FAILED;

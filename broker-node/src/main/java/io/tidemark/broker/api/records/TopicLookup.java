@@ -26,18 +26,9 @@ record TopicLookup(ClusterImage image) {
         return id != null && !id.equals(NO_ID) ? Errors.UNKNOWN_TOPIC_ID : Errors.UNKNOWN_TOPIC_OR_PARTITION;
     }
 
-    /**
-     * Returns the error for an unknown topic in a request that uses names. A broker that has just started and has no
-     * metadata yet does not know whether the topic exists, so it responds that it is not the leader. Some clients do
-     * not retry the other error.
-     */
-    static Errors unknown(ClusterImage image) {
-        return image.index() < 0 ? Errors.NOT_LEADER_OR_FOLLOWER : Errors.UNKNOWN_TOPIC_OR_PARTITION;
-    }
-
     /** Returns the error for a topic that is unknown, or that was not looked up because it is not allowed (U3.4). */
-    static Errors unknown(ClusterImage image, boolean allowed) {
-        return allowed ? unknown(image) : Errors.TOPIC_AUTHORIZATION_FAILED;
+    static Errors unknown(boolean allowed) {
+        return allowed ? Errors.UNKNOWN_TOPIC_OR_PARTITION : Errors.TOPIC_AUTHORIZATION_FAILED;
     }
 
     /** Returns the error for a partition of the topic that this broker does not host (R4.1). */

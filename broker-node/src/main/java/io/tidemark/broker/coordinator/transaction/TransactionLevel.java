@@ -96,9 +96,6 @@ public final class TransactionLevel {
     }
 
     private synchronized CompletableFuture<Survey> survey() {
-        if (image.get().level() == 0) {
-            return CompletableFuture.completedFuture(new Survey(Map.of(), notYet("this broker has no metadata")));
-        }
         if (isDue(survey, surveys)) {
             survey = members.voterLevels()
                     .handle((voters, failure) -> new Survey(

@@ -23,9 +23,6 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.AuthorizerNotReadyException;
 import org.apache.kafka.common.internals.Plugin;
 import org.apache.kafka.common.metrics.Metrics;
-import org.apache.kafka.common.resource.PatternType;
-import org.apache.kafka.common.resource.Resource;
-import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.metadata.authorizer.ClusterMetadataAuthorizer;
 import org.apache.kafka.metadata.authorizer.StandardAuthorizer;
@@ -44,14 +41,6 @@ public final class Authorization implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Authorization.class);
 
     private static final int MAX_WAITING_SEARCHES = 10_000;
-
-    /** Any action will do: before its initial load, Kafka's authorizer answers for super users only. */
-    private static final Action PROBE = new Action(
-            AclOperation.DESCRIBE,
-            new ResourcePattern(ResourceType.CLUSTER, Resource.CLUSTER_NAME, PatternType.LITERAL),
-            1,
-            false,
-            false);
 
     private final Authorizer authorizer;
     private final SecurityConfig security;
@@ -116,9 +105,9 @@ public final class Authorization implements AutoCloseable {
         }
     }
 
-    /** False while the authorizer cannot decide about the client of this request. */
-    public boolean decidesFor(AuthorizableRequestContext request) {
-        return (started.isDone() && !started.isCompletedExceptionally()) || (versioned && allows(request, PROBE));
+    /** True once the authorizer can decide for every client. A plug-in may need longer than the first metadata. */
+    public boolean hasStarted() {
+        return started.isDone() && !started.isCompletedExceptionally();
     }
 
     /**

@@ -489,14 +489,11 @@ class HandDrivenLoopTest extends HandDrivenBroker {
     }
 
     @Test
-    void brokerWithoutMetadataDoesNotReportTopicsAsUnknown() {
+    void requestsByNameReportAnUnknownTopic() {
         ClusterImage told = ClusterImage.EMPTY.apply(
                 0,
                 new MetadataEntry(
                         -1, 1, new MetadataEntry.Cause("test", -1, -1, "", ""), List.of(), new QuorumReply.Done()));
-        assertThat(errorsOfAnUnknownTopic(ClusterImage.EMPTY))
-                .hasSize(4)
-                .allMatch(error -> error == Errors.NOT_LEADER_OR_FOLLOWER.code());
         assertThat(errorsOfAnUnknownTopic(told))
                 .hasSize(4)
                 .allMatch(error -> error == Errors.UNKNOWN_TOPIC_OR_PARTITION.code());

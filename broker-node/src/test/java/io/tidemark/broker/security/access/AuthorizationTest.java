@@ -73,15 +73,10 @@ class AuthorizationTest {
 
     @Test
     void connectionIsClosedUntilTheAclsAreLoaded() {
+        quorum.apply();
         start(new StandardAuthorizer(), Map.of());
         assertThat(metadata().answer).isCompletedExceptionally();
         authorization.follow(Map.of());
-        assertThat(metadata().answer).isCompletedWithValue(null);
-    }
-
-    @Test
-    void superUserIsServedBeforeTheAclsAreLoaded() {
-        start(new StandardAuthorizer(), Map.of("super.users", "User:admin;User:ANONYMOUS"));
         assertThat(metadata().answer).isCompletedWithValue(null);
     }
 
