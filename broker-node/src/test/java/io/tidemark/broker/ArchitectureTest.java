@@ -1,8 +1,10 @@
 package io.tidemark.broker;
 
 import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.name;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -202,6 +204,20 @@ class ArchitectureTest {
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage(used);
+    }
+
+    /** An interrupt during a read closes the segment's file for all threads, and its partition fails. */
+    @Test
+    void onlyThreadsThatReadNoServedLogAreInterrupted() {
+        noClasses()
+                .that()
+                .resideInAPackage(BROKER + ".")
+                .and()
+                .haveNameNotMatching(".*\\.(Authorization|GrpcTransport|HostedCoordinator|LagSampler|NettyTransport"
+                        + "|OpenDirectory|PolicyWiring|TierWiring)")
+                .should()
+                .callMethodWhere(target(name("shutdownNow")))
+                .check(brokerClasses);
     }
 
     @Test

@@ -72,9 +72,10 @@ final class PlaybackLoader implements CoordinatorLoader<CoordinatorRecord> {
         }
     }
 
+    /** Lets the current reads end: an interrupt would close the segment's file, and so fail the partition. */
     @Override
     public void close() {
-        threads.shutdownNow();
+        threads.shutdown();
     }
 
     private final class Load extends BatchReplay implements StateReader.Load {
