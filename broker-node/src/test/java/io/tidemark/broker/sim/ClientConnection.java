@@ -45,7 +45,7 @@ final class ClientConnection {
 
     private void accept() {
         peer = sim.machine(broker).process();
-        if (peer == null || !peer.listening()) {
+        if (peer == null || !peer.answers()) {
             back(this::close);
             return;
         }
@@ -113,7 +113,7 @@ final class ClientConnection {
     }
 
     private void arrive(Pending waiting, boolean answered) {
-        if (!peer.listening()) {
+        if (!peer.answers()) {
             back(this::close);
             return;
         }

@@ -104,7 +104,7 @@ final class CommittedReader {
 
     private void fetch(int mine) {
         Process there = sim.machine(broker).process();
-        if (there == null || !there.listening()) {
+        if (there == null || !there.answers()) {
             next();
             return;
         }

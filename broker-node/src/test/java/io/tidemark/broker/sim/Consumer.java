@@ -97,7 +97,7 @@ final class Consumer {
         FetchRequest request = with.request(topic, partition, offset);
         sim.queue().after(sim.network().delay(node, with.broker()), () -> {
             Process there = sim.machine(with.broker()).process();
-            if (there == null || !there.listening()) {
+            if (there == null || !there.answers()) {
                 failed(mine);
                 return;
             }

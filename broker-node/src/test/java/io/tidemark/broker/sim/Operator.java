@@ -376,7 +376,7 @@ final class Operator {
     private void deleteRecords(PartitionId id) {
         PartitionState state = sim.controllers().newest().partition(id);
         Process leader = state.hasLeader() ? sim.machine(state.leader()).process() : null;
-        if (leader == null || !leader.listening()) {
+        if (leader == null || !leader.answers()) {
             return;
         }
         TopicState topic = sim.controllers().newest().anyTopic(id.topicId());

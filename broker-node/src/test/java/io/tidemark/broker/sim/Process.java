@@ -161,6 +161,14 @@ public final class Process {
         return listening;
     }
 
+    /**
+     * True if requests reach the handlers. Before its first metadata, a broker closes each connection that brings a
+     * request, as {@code ApiDispatcher} does. To a simulated client that is the same as a refused connection.
+     */
+    boolean answers() {
+        return listening && !image().isEmpty();
+    }
+
     long brokerEpoch() {
         return brokerEpoch;
     }
@@ -702,7 +710,7 @@ public final class Process {
     void serve(int loop, long connection, AbstractRequest request, Consumer<AbstractResponse> answer) {
         SimLoop home = loops.get(loop);
         home.now(() -> {
-            if (listening) {
+            if (answers()) {
                 home.loop().refreshTime();
                 handlers.get(request.apiKey())
                         .handle(new SimCall(

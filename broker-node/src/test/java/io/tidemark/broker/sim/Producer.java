@@ -140,7 +140,7 @@ final class Producer {
                     : sim.network().delay(node, to);
             sim.queue().after(delay, () -> {
                 Process there = sim.machine(to).process();
-                if (there == null || !there.listening()) {
+                if (there == null || !there.answers()) {
                     back(mine, () -> failed(mine));
                     return;
                 }

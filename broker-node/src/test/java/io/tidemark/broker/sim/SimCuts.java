@@ -58,7 +58,7 @@ final class SimCuts {
         long delay = network.delay(process.id(), broker) + (chance.oneIn(4) ? chance.delay(0, 200_000) : 0);
         sim.queue().after(fate == Network.Fate.LATE ? network.lateness() : delay, () -> {
             Process there = sim.machine(broker).process();
-            if (there == null || !there.listening()) {
+            if (there == null || !there.answers()) {
                 process.later(network.delay(broker, process.id()), fail);
                 return;
             }

@@ -125,7 +125,7 @@ final class SimLink implements PeerLink {
                 peer = there;
                 peerLoop = there == null ? 0 : there.anyLoop();
             }
-            if (there == null || !there.listening() || there != peer) {
+            if (there == null || !there.answers() || there != peer) {
                 loop.later(REFUSED_MICROS, () -> end("refused"));
                 return;
             }

@@ -46,7 +46,7 @@ final class TidemarkSide implements Side {
     Process serving(int broker) {
         Process process = broker < 0 ? null : sim.machine(broker).process();
         return process != null
-                        && process.listening()
+                        && process.answers()
                         && process.unfenced()
                         && process.machine().pausedUntil() <= sim.queue().now()
                 ? process

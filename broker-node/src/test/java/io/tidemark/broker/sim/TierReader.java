@@ -105,7 +105,7 @@ final class TierReader {
 
     private void fetch(int mine) {
         Process there = sim.machine(broker).process();
-        PartitionHost host = there == null || !there.listening() || history == null ? null : there.host(history.id());
+        PartitionHost host = there == null || !there.answers() || history == null ? null : there.host(history.id());
         if (host == null || host.failed() || host.replica() == null) {
             next();
             return;

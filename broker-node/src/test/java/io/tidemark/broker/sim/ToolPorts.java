@@ -223,7 +223,7 @@ final class ToolPorts implements Host, Brokers, Source, Destination.Orders {
 
     private List<Process> brokers() {
         return sim.processes().stream()
-                .filter(broker -> broker != null && broker.listening() && broker.unfenced())
+                .filter(broker -> broker != null && broker.answers() && broker.unfenced())
                 .toList();
     }
 
