@@ -490,17 +490,17 @@ class HandDrivenLoopTest extends HandDrivenBroker {
 
     @Test
     void requestsByNameReportAnUnknownTopic() {
-        ClusterImage told = ClusterImage.EMPTY.apply(
-                0,
-                new MetadataEntry(
-                        -1, 1, new MetadataEntry.Cause("test", -1, -1, "", ""), List.of(), new QuorumReply.Done()));
-        assertThat(errorsOfAnUnknownTopic(told))
+        assertThat(errorsOfAnUnknownTopic())
                 .hasSize(4)
                 .allMatch(error -> error == Errors.UNKNOWN_TOPIC_OR_PARTITION.code());
     }
 
     /** Returns the errors of ListOffsets, DeleteRecords, DescribeProducers and OffsetsForLeaderEpoch. */
-    private List<Short> errorsOfAnUnknownTopic(ClusterImage image) {
+    private List<Short> errorsOfAnUnknownTopic() {
+        ClusterImage image = ClusterImage.EMPTY.apply(
+                0,
+                new MetadataEntry(
+                        -1, 1, new MetadataEntry.Cause("test", -1, -1, "", ""), List.of(), new QuorumReply.Done()));
         FakeCall offsets = new FakeCall(ListOffsetsRequest.Builder.forReplica((short) 7, -1)
                 .setTargetTimes(List.of(new ListOffsetsTopic()
                         .setName("nowhere")
