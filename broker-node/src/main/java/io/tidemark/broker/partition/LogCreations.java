@@ -5,22 +5,26 @@ import java.util.ArrayDeque;
 /**
  * Paces the creation of the logs of one loop. Creating a log is mostly work for the processor, so thousands at once
  * would starve the loop. So the loop begins a few in each turn, and the other threads wait while it is busy. A large
- * topic starts slowly, so that the answer to CreateTopics goes out first. Called on the partition loop only.
+ * topic starts slowly, so that the answer to CreateTopics goes out first. It speeds up only while the loop is prompt:
+ * on busy cores, further threads would only take their time from the loop. Called on the partition loop only.
  */
 public final class LogCreations {
     /** The most creations at a time. Syncs that run at once share the commits of the file system's journal. */
     static final int MOST = 16;
 
-    /** With more logs waiting than this, one more may run for every {@link #STEP} that have ended. */
+    /** With more logs waiting than this, one may run, and one more for every {@link #STEP} of the credit. */
     static final int MANY = 100;
 
     static final int STEP = 16;
 
+    /** The loop is late if the end of a creation has waited for it longer than this. */
+    static final int LATE_MS = 10;
+
     private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
     private int running;
 
-    /** The creations that have ended since there was last nothing to do. */
-    private int ended;
+    /** Each creation that ends adds one. A late loop halves it instead, but leaves enough for two at a time. */
+    private int credit;
 
     /** @param begin starts the work on another thread; {@link #ended} must follow, whatever the outcome */
     void add(Runnable begin) {
@@ -32,14 +36,21 @@ public final class LogCreations {
         return waiting.size() > MOST;
     }
 
-    void ended() {
+    /** @param waitedMs the time from the end of the work until the loop has made this call */
+    void ended(long waitedMs) {
         running--;
-        ended = running == 0 && waiting.isEmpty() ? 0 : ended + 1;
+        if (running == 0 && waiting.isEmpty()) {
+            credit = 0;
+        } else if (waitedMs > LATE_MS && credit >= STEP) {
+            credit = Math.max(STEP, credit / 2);
+        } else {
+            credit++;
+        }
     }
 
     /** Called once in each turn. */
     public void beginDue() {
-        int limit = waiting.size() > MANY ? Math.min(MOST, 1 + ended / STEP) : MOST;
+        int limit = waiting.size() > MANY ? Math.min(MOST, 1 + credit / STEP) : MOST;
         while (running < limit && !waiting.isEmpty()) {
             running++;
             waiting.remove().run();

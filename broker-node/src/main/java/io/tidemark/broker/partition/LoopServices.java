@@ -8,9 +8,10 @@ import io.tidemark.broker.storage.log.LogName;
 import io.tidemark.model.MonoTime;
 import io.tidemark.model.PartitionId;
 import java.util.concurrent.Executor;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
-/** What a partition needs from the loop that drives it. Called on the partition loop only, except {@link #post}. */
+/** What a partition needs from the loop that drives it. Called on that loop only, unless a method says otherwise. */
 public interface LoopServices {
     /** A task that runs at a set time. */
     interface Timer {
@@ -26,6 +27,9 @@ public interface LoopServices {
 
     /** Runs {@code task} on this loop, in the order of the calls. May be called on any thread. */
     void post(Runnable task);
+
+    /** Like {@link #post}, and tells the task for how many milliseconds it has waited for the loop. */
+    void postTimed(LongConsumer task);
 
     LogCreations creations(LogDirectory directory);
 

@@ -136,7 +136,7 @@ public final class PartitionHost {
             try {
                 opened[0] = logs.create(partition.claim(), settings.log());
             } finally {
-                loop.post(creations::ended);
+                loop.postTimed(creations::ended);
             }
         };
         Runnable begin = host.work.elsewhere(create, () -> {

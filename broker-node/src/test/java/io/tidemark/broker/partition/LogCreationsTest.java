@@ -5,17 +5,28 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks how many logs an event loop begins to create in each turn, so that a large topic does not starve it. */
 @Tag("core")
 class LogCreationsTest {
     private final LogCreations creations = new LogCreations();
 
-    /** Creates so many logs, each within a turn, and returns how many have begun in each turn. */
     private List<Integer> turns(int logs) {
+        return turns(logs, log -> false);
+    }
+
+    /**
+     * Creates so many logs, each within a turn, and returns how many have begun in each turn.
+     *
+     * @param late selects the logs whose end the loop notices late
+     */
+    private List<Integer> turns(int logs, IntPredicate late) {
         List<Integer> begun = new ArrayList<>();
         List<Integer> all = IntStream.range(0, logs).boxed().toList();
         all.forEach(log -> creations.add(() -> begun.add(log)));
@@ -25,7 +36,8 @@ class LogCreationsTest {
             creations.beginDue();
             assertThat(begun).hasSizeGreaterThan(before);
             turns.add(begun.size() - before);
-            IntStream.range(before, begun.size()).forEach(log -> creations.ended());
+            IntStream.range(before, begun.size())
+                    .forEach(log -> creations.ended(LogCreations.LATE_MS + (late.test(log) ? 1 : 0)));
         }
         assertThat(begun).isEqualTo(all);
         return turns;
@@ -44,12 +56,33 @@ class LogCreationsTest {
         assertThat(turns(1_000)).isEqualTo(first);
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 8})
+    void loopThatIsOftenLateCreatesTwoLogsAtATime(int everyNth) {
+        List<Integer> turns = turns(1_000, log -> log % everyNth == 0);
+
+        assertThat(turns.subList(LogCreations.STEP, 400)).containsOnly(2);
+    }
+
+    @Test
+    void largeTopicSlowsDownWhileTheLoopIsLate() {
+        List<Integer> turns = turns(2_000, log -> log >= 500 && log < 1_000);
+
+        int most = LogCreations.MOST;
+        assertThat(turns).containsSequence(most, 2, 2).containsSubsequence(most, 2, 3, 8, most - 1, most);
+    }
+
+    @Test
+    void smallTopicDoesNotWaitForALateLoop() {
+        assertThat(turns(50, log -> true)).containsExactly(16, 16, 16, 2);
+    }
+
     @Test
     void runningCreationsHoldFurtherOnesBack() {
         AtomicInteger begun = new AtomicInteger();
         IntStream.range(0, 50).forEach(log -> creations.add(begun::incrementAndGet));
         creations.beginDue();
-        creations.ended();
+        creations.ended(0);
         creations.beginDue();
 
         assertThat(begun).hasValue(LogCreations.MOST + 1);

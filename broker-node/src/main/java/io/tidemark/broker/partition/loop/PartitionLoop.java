@@ -33,6 +33,7 @@ import java.util.Timer;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -226,6 +227,12 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
     public void post(Runnable task) {
         posted.add(task);
         waker.wake();
+    }
+
+    @Override
+    public void postTimed(LongConsumer task) {
+        MonoTime postedAt = clock.now();
+        post(() -> task.accept(clock.now().since(postedAt)));
     }
 
     /** Like {@link #post}. No other task comes between these. */
