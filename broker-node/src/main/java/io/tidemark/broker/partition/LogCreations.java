@@ -23,7 +23,7 @@ public final class LogCreations {
     private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
     private int running;
 
-    /** Each creation that ends adds one. A late loop halves it instead, but leaves enough for two at a time. */
+    /** Each creation that ends adds one. Once it allows two at a time, a late loop halves it, but not below that. */
     private int credit;
 
     /** @param begin starts the work on another thread; {@link #ended} must follow, whatever the outcome */
