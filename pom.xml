@@ -29,6 +29,8 @@
     <rings>core|cluster|machine</rings>
     <!-- Two JVMs run tests at the same time, because most tests of clusters wait more than they work. -->
     <tests.forks>2</tests.forks>
+    <!-- The profile "error-prone" sets a real phase. -->
+    <errorprone.phase>none</errorprone.phase>
     <!-- One of Ratis' assertions ends a controller that applies a command whose first attempt it had refused as a leader.
          Nodes run without assertions. -->
     <tests.jvm>-Xmx1g -XX:+UseSerialGC -da:org.apache.ratis.server.impl.RetryCacheImpl</tests.jvm>
@@ -291,10 +293,10 @@
           </configuration>
           <executions>
             <execution>
-              <!-- Error Prone more than doubles the time of a compilation. So "verify" compiles all sources once more with it,
-                   and neither "mvn test" nor the build that the scripts run waits for it. -->
+              <!-- Error Prone more than doubles the time of a compilation. So only the profile "error-prone", which
+                   .ci/lint uses, compiles all sources once more with it. -->
               <id>error-prone</id>
-              <phase>pre-integration-test</phase>
+              <phase>${errorprone.phase}</phase>
               <goals>
                 <goal>testCompile</goal>
               </goals>
@@ -518,6 +520,12 @@
   </build>
 
   <profiles>
+    <profile>
+      <id>error-prone</id>
+      <properties>
+        <errorprone.phase>test-compile</errorprone.phase>
+      </properties>
+    </profile>
     <profile>
       <!-- The scripts build a new clone with this. With maven.test.skip, the modules would miss each other's jars of tests. -->
       <id>without-tests</id>
