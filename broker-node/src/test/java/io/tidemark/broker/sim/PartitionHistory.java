@@ -440,6 +440,16 @@ final class PartitionHistory {
         deletedTo = 0;
     }
 
+    /**
+     * Records that the latest leader has no whole batch before {@code base}. After a loss, an unclean election may pick
+     * an older log, whose deleted records cover all that is left of the history. The history then goes on at that base.
+     */
+    void leaderSkips(long logStart, long base) {
+        if (losses > 0 && end <= logStart && logStart <= deletedBelow) {
+            end = Math.max(end, base);
+        }
+    }
+
     private String at(Batch batch) {
         return "partition " + id.partition() + " " + batch;
     }

@@ -9,8 +9,10 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** R3.26: which deletions a new leader must know if a broker's log was replaced by an older copy. */
+/** R3.26: which deletions a new leader must know if it has an older copy of the log, and which it may skip. */
 @Tag("core")
 class PartitionHistoryTest {
     private static final PartitionId ID = new PartitionId(new TopicId(1, 2), 0);
@@ -58,6 +60,18 @@ class PartitionHistoryTest {
         history.deletedTo(20);
         history.replaced(2, known);
         assertThat(history.deletedAt(2)).isEqualTo(10);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 1, 1, 2", "false, 1, 1, 1", "true, 0, 1, 1", "true, 1, 0, 1"})
+    void historySkipsOnlyDeletedOffsetsAfterALoss(boolean loss, long logStart, long deletedBelow, long end) {
+        history.exposes(1, true, 0, new PartitionHistory.Batch(0, 1, 0, 7, -1, -1, -1, -1));
+        history.mayDelete(deletedBelow);
+        if (loss) {
+            history.givenUp(1, 1, 0);
+        }
+        history.leaderSkips(logStart, 2);
+        assertThat(history.end()).isEqualTo(end);
     }
 
     @Test
