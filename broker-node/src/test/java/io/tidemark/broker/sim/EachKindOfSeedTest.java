@@ -7,8 +7,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs the first seeds of each feature in every build. {@link ManySeedsTest} runs enough of them to reach the rare cases. */
-@Tag("cluster")
+/** Runs the first seeds of each feature in every run of CI. {@link ManySeedsTest} runs enough of them to reach the rare cases. */
+@Tag("long")
 @Tag("simulation")
 class EachKindOfSeedTest {
     private static final int SEEDS = 3;

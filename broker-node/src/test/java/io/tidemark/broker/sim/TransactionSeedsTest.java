@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Runs a few seeds with transactions, and each plot alone. scripts/dev/sim.sh --transactions runs more. */
-@Tag("cluster")
+@Tag("long")
 @Tag("simulation")
 class TransactionSeedsTest {
     private static final int SEEDS = 24;
