@@ -11,7 +11,10 @@ import java.util.concurrent.Executor;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
-/** What a partition needs from the loop that drives it. Called on that loop only, unless a method says otherwise. */
+/**
+ * A partition gets its time, timers and counters from the loop that drives it. Only that loop calls these methods, but
+ * any thread may call {@link #post} and {@link #postTimed}.
+ */
 public interface LoopServices {
     /** A task that runs at a set time. */
     interface Timer {
