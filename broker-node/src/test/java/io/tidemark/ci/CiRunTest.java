@@ -123,18 +123,19 @@ class CiRunTest {
     }
 
     @Test
-    void everyFourHoursOfUtcTheNextThreePartsHaveTheirTurn() throws Exception {
+    void everyFourHoursOfUtcTheNextPairOfPartsHasItsTurn() throws Exception {
         write(
                 ".ci/parts.txt",
                 IntStream.rangeClosed(0, 7)
                         .mapToObj(part -> part + " drill " + "abcdefgh".charAt(part))
                         .toArray(String[]::new));
         Map<String, String> drills = Map.of(
-                "1970-01-01T00:00:00Z", "abcd",
-                "1970-01-01T03:59:59Z", "abcd",
-                "1970-01-01T04:00:00Z", "aefg",
-                "1970-01-01T08:00:00Z", "ahbc",
-                "1970-01-02T00:00:00Z", "afgh");
+                "1970-01-01T00:00:00Z", "abc",
+                "1970-01-01T03:59:59Z", "abc",
+                "1970-01-01T04:00:00Z", "ade",
+                "1970-01-01T12:00:00Z", "ah",
+                "1970-01-01T16:00:00Z", "abc",
+                "1970-01-02T00:00:00Z", "afg");
         for (Map.Entry<String, String> block : drills.entrySet()) {
             itIs(block.getKey());
             passes();
