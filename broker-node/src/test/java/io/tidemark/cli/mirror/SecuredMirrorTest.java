@@ -252,8 +252,9 @@ class SecuredMirrorTest {
     @Test
     void switchNamesAGroupThatWouldSkipRecords() throws Exception {
         mirror("ahead");
-        commit(east, "ahead", 1);
+        // The west comes first, because a copy of the east's offset can overwrite a commit of the same moment.
         commit(west, "ahead", 2);
+        commit(east, "ahead", 1);
         assertThat(west.shell
                         .run(0, "mirror switch ahead --admin", east.switcher)
                         .out())
