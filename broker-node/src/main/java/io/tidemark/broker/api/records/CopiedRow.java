@@ -7,6 +7,7 @@ import io.tidemark.broker.storage.log.BatchHeader;
 import io.tidemark.broker.storage.log.EndMarker;
 import io.tidemark.broker.storage.log.InflationGuard;
 import io.tidemark.broker.storage.log.RecordCursor;
+import io.tidemark.broker.storage.log.RecordStream;
 import io.tidemark.broker.storage.log.TopicSettings;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -20,9 +21,7 @@ import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
-import org.apache.kafka.common.utils.internals.CloseableIterator;
 
 /**
  * Validates one row of a {@link CopyRequest}, and enters its outcome in the response (M9). The limits for producers do
@@ -162,11 +161,11 @@ final class CopiedRow implements CopiedBatches {
                         || InflationGuard.fits(body, codec, header.count(), mostUnpacked, true, buffers),
                 header,
                 "decompresses to too many bytes; raise the topic's max.message.bytes");
-        try (CloseableIterator<Record> records =
-                MemoryRecords.readableRecords(batch).batchIterator().next().skipKeyValueIterator(buffers)) {
+        try (RecordStream records = new RecordStream(header, batch, buffers)) {
             long last = header.baseOffset() - 1;
-            while (records.hasNext()) {
-                long offset = records.next().offset();
+            while (records.begin()) {
+                long offset = records.offset();
+                records.finish();
                 // A producer can write any deltas, so the broker reads only those of thinned batches.
                 require(
                         !header.isThinned() || last < offset && offset <= header.lastOffset(),

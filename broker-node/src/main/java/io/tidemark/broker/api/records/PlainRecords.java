@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
 /**
  * Checks the uncompressed or decompressed records of a batch without creating an object for any of them. Returns true
  * only for a batch that Kafka's validator would append unchanged (R5.20-R5.22). Every other batch is left to that
- * validator, which finds the error or corrects the batch.
+ * validator or to {@link StreamedBatch}, which find the error or correct the batch.
  */
 final class PlainRecords {
     private static final int MAX_VARINT = 5;
@@ -37,15 +37,20 @@ final class PlainRecords {
                         .walk(header, maxRecordBytes, keyed, earliestMs, latestMs);
     }
 
-    /** False if the header alone shows that the batch is left to Kafka's validator. */
+    /** False if the header alone shows that the batch needs a full validation. */
     static boolean isUsual(BatchHeader header) {
         return header.baseOffset() == 0
                 && (header.attributes() & ~(BatchHeader.TRANSACTIONAL | RecordCursor.CODEC_BITS)) == 0
-                && header.count() > 0
-                && header.lastOffsetDelta() == header.count() - 1
-                && (!header.hasProducerId() || header.baseSequence() >= 0)
+                && isConsistent(header)
                 && header.baseTimestamp() >= 0
                 && header.maxTimestamp() >= 0;
+    }
+
+    /** False if Kafka's validator refuses the header, before it reads any record. */
+    static boolean isConsistent(BatchHeader header) {
+        return header.count() > 0
+                && header.lastOffsetDelta() == header.count() - 1
+                && (!header.hasProducerId() || header.baseSequence() >= 0);
     }
 
     /** Like {@link #areSound}, for a batch from a log, to which no limits apply (M9). */

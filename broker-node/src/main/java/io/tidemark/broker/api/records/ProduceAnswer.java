@@ -26,7 +26,7 @@ final class ProduceAnswer {
     private static final short ABORTABLE_VERSION = 11;
 
     /** A batch may have a million invalid records, and the response is encoded on the event loop. */
-    private static final int MOST_RECORD_ERRORS = 1_000;
+    static final int MOST_RECORD_ERRORS = 1_000;
 
     private final Call call;
     private final ProduceResponseData response = new ProduceResponseData();

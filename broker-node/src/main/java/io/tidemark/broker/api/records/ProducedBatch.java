@@ -9,6 +9,7 @@ import io.tidemark.broker.storage.log.RecordCursor;
 import io.tidemark.broker.storage.log.TopicSettings;
 import io.tidemark.config.CompressionLevels;
 import io.tidemark.model.metadata.ErrorCode;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.Executor;
 import org.apache.kafka.common.InvalidRecordException;
@@ -39,10 +40,7 @@ final class ProducedBatch implements ClientBatch {
     private static final int MAGIC_AT = 16;
     /** From this version of Produce on a batch may be compressed with zstd. */
     private static final short ZSTD_VERSION = 7;
-    /**
-     * Kafka's validator creates an object for each record, some 64 MB for this many. Only a compressed batch of tiny
-     * records can exceed the limit; Kafka's producer splits it when it receives the error.
-     */
+    /** Only a compressed batch of tiny records can exceed this; Kafka's producer splits it when it gets the error. */
     private static final int MAX_RECORDS = 1_000_000;
     /** Limit of the decompressed records of a batch, unless the topic allows even larger batches. */
     static final long MAX_UNPACKED_BYTES = 64L << 20;
@@ -54,8 +52,9 @@ final class ProducedBatch implements ClientBatch {
     private static final long QUICK_REBUILT_BYTES = 256 << 10;
     private static final long QUICK_REQUEST_NANOS = 15_000_000;
 
-    /** The limit for a batch that needs Kafka's validator, which creates objects for each record. */
-    private static final int QUICK_RECORDS_OF_KAFKA = 2_000;
+    // The most that Kafka's validator gets, because it creates objects for each record and header.
+    private static final int MOST_RECORDS_OF_KAFKA = 2_000;
+    private static final long MOST_BYTES_OF_KAFKA = 256 << 10;
 
     static final ThreadLocal<BufferSupplier> BUFFERS = ThreadLocal.withInitial(BufferSupplier::create);
 
@@ -153,7 +152,7 @@ final class ProducedBatch implements ClientBatch {
         if (header.count() > QUICK_RECORDS || outcome.validatedFor(0) > QUICK_REQUEST_NANOS) {
             return true;
         }
-        boolean many = header.count() > QUICK_RECORDS_OF_KAFKA;
+        boolean many = header.count() > MOST_RECORDS_OF_KAFKA;
         if (many && (settings.logAppendTime() || !PlainRecords.isUsual(header))) {
             return true;
         }
@@ -178,27 +177,28 @@ final class ProducedBatch implements ClientBatch {
             CompressionType source = compression();
             boolean unchanged = !isRebuilt(settings, source) && !settings.logAppendTime();
             if (unchanged && source == CompressionType.NONE && areSound(body(), Integer.MAX_VALUE, settings)) {
-                return assigned(baseOffset, leaderEpoch);
+                return assigned(records.buffer(), baseOffset, leaderEpoch);
             }
             long began = System.nanoTime();
             try {
                 if (unchanged && source != CompressionType.NONE) {
                     ByteBuffer unpacked = Unpacker.ofThread().unpack(body(), source);
                     if (unpacked != null && areSound(unpacked, settings.maxUnpackedBytes(), settings)) {
-                        return assigned(baseOffset, leaderEpoch);
+                        return assigned(records.buffer(), baseOffset, leaderEpoch);
                     }
                 }
-                return validatedByKafka(settings, source, target(settings, source), baseOffset, leaderEpoch);
+                return fullyValidated(settings, source, target(settings, source), baseOffset, leaderEpoch);
             } finally {
                 outcome.validatedFor(System.nanoTime() - began);
             }
-        } catch (RuntimeException | Error e) {
+        } catch (IOException | RuntimeException | Error e) {
             throw refused(e);
         }
     }
 
-    private ByteBuffer validatedByKafka(
-            TopicSettings settings, CompressionType source, Compression target, long baseOffset, int leaderEpoch) {
+    private ByteBuffer fullyValidated(
+            TopicSettings settings, CompressionType source, Compression target, long baseOffset, int leaderEpoch)
+            throws IOException {
         int maxBytes = settings.log().maxMessageBytes();
         if (source != CompressionType.NONE) {
             long limit = target.type() == CompressionType.NONE ? maxBytes : Math.max(MAX_UNPACKED_BYTES, maxBytes);
@@ -206,6 +206,32 @@ final class ProducedBatch implements ClientBatch {
                 throw tooLarge("The records of a batch for " + name + " decompress to more than " + limit + " bytes");
             }
         }
+        ByteBuffer stored = PlainRecords.isConsistent(header) && isStreamed(source, target)
+                ? assigned(
+                        new StreamedBatch(name, records, header, settings, Time.SYSTEM.milliseconds())
+                                .validated(target),
+                        baseOffset,
+                        leaderEpoch)
+                : validatedByKafka(settings, source, target, baseOffset, leaderEpoch);
+        if (settings.logAppendTime()) {
+            logAppendTimeMs = BatchHeader.maxTimestamp(stored, stored.position());
+        }
+        return stored;
+    }
+
+    private boolean isStreamed(CompressionType source, Compression target) {
+        if (header.count() > MOST_RECORDS_OF_KAFKA) {
+            return true;
+        } else if (source == CompressionType.NONE) {
+            return header.sizeInBytes() > MOST_BYTES_OF_KAFKA;
+        }
+        // Kafka's validator does not check the lengths of records that stay compressed as they came.
+        return target.type() == source
+                || !InflationGuard.fits(body(), source, header.count(), MOST_BYTES_OF_KAFKA, false, BUFFERS.get());
+    }
+
+    ByteBuffer validatedByKafka(
+            TopicSettings settings, CompressionType source, Compression target, long baseOffset, int leaderEpoch) {
         LogValidator.ValidationResult result = new LogValidator(
                         records,
                         name,
@@ -223,15 +249,17 @@ final class ProducedBatch implements ClientBatch {
                 .validateMessagesAndAssignOffsets(
                         PrimitiveRef.ofLong(baseOffset), ValidationCounts.OF_PROCESS, BUFFERS.get());
         ByteBuffer stored = result.validatedRecords().buffer();
-        if (stored.remaining() > maxBytes) {
-            throw tooLarge("A batch for " + name + " has " + stored.remaining()
+        checkStoredSize(name, stored.remaining(), settings);
+        return stored;
+    }
+
+    static void checkStoredSize(TopicPartition name, long bytes, TopicSettings settings) {
+        int maxBytes = settings.log().maxMessageBytes();
+        if (bytes > maxBytes) {
+            throw tooLarge("A batch for " + name + " has " + bytes
                     + " bytes in the topic's compression.type, " + settings.compression() + "; at most " + maxBytes
                     + " are allowed");
         }
-        if (settings.logAppendTime()) {
-            logAppendTimeMs = result.logAppendTimeMs();
-        }
-        return stored;
     }
 
     static RefusedException refused(Throwable failure) {
@@ -256,8 +284,7 @@ final class ProducedBatch implements ClientBatch {
         return PlainRecords.areSound(plain, header, maxRecordBytes, settings.compacted(), earliest, latest);
     }
 
-    private ByteBuffer assigned(long baseOffset, int leaderEpoch) {
-        ByteBuffer batch = records.buffer();
+    private static ByteBuffer assigned(ByteBuffer batch, long baseOffset, int leaderEpoch) {
         BatchHeader.assign(batch, batch.position(), baseOffset, leaderEpoch);
         return batch;
     }

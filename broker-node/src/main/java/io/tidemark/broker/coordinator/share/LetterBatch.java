@@ -20,8 +20,8 @@ import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.record.internal.DefaultRecord;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
+import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.record.internal.SimpleRecord;
-import org.apache.kafka.common.utils.internals.BufferSupplier;
 
 /**
  * Builds one record batch for a group's dead-letter topic, in Kafka's format (Q6.6). It has one letter for each record
@@ -30,6 +30,9 @@ import org.apache.kafka.common.utils.internals.BufferSupplier;
 final class LetterBatch {
     /** No further letter is added to a batch of this size. */
     static final int USUAL_BYTES = 1 << 20;
+
+    /** The most headers that a batch copies. Each takes over 100 bytes of heap, and may take only two in its record. */
+    static final int MOST_HEADERS = 50_000;
 
     private static final String HEADER_PREFIX = "__dlq.errors.";
 
@@ -43,6 +46,7 @@ final class LetterBatch {
     /** The position in {@link #runs} of the range that is being added. */
     private int index;
 
+    private int copiedHeaders;
     private long next;
     private boolean full;
 
@@ -88,18 +92,27 @@ final class LetterBatch {
     }
 
     private void addCopies(BatchHeader header, ByteBuffer batch) throws IOException {
-        if (!new RecordCursor().open(header, batch, 0)) {
+        RecordCursor records = new RecordCursor();
+        if (!records.open(header, batch, 0)) {
             return; // Unpacked, it could fill the heap.
         }
-        try (var records =
-                MemoryRecords.readableRecords(batch).firstBatch().streamingIterator(BufferSupplier.NO_CACHING)) {
-            while (!full && records.hasNext()) {
-                Record record = records.next();
-                addBelow(Math.min(record.offset(), header.nextOffset()));
-                if (!full && record.offset() == next) {
-                    add(record);
-                }
+        while (!full && records.next()) {
+            addBelow(Math.min(records.offset(), header.nextOffset()));
+            if (!full && records.offset() == next) {
+                addCopy(records);
             }
+        }
+    }
+
+    private void addCopy(RecordCursor record) {
+        int headers = record.headerCount();
+        if (headers < 0 || headers > MOST_HEADERS || record.contentLength() > maxBytes) {
+            add(null);
+        } else if (copiedHeaders + headers > MOST_HEADERS) {
+            full = true;
+        } else {
+            copiedHeaders += headers;
+            add(DefaultRecord.readFrom(record.copy(), 0, 0, RecordBatch.NO_SEQUENCE, null));
         }
     }
 

@@ -6,10 +6,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Optional;
-import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.apache.kafka.common.record.internal.Record;
-import org.apache.kafka.common.record.internal.RecordBatch;
-import org.apache.kafka.common.utils.internals.BufferSupplier;
 
 /** Holds batches from the store in memory, and reads them like a segment (H16). Any thread may use it. */
 public final class CachedBlock extends ReadOnlyFile {
@@ -37,31 +33,9 @@ public final class CachedBlock extends ReadOnlyFile {
         return LogReader.slice(segment, region, true);
     }
 
-    /**
-     * Finds the first record from that offset on with this or a later timestamp. It unpacks batches, which is no work for
-     * a partition loop.
-     *
-     * @param largest true to go on to the first record with the largest timestamp
-     */
+    /** See {@link TimestampLookup#inBatches}. It unpacks batches, which is no work for a partition loop. */
     public Optional<TimestampLookup.Found> find(long timestamp, long from, boolean largest) throws IOException {
-        TimestampLookup.Found best = null;
-        long toBeat = timestamp - 1;
-        for (RecordBatch batch : MemoryRecords.readableRecords(copy()).batches()) {
-            if (batch.maxTimestamp() <= toBeat || batch.nextOffset() <= from) {
-                continue;
-            }
-            try (var records = batch.streamingIterator(BufferSupplier.NO_CACHING)) {
-                while (records.hasNext()) {
-                    Record record = records.next();
-                    if (record.timestamp() > toBeat && record.offset() >= from) {
-                        best = new TimestampLookup.Found(
-                                record.offset(), record.timestamp(), batch.partitionLeaderEpoch());
-                        toBeat = largest ? record.timestamp() : Long.MAX_VALUE;
-                    }
-                }
-            }
-        }
-        return Optional.ofNullable(best);
+        return TimestampLookup.inBatches(copy(), timestamp, from, largest);
     }
 
     /** True while a reader has a slice of this block. */

@@ -13,6 +13,9 @@ import org.apache.kafka.common.utils.internals.BufferSupplier;
 public final class RecordCursor {
     public static final int CODEC_BITS = 0x07;
 
+    /** The five bytes of a varint have room for further bits, which Kafka's readers drop. */
+    static final long INT_BITS = 0xffff_ffffL;
+
     /** A batch that unpacks to more is not read, so that memory stays bounded. */
     private static final int MOST_UNPACKED = 32 << 20;
 
@@ -23,6 +26,7 @@ public final class RecordCursor {
     private int first;
     private int limit;
     private int at;
+    private int start;
     private int end;
     private long offset;
     private long timestamp;
@@ -40,7 +44,7 @@ public final class RecordCursor {
         header = batch;
         bytes = buffer.array();
         first = buffer.arrayOffset() + batchAt + BatchHeader.SIZE;
-        limit = first + batch.sizeInBytes() - BatchHeader.SIZE;
+        limit = batch.count() == 0 ? first : first + batch.sizeInBytes() - BatchHeader.SIZE;
         boolean readable = (batch.attributes() & CODEC_BITS) == 0 || batch.count() == 0 || unpack();
         rewind();
         return readable;
@@ -79,35 +83,48 @@ public final class RecordCursor {
         if (end == limit) {
             return false;
         }
+        start = end;
         at = end;
-        long length = varint();
+        int length = varint();
         Check.that(length > 0 && length <= limit - at, "a record lies inside its batch", length, header.baseOffset());
-        end = at + (int) length;
+        end = at + length;
         // The attributes of a record have no meaning.
         at++;
-        timestamp = header.baseTimestamp() + varint();
+        timestamp = header.baseTimestamp() + varlong();
         long delta = varint();
         // A client can write any deltas. Only those that compaction has written can be trusted.
         offset = header.isThinned() ? header.baseOffset() + delta : offset + 1;
         contentAt = at;
-        keyLength = (int) varint();
+        keyLength = varint();
         keyAt = at;
         at += Math.max(0, keyLength);
-        valueLength = (int) varint();
+        valueLength = varint();
         valueAt = at;
         return true;
     }
 
-    private long varint() {
-        long zigzag = 0;
+    private int varint() {
+        return (int) signed(unsigned() & INT_BITS);
+    }
+
+    private long varlong() {
+        return signed(unsigned());
+    }
+
+    static long signed(long zigzag) {
+        return (zigzag >>> 1) ^ -(zigzag & 1);
+    }
+
+    private long unsigned() {
+        long value = 0;
         int shift = 0;
         byte next;
         do {
             next = bytes[at++];
-            zigzag |= (next & 0x7fL) << shift;
+            value |= (next & 0x7fL) << shift;
             shift += 7;
         } while (next < 0);
-        return (zigzag >>> 1) ^ -(zigzag & 1);
+        return value;
     }
 
     public long offset() {
@@ -145,6 +162,16 @@ public final class RecordCursor {
     /** Negative for a tombstone. */
     public int valueLength() {
         return valueLength;
+    }
+
+    public int headerCount() {
+        at = valueAt + Math.max(0, valueLength);
+        return varint();
+    }
+
+    /** Returns a copy of the whole record, with its length. */
+    public ByteBuffer copy() {
+        return ByteBuffer.wrap(Arrays.copyOfRange(bytes, start, end));
     }
 
     /** The index of key, value and headers, which are the same bytes in any batch. */

@@ -4,10 +4,8 @@ import io.tidemark.broker.storage.io.OffsetIndex;
 import io.tidemark.model.PartitionId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.List;
 import java.util.Optional;
-import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.apache.kafka.common.record.internal.Record;
+import org.apache.kafka.common.utils.internals.BufferSupplier;
 
 /**
  * Finds records by their exact timestamps: the index limits the search to a region, whose records are then read. Markers
@@ -79,9 +77,9 @@ public final class TimestampLookup {
                 if (header.baseOffset() >= from) {
                     largest = Math.max(largest, header.newestRecordMs());
                 } else if (header.nextOffset() > from) {
-                    for (Record record : recordsOf(segment, scanner.batchPosition(), header)) {
-                        largest = Math.max(largest, record.offset() >= from ? record.timestamp() : -1);
-                    }
+                    largest = findInBatch(segment, scanner.batchPosition(), header, largest, from, true)
+                            .map(Found::timestamp)
+                            .orElse(largest);
                 }
             }
         }
@@ -113,7 +111,8 @@ public final class TimestampLookup {
             BatchHeader header = scanner.next();
             while (header != null && header.baseOffset() < to) {
                 if (header.maxTimestamp() >= timestamp && header.nextOffset() > from) {
-                    Optional<Found> found = findInBatch(segment, scanner.batchPosition(), header, timestamp, from);
+                    Optional<Found> found =
+                            findInBatch(segment, scanner.batchPosition(), header, timestamp, from, false);
                     if (found.isPresent()) {
                         return found.filter(record -> record.offset() < to);
                     }
@@ -143,26 +142,47 @@ public final class TimestampLookup {
         return low == 0 ? 0 : index.get(low - 1).position();
     }
 
-    private Optional<Found> findInBatch(Segment segment, int position, BatchHeader header, long timestamp, long from)
+    /** Finds nothing if the batch is damaged. */
+    private Optional<Found> findInBatch(
+            Segment segment, int position, BatchHeader header, long timestamp, long from, boolean largest)
             throws IOException {
-        for (Record record : recordsOf(segment, position, header)) {
-            if (record.timestamp() >= timestamp && record.offset() >= from) {
-                return Optional.of(new Found(record.offset(), record.timestamp(), header.leaderEpoch()));
-            }
-        }
-        return Optional.empty();
-    }
-
-    /** Returns no records if the batch is damaged. */
-    private Iterable<Record> recordsOf(Segment segment, int position, BatchHeader header) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(header.sizeInBytes());
         if (segment.file().read(bytes, position) != header.sizeInBytes()) {
             throw new IOException(segment.path() + ": the file ends inside a batch");
         }
         if (!BatchHeader.checksumMatches(bytes, 0, header.sizeInBytes())) {
             LogScan.findGaps(segment, segments.endOf(segment, end));
-            return List.of();
+            return Optional.empty();
         }
-        return MemoryRecords.readableRecords(bytes.flip()).records();
+        return inBatches(bytes.flip(), timestamp, from, largest);
+    }
+
+    /**
+     * Finds the first record from that offset on with this or a later timestamp, in whole batches.
+     *
+     * @param largest true to go on to the first record with the largest timestamp
+     */
+    static Optional<Found> inBatches(ByteBuffer batches, long timestamp, long from, boolean largest) {
+        Found best = null;
+        long toBeat = timestamp - 1;
+        while (batches.hasRemaining()) {
+            BatchHeader header = BatchHeader.read(batches, batches.position());
+            if (header.maxTimestamp() > toBeat && header.nextOffset() > from) {
+                try (RecordStream records = new RecordStream(header, batches, BufferSupplier.NO_CACHING)) {
+                    while (records.begin()) {
+                        if (records.timestamp() > toBeat && records.offset() >= from) {
+                            best = new Found(records.offset(), records.timestamp(), header.leaderEpoch());
+                            if (!largest) {
+                                return Optional.of(best);
+                            }
+                            toBeat = best.timestamp();
+                        }
+                        records.finish();
+                    }
+                }
+            }
+            batches.position(batches.position() + header.sizeInBytes());
+        }
+        return Optional.ofNullable(best);
     }
 }

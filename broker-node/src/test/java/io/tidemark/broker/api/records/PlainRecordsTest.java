@@ -3,7 +3,6 @@ package io.tidemark.broker.api.records;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.broker.storage.log.BatchHeader;
-import io.tidemark.broker.storage.log.RecordCursor;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -23,7 +22,6 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.utils.Time;
-import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
 import org.apache.kafka.common.utils.internals.PrimitiveRef;
 import org.apache.kafka.storage.internals.log.AppendOrigin;
@@ -62,17 +60,6 @@ class PlainRecordsTest {
 
     private static byte[] bytes(Random random) {
         return "x".repeat(random.nextInt(200)).getBytes(StandardCharsets.US_ASCII);
-    }
-
-    /** Compresses the records, damaged or not, and gives the batch the matching codec, length and checksum. */
-    private static ByteBuffer packed(ByteBuffer plain, CompressionType codec) throws IOException {
-        byte[] body = SentBatches.packed(Compression.of(codec).build(), Utils.toArray(SentBatches.body(plain)));
-        ByteBuffer batch = ByteBuffer.allocateDirect(BatchHeader.SIZE + body.length);
-        batch.put(plain.slice(0, BatchHeader.SIZE)).put(body).flip();
-        batch.putInt(8, batch.limit() - BatchHeader.OVERHEAD);
-        batch.put(22, (byte) ((batch.get(22) & ~RecordCursor.CODEC_BITS) | codec.id));
-        BatchHeader.read(batch, 0).seal(batch);
-        return batch;
     }
 
     private static boolean sound(ByteBuffer batch, CompressionType codec, boolean keyed) {
@@ -115,7 +102,8 @@ class PlainRecordsTest {
     void batchesOfProducersAreAccepted(@ForAll long seed, @ForAll CompressionType codec) throws IOException {
         Random random = new Random(seed);
         boolean keyed = random.nextBoolean();
-        assertThat(sound(packed(batch(random, keyed), codec), codec, keyed)).isTrue();
+        assertThat(sound(SentBatches.packed(batch(random, keyed), codec), codec, keyed))
+                .isTrue();
     }
 
     @Property(tries = 6000, shrinking = ShrinkingMode.OFF)
@@ -130,7 +118,7 @@ class PlainRecordsTest {
             int at = random.nextInt(4) == 0 ? 21 + random.nextInt(40) : 61 + random.nextInt(batch.limit() - 61);
             batch.put(at, (byte) (random.nextBoolean() ? random.nextInt(256) : batch.get(at) + 2 - random.nextInt(5)));
         }
-        batch = packed(batch, codec);
+        batch = SentBatches.packed(batch, codec);
         if (sound(batch, codec, keyed)) {
             ByteBuffer kafkas = appended(batch, codec, keyed);
             assertThat(kafkas).as("Kafka's validator takes it").isNotNull();

@@ -115,13 +115,7 @@ class ProducedBatchFuzzTest {
             } catch (ApiException | ClientBatch.RefusedException e) {
                 return;
             }
-            try {
-                isReadable(appended, count);
-            } catch (InvalidRecordException e) {
-                // Kafka's validation, which is used here, does not check the values of a batch that stays compressed as
-                // it came. Consumers meet the same error.
-                assertThat(packed).isTrue();
-            }
+            isReadable(appended, count);
         });
     }
 
@@ -176,7 +170,7 @@ class ProducedBatchFuzzTest {
                 if (!InflationGuard.fits(packed, codec, 1, limit, (input[0] & 64) != 0, BufferSupplier.NO_CACHING)) {
                     return;
                 }
-            } catch (org.apache.kafka.common.InvalidRecordException e) {
+            } catch (InvalidRecordException e) {
                 return;
             }
             // Above the limit the records were checked one by one, and data after the last record is never read.

@@ -3,6 +3,7 @@ package io.tidemark.broker.api.records;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.broker.storage.log.BatchHeader;
+import io.tidemark.broker.storage.log.RecordCursor;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -56,6 +57,17 @@ final class SentBatches {
             out.write(plain);
         }
         return Utils.toArray(packed.buffer().flip());
+    }
+
+    /** Compresses the records, damaged or not, and gives the batch the matching codec, length and checksum. */
+    static ByteBuffer packed(ByteBuffer plain, CompressionType codec) throws IOException {
+        byte[] body = packed(Compression.of(codec).build(), Utils.toArray(body(plain)));
+        ByteBuffer batch = ByteBuffer.allocateDirect(BatchHeader.SIZE + body.length);
+        batch.put(plain.slice(0, BatchHeader.SIZE)).put(body).flip();
+        batch.putInt(8, batch.limit() - BatchHeader.OVERHEAD);
+        batch.put(22, (byte) ((batch.get(22) & ~RecordCursor.CODEC_BITS) | codec.id));
+        BatchHeader.read(batch, 0).seal(batch);
+        return batch;
     }
 
     /** Returns true if {@link Unpacker} accepts the data, and fails if Kafka's reader then gets other bytes. */

@@ -3,16 +3,19 @@ package io.tidemark.broker.storage.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.management.ThreadMXBean;
 import io.tidemark.model.Check;
 import io.tidemark.model.EpochHistory;
 import io.tidemark.model.ProducerVerdict;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.FileRecords;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -428,6 +431,19 @@ class SegmentLogTest {
         assertThat(rig.segmentFiles()).containsExactly("00000000000000000004.log");
         rig.append(1, 2);
         assertThat(rig.contents()).containsExactly("4-5@1");
+    }
+
+    @Test
+    void searchByTimestampCreatesNoObjectForARecord() throws IOException {
+        int last = 99_999;
+        ByteBuffer batch = Batches.compressed(0, 0, last + 1, 0);
+        CachedBlock cold = new CachedBlock(0, last + 1, batch.duplicate());
+        rig.append(0, batch);
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        long before = threads.getCurrentThreadAllocatedBytes();
+        var found = List.of(rig.log.offsetForTimestamp(last, last + 1), cold.find(last, 0, false));
+        assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(8 << 20);
+        assertThat(found).containsOnly(Optional.of(new TimestampLookup.Found(last, last, 0)));
     }
 
     @Test
