@@ -65,6 +65,12 @@ final class LogContent {
         return batches.get(base);
     }
 
+    /** Returns the offset itself, or the end of the batch inside which it lies. */
+    long boundaryFrom(long offset) {
+        var before = batches.lowerEntry(offset);
+        return before == null ? offset : Math.max(offset, before.getValue().next());
+    }
+
     /** Continues reading up to {@code target}; returns the new batches. */
     List<PartitionHistory.Batch> readTo(long target) {
         if (end >= target) {

@@ -96,6 +96,9 @@ final class PartitionHistory {
     private int losses;
     private long lastLoss = -1;
     private int lastLossEpoch = -1;
+    /** The end of the history just after the last loss; -1 without a loss. */
+    private long endAtLoss = -1;
+
     private boolean deleted;
     private boolean sequenced = true;
 
@@ -420,6 +423,7 @@ final class PartitionHistory {
         lastLossEpoch = byEpoch;
         lastLoss = now;
         end = Math.min(end, newEnd);
+        endAtLoss = end;
         abandoned.addAll(exposed.tailMap(end, true).values());
         exposed.tailMap(end, true).clear();
         sequences.clear();
@@ -441,11 +445,12 @@ final class PartitionHistory {
     }
 
     /**
-     * Records that the latest leader has no whole batch before {@code base}. After a loss, an unclean election may pick
-     * an older log, whose deleted records cover all that is left of the history. The history then goes on at that base.
+     * Records that the latest leader has its first whole batch at {@code base}. After a loss, an unclean election may pick
+     * an older log, whose deleted records cover all that is left of the history. The history then goes on at that base,
+     * unless records were exposed since the loss.
      */
     void leaderSkips(long logStart, long base) {
-        if (losses > 0 && end <= logStart && logStart <= deletedBelow) {
+        if (end == endAtLoss && end <= logStart && logStart <= deletedBelow) {
             end = Math.max(end, base);
         }
     }

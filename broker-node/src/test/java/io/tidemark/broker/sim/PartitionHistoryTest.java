@@ -62,20 +62,46 @@ class PartitionHistoryTest {
         assertThat(history.deletedAt(2)).isEqualTo(10);
     }
 
-    @ParameterizedTest
-    @CsvSource({"true, 1, 1, 2", "false, 1, 1, 1", "true, 0, 1, 1", "true, 1, 0, 1"})
-    void historySkipsOnlyDeletedOffsetsAfterALoss(boolean loss, long logStart, long deletedBelow, long end) {
-        history.exposes(1, true, 0, new PartitionHistory.Batch(0, 1, 0, 7, -1, -1, -1, -1));
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({
+        "the log starts at a batch, 5, 5, 5, 5",
+        "the log starts inside a lost batch, 3, 3, 5, 5",
+        "the log starts inside the history, 0, 5, 5, 1",
+        "nobody deleted up to the log start, 5, 4, 5, 1"
+    })
+    void historySkipsOnlyDeletedOffsetsAfterALoss(String what, long logStart, long deletedBelow, long base, long end) {
+        expose(0, 0, 1);
+        expose(0, 1, 5);
         history.mayDelete(deletedBelow);
-        if (loss) {
-            history.givenUp(1, 1, 0);
-        }
-        history.leaderSkips(logStart, 2);
-        assertThat(history.end()).isEqualTo(end);
+        history.givenUp(1, 1, 0);
+        history.leaderSkips(logStart, base);
+        assertThat(history.end()).as(what).isEqualTo(end);
+    }
+
+    @Test
+    void historySkipsNothingWithoutALoss() {
+        history.mayDelete(5);
+        history.leaderSkips(5, 5);
+        assertThat(history.end()).isZero();
+    }
+
+    @Test
+    void deletionBeforeALossDoesNotCoverLaterRecords() {
+        expose(0, 0, 1);
+        expose(0, 1, 5);
+        history.mayDelete(5);
+        history.givenUp(1, 1, 0);
+        expose(1, 1, 2);
+        history.leaderSkips(5, 5);
+        assertThat(history.end()).isEqualTo(2);
     }
 
     @Test
     void brokerOutsideIsrAndElrNeedNotKnowDeletions() {
         assertThat(history.deletedAt(3)).isZero();
+    }
+
+    private void expose(int epoch, long base, long next) {
+        history.exposes(1, true, epoch, new PartitionHistory.Batch(base, next, epoch, 7, -1, -1, -1, -1));
     }
 }

@@ -465,7 +465,9 @@ final class ReplicaChecks {
                 // The log start, or the high watermark, is inside a batch.
                 if (batch == null) {
                     one.exposedTo = nextBase(one, mark);
-                    if (latest && one.exposedTo < mark) {
+                    if (latest
+                            && one.exposedTo < mark
+                            && one.exposedTo <= one.content.boundaryFrom(replica.logStart())) {
                         history.leaderSkips(replica.logStart(), one.exposedTo);
                     }
                     continue;
