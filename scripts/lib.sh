@@ -200,7 +200,7 @@ archive_of() {
 # Sets ARCHIVE_OPTIONS to the options that map the classes of the role $1 into memory. Each role has its own archive,
 # because all of an archive becomes resident. Java silently ignores an archive that does not fit this Java or these
 # jars. The options that keep newer Java from warning about the libraries are among them: they must be those of the
-# recording.
+# recording. $2 has the other options of a node.
 archive_options() {
   local archive
   ARCHIVE_OPTIONS=()
@@ -208,6 +208,11 @@ archive_options() {
   [[ $JAVA_MAJOR -lt 23 ]] || ARCHIVE_OPTIONS+=(--sun-misc-unsafe-memory-access=allow)
   [[ -n ${CLASS_ARCHIVES:-} ]] && archive=$(archive_of "$1") && [[ -s $archive ]] || return 0
   if [[ $archive == *.jsa ]]; then
+    # Java 17 can abort if it tracks native memory and has rejected an archive, so another Java tries the archive first.
+    if [[ "${2:-} ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-}" == *NativeMemoryTracking=* ]]; then
+      JAVA_TOOL_OPTIONS='' JDK_JAVA_OPTIONS='' _JAVA_OPTIONS='' "$JAVA" -Xmx32m -XX:+UseSerialGC -Xshare:on \
+        "-XX:SharedArchiveFile=$archive" -cp "$CLASS_PATH" -version &>/dev/null || return 0
+    fi
     ARCHIVE_OPTIONS+=("-XX:SharedArchiveFile=$archive" -Xshare:auto -Xlog:cds=off -Xlog:cds+dynamic=off)
   elif [[ "${KAFKA_OPTIONS[*]} ${TIDEMARK_JVM_OPTS:-}" != *-X*[Ss]hare[d:]* ]]; then
     # Beside an option for the older archives, Java would not start.
@@ -346,7 +351,7 @@ jvm_options() {
   JVM_OPTIONS+=(-Dio.netty.jfr.enabled=false)
   # After an OutOfMemoryError some threads may be dead, so the node must end completely.
   JVM_OPTIONS+=(-XX:+ExitOnOutOfMemoryError)
-  archive_options "$1"
+  archive_options "$1" "${JVM_OPTIONS[*]}"
   JVM_OPTIONS+=("${ARCHIVE_OPTIONS[@]}")
   JVM_OPTIONS+=("${3:--Dlog4j2.configurationFile=$ROOT/config/log4j2.xml}" "-Dtidemark.log.dir=$2")
 }

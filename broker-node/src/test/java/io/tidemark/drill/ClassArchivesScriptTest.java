@@ -4,16 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.drill.ScriptsTest.Result;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.Map;
+import java.util.jar.JarEntry;
+import java.util.jar.JarOutputStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests class-archives.sh in an installation where a script stands in for Java. */
+/** Tests how an installation records its class archives, and when its nodes use them. */
 @Tag("cluster")
 class ClassArchivesScriptTest {
     private static final Path SCRIPTS =
@@ -47,6 +51,59 @@ class ClassArchivesScriptTest {
         assertThat(result.err())
                 .isEqualTo("no class archive for a controller was made, it starts without one: no memory left\n");
         assertThat(installation.resolve("archives")).isEmptyDirectory();
+    }
+
+    /** Java 17 aborts at some of its starts if it tracks native memory and has rejected an archive. */
+    @Test
+    void nodeThatTracksNativeMemoryGetsOnlyAnArchiveThatFits() throws Exception {
+        Path jar = jarOfProgram();
+        Files.createDirectories(installation.resolve("archives"));
+        withLibrary("\"$JAVA\" -XX:ArchiveClassesAtExit=\"$(archive_of broker)\" -cp \"$CLASS_PATH\" '"
+                + Program.class.getName() + "'");
+        List<String> variables = List.of(
+                "TIDEMARK_JVM_OPTS", "TIDEMARK_HEAP_OPTS", "JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS");
+        String tracking = "=-XX:NativeMemoryTracking=summary";
+        assertThat(variables)
+                .allSatisfy(name -> assertThat(brokerOptions(name + tracking)).contains("broker.jsa"));
+
+        Files.setLastModifiedTime(jar, FileTime.fromMillis(1_000_000));
+        assertThat(variables)
+                .allSatisfy(name -> assertThat(brokerOptions(name + tracking)).doesNotContain("broker.jsa"));
+        assertThat(brokerOptions("TIDEMARK_JVM_OPTS="))
+                .as("other nodes leave the check to their own Java")
+                .contains("broker.jsa");
+    }
+
+    /** Java compares an archive only with the jars that its classes came from. */
+    static final class Program {
+        public static void main(String[] arguments) {}
+    }
+
+    private Path jarOfProgram() throws IOException {
+        Path jar = installation.resolve("lib/program.jar");
+        String name = Program.class.getName().replace('.', '/') + ".class";
+        try (JarOutputStream out = new JarOutputStream(Files.newOutputStream(jar));
+                InputStream in = ClassLoader.getSystemResourceAsStream(name)) {
+            out.putNextEntry(new JarEntry(name));
+            in.transferTo(out);
+        }
+        return jar;
+    }
+
+    private String brokerOptions(String assignment) throws Exception {
+        return withLibrary("export " + assignment + "; jvm_options broker logs; echo \"${JVM_OPTIONS[*]}\"");
+    }
+
+    /** Runs commands with lib.sh and the real Java, which counts as 17 so that it gets that kind of archive. */
+    private String withLibrary(String commands) throws Exception {
+        Result result = ScriptsTest.run(
+                List.of(
+                        "-euc",
+                        "source \"$0\"; require_java; require_class_path; JAVA_MAJOR=17; " + commands,
+                        installation.resolve("bin/lib.sh").toString()),
+                Map.of("JAVA_HOME", System.getProperty("java.home")));
+        assertThat(result.status()).as(result.out() + result.err()).isZero();
+        return result.out();
     }
 
     /**
