@@ -211,6 +211,37 @@ class DailyTasksTest {
     }
 
     @Test
+    void timerOfAnEarlierMessageDoesNotEraseTheNext() throws Exception {
+        cluster.topic("busy", 1);
+        browser.open("topics/busy").shows("Add partitions");
+        // The timers of messages, which last six seconds, end only when this test calls them.
+        browser.driver.executeScript("""
+                const [set, clear] = [setTimeout, clearTimeout];
+                window.timers = new Map();
+                window.setTimeout = (action, ms) => {
+                  if (ms !== 6000) return set(action, ms);
+                  const id = set(() => {});
+                  timers.set(id, action);
+                  return id;
+                };
+                window.clearTimeout = (id) => timers.delete(id) || clear(id);""");
+        try {
+            browser.click("Add partitions").type("partitions", "2\n").showsIn(".message", "has 2 partitions");
+            browser.eventually(() -> assertThat(browser.driver.executeScript("return timers.size"))
+                    .isEqualTo(1L));
+            browser.driver.executeScript("""
+                    const [earlier] = timers.keys();
+                    new MutationObserver(() => timers.get(earlier)?.())
+                      .observe(document.querySelector(".message"), { subtree: true, characterData: true });""");
+            browser.click("Add partitions").type("partitions", "3\n").showsIn(".message", "has 3 partitions");
+            browser.driver.executeScript("timers.forEach((action) => action())");
+            browser.eventually(() -> assertThat(browser.text(".message")).isEmpty());
+        } finally {
+            browser.driver.navigate().refresh();
+        }
+    }
+
+    @Test
     void settingsWithoutAnEffectAreMarked() throws Exception {
         cluster.topic("tuned", 1);
         browser.open("topics/tuned/settings?q=segment")

@@ -1,6 +1,6 @@
 // The frame of the console: the session, the navigation, and the view of each address.
 import { render } from "preact";
-import { useEffect, useErrorBoundary, useState } from "preact/hooks";
+import { useEffect, useErrorBoundary, useRef, useState } from "preact/hooks";
 import { send, setToken, useApi } from "./parts/api.js";
 import { Session } from "./parts/dialog.js";
 import { h, visible } from "./parts/dom.js";
@@ -63,11 +63,14 @@ function switchTheme() {
 }
 
 function Frame({ welcome, path }) {
-  const [message, tell] = useState();
-  useEffect(() => {
-    const timer = setTimeout(tell, MESSAGE_MS);
-    return () => clearTimeout(timer);
-  }, [message]);
+  const [message, setMessage] = useState();
+  const timer = useRef();
+  // An effect would cancel the earlier timer only after the next paint, and until then it could erase the new message.
+  function tell(text) {
+    clearTimeout(timer.current);
+    timer.current = setTimeout(setMessage, MESSAGE_MS);
+    setMessage(text);
+  }
   const logOut = () => send(["login"], {}, "DELETE").finally(() => setToken(""));
   return h(
     Session.Provider,
