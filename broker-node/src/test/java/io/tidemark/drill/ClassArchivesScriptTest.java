@@ -4,14 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.drill.ScriptsTest.Result;
 import java.io.IOException;
-import java.io.InputStream;
+import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.Map;
-import java.util.jar.JarEntry;
-import java.util.jar.JarOutputStream;
+import net.jpountz.lz4.LZ4Factory;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -56,10 +55,11 @@ class ClassArchivesScriptTest {
     /** Java 17 aborts at some of its starts if it tracks native memory and has rejected an archive. */
     @Test
     void nodeThatTracksNativeMemoryGetsOnlyAnArchiveThatFits() throws Exception {
-        Path jar = jarOfProgram();
+        // This library has a small jar, and a main method that ends at once.
+        Path jar = installJarOf(LZ4Factory.class);
         Files.createDirectories(installation.resolve("archives"));
-        withLibrary("\"$JAVA\" -XX:ArchiveClassesAtExit=\"$(archive_of broker)\" -cp \"$CLASS_PATH\" '"
-                + Program.class.getName() + "'");
+        withLibrary("\"$JAVA\" -XX:ArchiveClassesAtExit=\"$(archive_of broker)\" -cp \"$CLASS_PATH\" "
+                + LZ4Factory.class.getName());
         List<String> variables = List.of(
                 "TIDEMARK_JVM_OPTS", "TIDEMARK_HEAP_OPTS", "JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS");
         String tracking = "=-XX:NativeMemoryTracking=summary";
@@ -74,20 +74,10 @@ class ClassArchivesScriptTest {
                 .contains("broker.jsa");
     }
 
-    /** Java compares an archive only with the jars that its classes came from. */
-    static final class Program {
-        public static void main(String[] arguments) {}
-    }
-
-    private Path jarOfProgram() throws IOException {
-        Path jar = installation.resolve("lib/program.jar");
-        String name = Program.class.getName().replace('.', '/') + ".class";
-        try (JarOutputStream out = new JarOutputStream(Files.newOutputStream(jar));
-                InputStream in = ClassLoader.getSystemResourceAsStream(name)) {
-            out.putNextEntry(new JarEntry(name));
-            in.transferTo(out);
-        }
-        return jar;
+    /** Java compares an archive only with the jars that its classes came from, so the program runs from the copy. */
+    private Path installJarOf(Class<?> program) throws Exception {
+        URL jar = program.getProtectionDomain().getCodeSource().getLocation();
+        return Files.copy(Path.of(jar.toURI()), installation.resolve("lib/program.jar"));
     }
 
     private String brokerOptions(String assignment) throws Exception {
