@@ -22,6 +22,7 @@ import java.util.TreeMap;
  *         tombstones, markers and transactional flags; the health ports of brokers; streams groups;
  *         share groups; subscriptions to clients' metrics; protected topics; undo; the balancer; several disks
  * 5       backups and their restores; copied topics; producer ids that differ between clusters; the cold tier
+ * 6       everything that version 0.5 adds
  * </pre>
  *
  * Below the level of a newer field, the sender leaves it at its default value, since defaults are not encoded. Each
@@ -34,7 +35,7 @@ public final class MetadataLevel {
     /** The lowest level that this version reads. */
     public static final int OLDEST = 1;
     /** The highest level that this version reads; new clusters start with it. */
-    public static final int LATEST = 5;
+    public static final int LATEST = 6;
 
     /** Records that finalize the level of another feature. */
     public static final int OTHER_FEATURES = 2;
