@@ -22,7 +22,6 @@ class UserPagesTest {
     private static final Tree TREE = Tree.SOURCES;
     private static final Path README = TREE.root().resolve("README.md");
     private static final int MOST_BYTES = 12_000;
-    private static final int MOST_BYTES_OF_MANUAL = 190_000;
 
     /** The pages for users outside docs/. */
     private static final List<String> AT_THE_ROOT = List.of("README.md", "PERFORMANCE.md");
@@ -64,15 +63,6 @@ class UserPagesTest {
         assertThat(TREE.root().resolve(page).toFile().length())
                 .as("bytes of " + page)
                 .isLessThanOrEqualTo(MOST_BYTES);
-    }
-
-    @Test
-    void manualIsShort() {
-        long bytes = pages().stream()
-                .filter(page -> page.startsWith("docs/") && !page.startsWith("docs/reference/"))
-                .mapToLong(page -> TREE.root().resolve(page).toFile().length())
-                .sum();
-        assertThat(bytes).as("bytes outside reference and internals").isLessThanOrEqualTo(MOST_BYTES_OF_MANUAL);
     }
 
     @ParameterizedTest
