@@ -18,7 +18,8 @@
 #   --keep           keeps the cluster's directory, with the nodes' logs
 #   --runs N         runs each drill N times, to see whether all runs end alike; the reports of run K go to DIR/run-K
 #   --minutes N      runs the drill everything for N minutes, from 5 to 1440 (5)
-#   --seed N         chooses the faults of the drill everything (1)
+#   --seed N         chooses each broker's number of event loops from 1, 2, 3 and 8, and the faults of the drill
+#                    everything. That drill has the seed 1 by default; the others draw one, and print it
 #   --cluster-id ID [--inventory FILE] [--cluster-data DIR] [--force]
 #                    uses a running cluster instead of starting one, on this machine or over ssh. The inventory is found
 #                    as by tidemark cluster (TIDEMARK_INVENTORY); the id confirms that you mean this cluster. The drill is
@@ -81,7 +82,7 @@ while [[ $# -gt 0 ]]; do
     --inventory) [[ $# -ge 2 ]] || usage_error "$1 needs a value"; inventory=$2; shift 2 ;;
     --cluster-data) [[ $# -ge 2 ]] || usage_error "$1 needs a value"; cluster_data=$2; shift 2 ;;
     --minutes | --seed)
-      [[ $command == run ]] || usage_error "$1 is for: run everything"
+      [[ $command == run || $1 == --seed ]] || usage_error "$1 is for: run everything"
       [[ ${2:-} =~ ^[0-9]{1,9}$ ]] || usage_error "$1 needs a number"
       soak+=("$1" "$2")
       shift 2

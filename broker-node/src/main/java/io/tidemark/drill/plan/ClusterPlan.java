@@ -3,6 +3,7 @@ package io.tidemark.drill.plan;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The cluster and topics that a drill needs.
@@ -27,6 +28,12 @@ public record ClusterPlan(
         diskMb = Map.copyOf(diskMb);
         directories = Map.copyOf(directories);
         topics = List.copyOf(topics);
+    }
+
+    /** True if the file gives the brokers a number of event loops, so that none is drawn. */
+    public boolean setsLoops() {
+        return Stream.of("all", "broker")
+                .anyMatch(role -> settings.getOrDefault(role, Map.of()).containsKey(Loops.KEY));
     }
 
     /** Returns the names of all partitions of the drill's topics, as TOPIC-NUMBER. */

@@ -3,6 +3,7 @@ package io.tidemark.drill.run;
 import io.tidemark.drill.DrillException;
 import io.tidemark.drill.plan.ClusterPlan;
 import io.tidemark.drill.plan.Drill;
+import io.tidemark.drill.plan.Loops;
 import io.tidemark.node.ClientSettings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BiFunction;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
 /** Creates the cluster that a drill needs in a directory of its own, or uses a running cluster that the user named. */
@@ -28,6 +30,9 @@ final class ClusterMaker {
     private final Path scripts;
     private final List<String> kafkaOptions;
 
+    /** Gives the end of a broker's line in the inventory with its event loops, from its id; empty if none are drawn. */
+    private final IntFunction<String> loops;
+
     /** The words before the cluster's script, which can give the nodes variables. */
     private final List<String> launcher;
 
@@ -39,14 +44,16 @@ final class ClusterMaker {
      * @param kafkaOptions additional options of the script that runs a real Kafka
      */
     ClusterMaker(Path scripts, List<String> kafkaOptions) {
-        this(scripts, kafkaOptions, List.of(), (broker, port) -> "");
+        this(scripts, kafkaOptions, broker -> "", List.of(), (broker, port) -> "");
     }
 
     private ClusterMaker(
             Path scripts,
             List<String> kafkaOptions,
+            IntFunction<String> loops,
             List<String> launcher,
             BiFunction<Integer, Integer, String> brokerSettings) {
+        this.loops = loops;
         this.launcher = launcher;
         this.brokerSettings = brokerSettings;
         this.scripts = scripts;
@@ -55,7 +62,12 @@ final class ClusterMaker {
 
     /** Returns a maker whose brokers have further settings, each with a blank before it. */
     ClusterMaker with(List<String> launcher, BiFunction<Integer, Integer, String> settings) {
-        return new ClusterMaker(scripts, kafkaOptions, launcher, settings);
+        return new ClusterMaker(scripts, kafkaOptions, loops, launcher, settings);
+    }
+
+    /** Returns a maker whose brokers have these numbers of event loops. */
+    ClusterMaker with(Loops drawn) {
+        return new ClusterMaker(scripts, kafkaOptions, drawn::settingOf, launcher, brokerSettings);
     }
 
     /**
@@ -163,7 +175,7 @@ final class ClusterMaker {
                     .append(' ')
                     .append(directories(role + "-" + node, plan.directories().getOrDefault(node, 1)))
                     .append(controller || rack.isEmpty() ? "" : " broker.rack=" + rack)
-                    .append(controller ? "" : brokerSettings.apply(node, own))
+                    .append(controller ? "" : loops.apply(node) + brokerSettings.apply(node, own))
                     .append('\n');
         }
         settings(plan)

@@ -3,6 +3,7 @@ package io.tidemark.drill.run;
 import io.tidemark.drill.DrillException;
 import io.tidemark.drill.plan.Drill;
 import io.tidemark.drill.plan.DrillReader;
+import io.tidemark.drill.plan.Loops;
 import io.tidemark.drill.plan.PlanException;
 import io.tidemark.drill.plan.SoakPlan;
 import io.tidemark.drill.report.DrillOutcome;
@@ -24,6 +25,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.KafkaException;
 import picocli.CommandLine;
@@ -37,6 +39,8 @@ public final class DrillMain implements Callable<Integer> {
     private static final int NOT_HELD = 1;
     private static final int BAD_FILE = 2;
     private static final int NOT_RUN = 3;
+    /** The script's option --seed takes up to nine digits. */
+    private static final long SEEDS = 1_000_000_000;
 
     @Option(names = "--list", description = "only print the name and the promise of each file")
     private boolean list;
@@ -76,7 +80,7 @@ public final class DrillMain implements Callable<Integer> {
     @Option(names = "--minutes", description = "the length of a soak, in place of that in its file")
     private Integer minutes;
 
-    @Option(names = "--seed", description = "the seed of a soak, in place of that in its file")
+    @Option(names = "--seed", description = "chooses the brokers' event loops, and the faults of a soak")
     private Long seed;
 
     @Parameters(arity = "1..*", description = "drill files; only one to run")
@@ -154,8 +158,11 @@ public final class DrillMain implements Callable<Integer> {
                         source,
                         cluster.layout(),
                         "drill-" + Long.toString(Instant.now().getEpochSecond(), Character.MAX_RADIX) + "-");
-        if (drill.soak().isEmpty() && (minutes != null || seed != null)) {
-            return wrongUsage("--minutes and --seed are for a soak, such as everything");
+        if (drill.soak().isEmpty() && minutes != null) {
+            return wrongUsage("--minutes is for a soak, such as everything");
+        }
+        if (seed != null && (cluster != null || kafka)) {
+            return wrongUsage("--seed is for a drill that starts its own Tidemark");
         }
         String target = kafka ? equal ? "-kafka-equal" : "-kafka" : "";
         String name = drill.name() + target;
@@ -165,9 +172,20 @@ public final class DrillMain implements Callable<Integer> {
         for (String kind : List.of(".txt", ".json", ".html")) {
             Files.deleteIfExists(report.resolve(name + kind));
         }
+        long chosen = seed != null
+                ? seed
+                : drill.soak()
+                        .map(SoakPlan::seed)
+                        .orElse(ThreadLocalRandom.current().nextLong(SEEDS));
+        if (cluster == null && !kafka && !drill.cluster().setsLoops()) {
+            Loops loops = new Loops(chosen);
+            journal.tell("--seed " + chosen + " chooses the "
+                    + loops.describe(drill.cluster().layout().brokers()));
+            maker = maker.with(loops);
+        }
         Breakdowns breakdowns = Breakdowns.watch();
         if (drill.soak().isPresent()) {
-            return soak(drill, file, journal, maker, breakdowns);
+            return soak(drill, chosen, journal, maker, breakdowns);
         }
         DrillStore store = null;
         if (drill.tier().isPresent()) {
@@ -208,7 +226,7 @@ public final class DrillMain implements Callable<Integer> {
         return conclude(name, reports, TextReport.findings(outcome), outcome.held());
     }
 
-    private int soak(Drill drill, Path file, Journal journal, ClusterMaker maker, Breakdowns breakdowns)
+    private int soak(Drill drill, long chosen, Journal journal, ClusterMaker maker, Breakdowns breakdowns)
             throws IOException {
         long lengthMs = minutes == null ? drill.lengthMs() : TimeUnit.MINUTES.toMillis(minutes);
         if (!SoakPlan.allows(lengthMs)) {
@@ -219,12 +237,7 @@ public final class DrillMain implements Callable<Integer> {
         }
         journal.tell(
                 "starting SeaweedFS and the nodes " + drill.cluster().layout().nodes() + ", secured");
-        SoakOutcome outcome = new SoakRun(
-                        SoakSite.start(drill, maker, work),
-                        seed == null ? drill.soak().orElseThrow().seed() : seed,
-                        lengthMs,
-                        journal)
-                .run();
+        SoakOutcome outcome = new SoakRun(SoakSite.start(drill, maker, work), chosen, lengthMs, journal).run();
         breakdowns.check();
         Map<String, String> reports = Map.of(
                 ".txt", SoakText.of(outcome), ".json", SoakJson.of(outcome) + "\n", ".html", SoakPage.of(outcome));

@@ -7,6 +7,7 @@ import io.tidemark.config.BrokerConfig;
 import io.tidemark.config.ConfigReader;
 import io.tidemark.config.ControllerConfig;
 import io.tidemark.console.ConsoleClient;
+import io.tidemark.drill.plan.Loops;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.node.NodeDirectory;
 import io.tidemark.node.Uuids;
@@ -122,7 +123,7 @@ public final class AuthorizedCluster implements AutoCloseable {
         properties.put("authorizer.class.name", StandardAuthorizer.class.getName());
         properties.put("super.users", "User:" + ADMIN);
         properties.put("console.port", "0");
-        properties.put("num.network.threads", "1");
+        properties.put(Loops.KEY, new TestLoops().of(id));
 
         properties.put("offsets.topic.replication.factor", String.valueOf(replicas));
 

@@ -4,6 +4,7 @@ import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.partition.loop.PartitionLoop;
 import io.tidemark.config.BrokerConfig;
 import io.tidemark.config.ConfigReader;
+import io.tidemark.drill.plan.Loops;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.Endpoint;
@@ -42,6 +43,7 @@ public final class BrokerCluster implements AutoCloseable {
     private final Map<Integer, Integer> ports = new TreeMap<>();
     private final Map<String, String> extra;
     private final IntFunction<Map<String, String>> own;
+    private final TestLoops loops = new TestLoops();
     private final List<String> fatal = new CopyOnWriteArrayList<>();
 
     /** @param extra settings of all brokers; the controllers get the session timeout among them too */
@@ -149,6 +151,7 @@ public final class BrokerCluster implements AutoCloseable {
                 "0"));
         properties.putAll(extra);
         properties.putAll(own.apply(id));
+        properties.computeIfAbsent(Loops.KEY, key -> loops.of(id));
         BrokerConfig config = BrokerConfig.from(new ConfigReader("test", properties));
         try {
             nodes.put(id, NodeDirectory.openAny(config));

@@ -97,7 +97,7 @@ class FirstUserTest {
         keys.put("sasl.mechanism.inter.broker.protocol", "SCRAM-SHA-512");
         keys.put("listener.name.clients.scram-sha-512.sasl.jaas.config", login());
         keys.put("authorizer.class.name", StandardAuthorizer.class.getName());
-        keys.put("num.network.threads", "1");
+        keys.put("num.network.threads", new TestLoops().of(1));
         return keys;
     }
 

@@ -2,6 +2,7 @@ package io.tidemark.broker.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.drill.plan.Loops;
 import io.tidemark.quorum.FreePorts;
 import io.tidemark.released.Release;
 import java.io.File;
@@ -59,9 +60,15 @@ public final class ProcessCluster implements AutoCloseable {
         return cluster;
     }
 
-    /** Writes only the inventory, with these further lines. */
+    /** Writes only the inventory, with these further lines. Draws the brokers' event loops, unless a line sets them. */
     public static ProcessCluster unformatted(Path data, String... settings) throws Exception {
         List<String> lines = onFreePorts();
+        if (!String.join(" ", settings).contains(Loops.KEY)) {
+            TestLoops loops = new TestLoops();
+            lines.replaceAll(line -> line.matches("\\d+\\s+broker\\s.*")
+                    ? line + " " + Loops.KEY + "=" + loops.of(Integer.parseInt(line.split("\\s")[0]))
+                    : line);
+        }
         lines.addAll(List.of(settings));
         return new ProcessCluster(data, Files.write(data.resolve("six.conf"), lines));
     }

@@ -85,8 +85,6 @@ class PrometheusAlertsTest {
                 QuorumHarness.withCoreAndClock(root, 3, clock),
                 3,
                 Map.of(
-                        "num.network.threads",
-                        "1",
                         "remote.log.manager.task.interval.ms",
                         "1000",
                         "remote.log.storage.url",

@@ -49,8 +49,7 @@ class RandomFaultsTest {
         Random random = new Random(TestSeed.of("RandomFaultsTest"));
         String seed = TestSeed.option();
         List<String> course = new ArrayList<>();
-        Map<String, String> settings = Map.of("num.network.threads", "2");
-        try (BrokerCluster cluster = new BrokerCluster(root, 3, 3, settings)) {
+        try (BrokerCluster cluster = new BrokerCluster(root, 3, 3, Map.of())) {
             createTopic(cluster);
             awaitAllInSync(cluster);
             AtomicBoolean stop = new AtomicBoolean();

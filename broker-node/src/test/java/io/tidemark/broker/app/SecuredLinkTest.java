@@ -69,7 +69,7 @@ class SecuredLinkTest {
                 "security.strict",
                 "true",
                 "num.network.threads",
-                "1"));
+                new TestLoops().of(1)));
         return BrokerConfig.from(new ConfigReader("test", file));
     }
 

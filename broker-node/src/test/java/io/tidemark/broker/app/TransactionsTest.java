@@ -96,8 +96,7 @@ class TransactionsTest {
 
         @BeforeAll
         void start(@TempDir Path root) {
-            cluster = new BrokerCluster(
-                    root, 1, 3, Map.of("num.network.threads", "2", "transaction.version", String.valueOf(version)));
+            cluster = new BrokerCluster(root, 1, 3, Map.of("transaction.version", String.valueOf(version)));
 
             clients = new TransactionClients(cluster);
         }

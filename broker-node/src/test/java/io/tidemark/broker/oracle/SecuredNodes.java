@@ -1,6 +1,7 @@
 package io.tidemark.broker.oracle;
 
 import io.tidemark.broker.app.NodeClasses;
+import io.tidemark.broker.app.TestLoops;
 import io.tidemark.node.NodeDirectory;
 import io.tidemark.node.Uuids;
 import io.tidemark.quorum.FreePorts;
@@ -141,6 +142,9 @@ public final class SecuredNodes implements AutoCloseable {
         properties.put("authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer");
         properties.put("health.port", Integer.toString(port(health)));
         properties.put("health.ssl", "true");
+        if (id == BROKER) {
+            properties.put("num.network.threads", new TestLoops().of(id));
+        }
         properties.putAll(own);
         Path file = root.resolve("node-" + id + ".properties");
         try (Writer out = Files.newBufferedWriter(file)) {

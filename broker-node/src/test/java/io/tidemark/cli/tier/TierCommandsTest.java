@@ -48,8 +48,7 @@ class TierCommandsTest {
 
     @BeforeAll
     static void start() throws IOException {
-        cluster =
-                new TieredCluster(root, 2, Map.of("num.network.threads", "1", "remote.log.sweep.interval.ms", "2000"));
+        cluster = new TieredCluster(root, 2, Map.of("remote.log.sweep.interval.ms", "2000"));
         shell = Shell.of(cluster.brokers());
     }
 

@@ -25,8 +25,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class TierDisastersTest {
     private static final Map<String, String> ONE_BROKER = Map.of(
-            "num.network.threads",
-            "1",
             "transaction.state.log.replication.factor",
             "1",
             "transaction.state.log.min.isr",

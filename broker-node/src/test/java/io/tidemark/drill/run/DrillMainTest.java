@@ -10,6 +10,8 @@ import java.io.PrintStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Callable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -95,7 +97,35 @@ class DrillMainTest {
         } finally {
             System.setErr(before);
         }
-        assertThat(errors.toString(UTF_8)).contains("drill: --minutes and --seed are for a soak");
+        assertThat(errors.toString(UTF_8)).contains("drill: --minutes is for a soak");
+    }
+
+    /** The run ends after it has written the inventory, because there is no script that creates a cluster. */
+    private String inventoryOf(String drill, String... options) throws Exception {
+        Path work = Files.createTempDirectory(directory, "work");
+        List<String> words = new ArrayList<>(List.of(options));
+        words.addAll(List.of("--scripts", directory.resolve("scripts").toString(), "--work", work.toString()));
+        words.addAll(List.of("--report", work.toString()));
+        words.add(Files.writeString(work.resolve("small.yaml"), drill).toString());
+        DrillMain.status(new CommandLine(new DrillMain()), words.toArray(String[]::new));
+        return Files.readString(work.resolve(ClusterMaker.INVENTORY));
+    }
+
+    @Test
+    void seedChoosesTheLoopsOfEachBroker() throws Exception {
+        assertThat(inventoryOf(DRILL, "--seed", "803809263"))
+                .contains("broker-1 num.network.threads=1\n")
+                .contains("broker-2 num.network.threads=2\n")
+                .contains("broker-3 num.network.threads=8\n");
+        assertThat(inventoryOf(DRILL)).containsPattern("broker-1 num.network.threads=[1238]\n");
+    }
+
+    @Test
+    void loopsOfTheFileAreKept() throws Exception {
+        String drill = DRILL.replace("cluster: {", "cluster: {settings: {broker: {num.network.threads: 5}}, ");
+        assertThat(inventoryOf(drill))
+                .contains("set broker num.network.threads=5")
+                .containsOnlyOnce("num.network.threads");
     }
 
     /** The run fails because there is no script that creates a cluster. */
