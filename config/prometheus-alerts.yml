@@ -181,7 +181,7 @@ groups:
       - alert: TidemarkMirrorBehind
         expr: >-
           max by (job, mirror) (tidemark_server_mirror_problems > 0 or tidemark_server_mirror_delayseconds > 300
-          or tidemark_server_mirror_groupoffsetsageseconds > 1200)
+          or tidemark_server_mirror_delayknown == 0 or tidemark_server_mirror_groupoffsetsageseconds > 1200)
         for: 5m
         labels: {severity: warning}
         annotations:

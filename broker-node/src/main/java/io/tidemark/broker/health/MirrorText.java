@@ -3,6 +3,7 @@ package io.tidemark.broker.health;
 import io.tidemark.model.Quantities;
 import io.tidemark.model.metadata.CopyState;
 import io.tidemark.model.metadata.MirrorProgress;
+import io.tidemark.model.metadata.MirrorStatus;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -39,10 +40,15 @@ final class MirrorText {
 
     private static String distance(MirrorProgress progress) {
         MirrorProgress.Source source = progress.source();
-        return source.contactAgoMs() < 0
-                ? "the source has not answered this leader yet"
-                : "it is " + Quantities.count(progress.behind(), "offset") + " and " + Quantities.time(source.delayMs())
-                        + " behind the source, which answered " + Quantities.time(source.contactAgoMs()) + " ago";
+        if (source.contactAgoMs() < 0) {
+            return "the source has not answered this leader yet";
+        }
+        String answered = "answered " + Quantities.time(source.contactAgoMs()) + " ago";
+        if (!progress.knowsDelay() && progress.behind() == 0) {
+            return "its delay is unknown; the source " + answered;
+        }
+        return "it is " + (progress.knowsDelay() ? "" : "at least ") + Quantities.count(progress.behind(), "offset")
+                + " and " + Quantities.time(source.delayMs()) + " behind the source, which " + answered;
     }
 
     /** Returns null where {@link #words} has no line. */
@@ -52,9 +58,14 @@ final class MirrorText {
         }
         Map<String, Object> facts = new LinkedHashMap<>();
         facts.put("mode", progress.mode().name());
-        facts.put("recordsBehind", progress.behind());
+        boolean known = progress.knowsDelay();
+        facts.put("delayKnown", known);
+        facts.put("recordsBehind", MirrorStatus.shown(progress.behind(), known));
         facts.put(
-                "delayMs", progress.source() == null ? null : progress.source().delayMs());
+                "delayMs",
+                progress.source() == null
+                        ? null
+                        : MirrorStatus.shown(progress.source().delayMs(), known));
         facts.put(
                 "stop", progress.stop() == null ? null : progress.stop().cause().name());
         facts.put("lines", words(progress));

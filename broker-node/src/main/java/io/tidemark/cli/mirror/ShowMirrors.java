@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.LongFunction;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -75,7 +76,11 @@ final class ShowMirrors extends ClientCommand {
         return limit.since(beganMs).get(() -> {
             MirrorStatus status = local.status();
             expectNone(status.obstacles());
-            expect(status.caughtUp(), "the copy is " + Text.count(status.recordsBehind(), "record") + " behind");
+            expect(
+                    status.caughtUp(),
+                    status.knowsDelay()
+                            ? "the copy is " + status.distance()
+                            : "the copy has not caught up, " + status.distance());
             return status;
         });
     }
@@ -87,7 +92,7 @@ final class ShowMirrors extends ClientCommand {
         for (MirrorStatus status : all) {
             String phase = status.phase().name().toLowerCase(Locale.ROOT);
             hindered |= !status.obstacles().isEmpty();
-            ObjectNode object = OwnCalls.JSON.valueToTree(status);
+            ObjectNode object = json(status);
             objects.add(OwnCalls.JSON.convertValue(object.put("phase", phase), Map.class));
             if (name != null && !status.partitions().isEmpty()) {
                 lines.addAll(topics(status).lines());
@@ -95,8 +100,7 @@ final class ShowMirrors extends ClientCommand {
             lines.add(status.name() + ": " + phase + ", " + Text.count(status.topicCount(), "topic") + ", "
                     + Text.count(status.partitionCount(), "partition")
                     + (status.phase().fetches()
-                            ? (status.caughtUp() ? ", caught up, " : ", not caught up, ")
-                                    + Text.count(status.recordsBehind(), "record") + " behind"
+                            ? (status.caughtUp() ? ", caught up, " : ", not caught up, ") + status.distance()
                             : ""));
             status.obstacles().forEach(line -> lines.add("  in the way: " + line));
             status.notes().forEach(line -> lines.add("  note: " + line));
@@ -107,6 +111,27 @@ final class ShowMirrors extends ClientCommand {
         }
     }
 
+    private static ObjectNode json(MirrorStatus status) {
+        ObjectNode object = OwnCalls.JSON.valueToTree(status);
+        for (int i = 0; i < status.partitions().size(); i++) {
+            MirrorProgress row = status.partitions().get(i);
+            if (object.get("partitions").get(i).get("source") instanceof ObjectNode source) {
+                source.put("delayMs", MirrorStatus.shown(row.source().delayMs(), row.knowsDelay()));
+            }
+        }
+        return object.put("delayKnown", status.knowsDelay())
+                .put("recordsBehind", MirrorStatus.shown(status.recordsBehind(), status.knowsDelay()))
+                .put("delayMs", MirrorStatus.shown(status.delayMs(), status.knowsDelay()));
+    }
+
+    /** Formats a figure of some partitions, which is only a lower bound if one of them does not know its delay. */
+    private static String figure(List<MirrorProgress> rows, long value, LongFunction<String> format) {
+        if (rows.stream().allMatch(MirrorProgress::knowsDelay)) {
+            return format.apply(value);
+        }
+        return value > 0 ? "at least " + format.apply(value) : "unknown";
+    }
+
     private static Table topics(MirrorStatus status) {
         Table table = new Table("topic", "mode", "partitions", "behind", "delay", "stopped");
         new TreeMap<>(status.partitions().stream().collect(Collectors.groupingBy(MirrorProgress::topic)))
@@ -114,12 +139,17 @@ final class ShowMirrors extends ClientCommand {
                         topic,
                         rows.get(0).mode().name().toLowerCase(Locale.ROOT),
                         rows.size(),
-                        rows.stream().mapToLong(MirrorProgress::behind).sum(),
-                        Quantities.time(rows.stream()
-                                .mapToLong(row ->
-                                        row.source() == null ? -1 : row.source().delayMs())
-                                .max()
-                                .orElseThrow()),
+                        figure(
+                                rows,
+                                rows.stream().mapToLong(MirrorProgress::behind).sum(),
+                                String::valueOf),
+                        figure(
+                                rows,
+                                rows.stream()
+                                        .mapToLong(row -> row.source() == null ? -1 : MirrorStatus.delayOf(row))
+                                        .max()
+                                        .orElseThrow(),
+                                Quantities::time),
                         MirrorStatus.some(rows.stream()
                                 .filter(MirrorProgress::stopped)
                                 .map(row -> String.valueOf(row.partition()))

@@ -22,12 +22,13 @@ record MirrorApi(OwnResources resources) {
             int partitions,
             long recordsBehind,
             long delayMs,
+            boolean delayKnown,
             long offsetsMs,
             List<String> obstacles,
             List<String> notes,
             Rows<Copy> topics) {}
 
-    record Copy(String name, String mode, boolean stopped, long recordsBehind, long delayMs) {}
+    record Copy(String name, String mode, boolean stopped, long recordsBehind, long delayMs, boolean delayKnown) {}
 
     record All(List<Summary> mirrors) {}
 
@@ -39,8 +40,9 @@ record MirrorApi(OwnResources resources) {
                         status.phase().name(),
                         status.caughtUp(),
                         status.partitionCount(),
-                        status.recordsBehind(),
-                        status.delayMs(),
+                        MirrorStatus.shown(status.recordsBehind(), status.knowsDelay()),
+                        MirrorStatus.shown(status.delayMs(), status.knowsDelay()),
+                        status.knowsDelay(),
                         status.driver() == null ? 0 : status.driver().offsetsMs(),
                         status.obstacles().stream().limit(MOST_LINES).toList(),
                         status.notes().stream().limit(MOST_LINES).toList(),
@@ -48,15 +50,24 @@ record MirrorApi(OwnResources resources) {
                 .toList());
     }
 
+    private static Copy copyOf(List<MirrorProgress> rows) {
+        boolean known = rows.stream().allMatch(MirrorProgress::knowsDelay);
+        return new Copy(
+                rows.get(0).topic(),
+                rows.get(0).mode().name(),
+                rows.stream().anyMatch(row -> row.stop() != null),
+                MirrorStatus.shown(
+                        rows.stream().mapToLong(MirrorProgress::behind).sum(), known),
+                MirrorStatus.shown(
+                        rows.stream().mapToLong(MirrorStatus::delayOf).max().orElseThrow(), known),
+                known);
+    }
+
     private static List<Copy> worstFirst(MirrorStatus status) {
         return status.partitions().stream().collect(Collectors.groupingBy(MirrorProgress::topic)).values().stream()
-                .map(rows -> new Copy(
-                        rows.get(0).topic(),
-                        rows.get(0).mode().name(),
-                        rows.stream().anyMatch(row -> row.stop() != null),
-                        rows.stream().mapToLong(MirrorProgress::behind).sum(),
-                        rows.stream().mapToLong(MirrorStatus::delayOf).max().orElseThrow()))
+                .map(MirrorApi::copyOf)
                 .sorted(Comparator.comparing(Copy::stopped)
+                        .thenComparing(copy -> !copy.delayKnown())
                         .thenComparingLong(Copy::delayMs)
                         .reversed()
                         .thenComparing(Copy::name))

@@ -23,6 +23,8 @@ public record MirrorProgress(
         int openTransactions,
         Source source,
         Stop stop) {
+    /** The source answers even an idle copy twice a second. After this long without an answer it may have any records. */
+    private static final long FRESH_MS = 5_000;
 
     /**
      * The leader's view of the source. Another leader inherits only the {@link MirroredTopic.Finding}.
@@ -79,6 +81,40 @@ public record MirrorProgress(
     /** True if the copy has committed all that the source had at the last contact. */
     public boolean caughtUp() {
         return stop == null && source != null && source.highWatermark() >= 0 && behind() == 0;
+    }
+
+    /** False if the leader does not know where the source's log ends. The copy may then lack more than it reports. */
+    public boolean knowsDelay() {
+        return source == null
+                || (stop == null
+                        && source.highWatermark() >= 0
+                        && source.contactAgoMs() >= 0
+                        && source.contactAgoMs() <= FRESH_MS);
+    }
+
+    /** Returns this report with another {@link Source#waitsFor}. The partition must have a source. */
+    public MirrorProgress waitingFor(String reason) {
+        Source waiting = new Source(
+                source.highWatermark(),
+                source.pendingStart(),
+                source.delayMs(),
+                source.contactAgoMs(),
+                source.lostOffsets(),
+                reason);
+        return new MirrorProgress(
+                topic,
+                topicId,
+                partition,
+                leaderEpoch,
+                mode,
+                logStart,
+                stableOffset,
+                highWatermark,
+                logEnd,
+                fork,
+                openTransactions,
+                waiting,
+                stop);
     }
 
     /** Returns the number of offsets that the copy is known to lack. */

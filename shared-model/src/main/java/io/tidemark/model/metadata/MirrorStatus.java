@@ -17,6 +17,7 @@ import java.util.stream.Collectors;
  *
  * @param partitionCount also counts the partitions whose leaders have not answered
  * @param caughtUp true if nothing is in the way, and records and group offsets are at most a few seconds behind
+ * @param recordsBehind like {@code delayMs} only a lower bound unless {@link #knowsDelay}; users get both through {@link #shown}
  * @param delayMs that of the partition which is furthest behind its source
  * @param obstacles sentences about everything that needs a remedy
  * @param notes sentences about everything else that a user should know before the switch
@@ -107,7 +108,7 @@ public record MirrorStatus(
         boolean caughtUp = obstacles.isEmpty()
                 && rows.size() >= count
                 && delayMs <= CAUGHT_UP_MS
-                && copied.stream().allMatch(row -> row.source().highWatermark() >= 0)
+                && copied.stream().allMatch(MirrorProgress::knowsDelay)
                 && driver != null
                 && driver.offsetsMs() > 0
                 && driver.offsetsHeldBy().isEmpty();
@@ -128,6 +129,25 @@ public record MirrorStatus(
                 notes,
                 driver,
                 rows);
+    }
+
+    /** False if a leader has not reported, or does not know where its source's log ends, or if no topic is copied yet. */
+    public boolean knowsDelay() {
+        return phase.switched()
+                || ((partitionCount > 0 || caughtUp)
+                        && partitions.size() >= partitionCount
+                        && partitions.stream().allMatch(MirrorProgress::knowsDelay));
+    }
+
+    /** Returns a delay or a number of records as users get it: -1 in place of a 0 that only means that nothing is known. */
+    public static long shown(long lowerBound, boolean known) {
+        return known || lowerBound > 0 ? lowerBound : -1;
+    }
+
+    /** Says how far the copy is behind, in words that follow a comma. */
+    public String distance() {
+        String records = Quantities.count(recordsBehind, "record") + " behind";
+        return knowsDelay() ? records : recordsBehind == 0 ? "delay unknown" : "at least " + records;
     }
 
     /** A team that gives each topic its own replication factor may never have changed the default of 1. */

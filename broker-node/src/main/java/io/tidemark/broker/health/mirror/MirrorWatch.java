@@ -35,8 +35,11 @@ public record MirrorWatch(Supplier<List<MirrorStatus>> statuses) implements Metr
                     named.apply("Partitions")
                             .with("phase", Ascii.toLowerCase(status.phase().name())),
                     status.partitionCount());
-            sink.gauge(named.apply("DelaySeconds"), status.delayMs() / 1e3);
-            sink.gauge(named.apply("RecordsBehind"), status.recordsBehind());
+            boolean known = status.knowsDelay();
+            long delayMs = MirrorStatus.shown(status.delayMs(), known);
+            sink.gauge(named.apply("DelayKnown"), known ? 1 : 0);
+            sink.gauge(named.apply("DelaySeconds"), delayMs < 0 ? -1 : delayMs / 1e3);
+            sink.gauge(named.apply("RecordsBehind"), MirrorStatus.shown(status.recordsBehind(), known));
             sink.gauge(
                     named.apply("Problems"),
                     status.obstacles().size() + status.driver().losses().size());

@@ -6,10 +6,14 @@ import { link } from "../parts/route.js";
 import { Table } from "../parts/table.js";
 import { UNKNOWN, ago, count, duration, number, plain } from "../parts/words.js";
 
-const delay = ({ delayMs }) => (delayMs < 1000 ? `${delayMs} ms` : duration(delayMs / 1000));
+// While the delay is not known, a figure is a lower bound, or -1.
+const bound = ({ delayKnown }, value, words) => (value < 0 ? UNKNOWN : delayKnown ? words : `at least ${words}`);
+const time = (ms) => (ms < 1000 ? `${ms} ms` : duration(ms / 1000));
+const delay = (copy) => bound(copy, copy.delayMs, time(copy.delayMs));
 
 function Mirror(mirror) {
-  const { name, phase, caughtUp, obstacles, topics, offsetsMs } = mirror;
+  const { name, phase, caughtUp, obstacles, topics, offsetsMs, recordsBehind } = mirror;
+  const behind = bound(mirror, recordsBehind, `${count(recordsBehind, "record")} behind`);
   const tone = obstacles.length > 0 ? "bad" : caughtUp ? "good" : "warn";
   return h(
     Card,
@@ -18,7 +22,7 @@ function Mirror(mirror) {
     mirror.notes.map((words) => h(Notice, null, words)),
     h(Figures, {
       items: [
-        ["Delay", delay(mirror), `${count(mirror.recordsBehind, "record")} behind`],
+        ["Delay", delay(mirror), recordsBehind < 0 ? "not known" : behind],
         ["Group offsets", offsetsMs ? ago(offsetsMs) : UNKNOWN, "read at the source"],
         ["Partitions", number(mirror.partitions), `in ${count(topics.total, "topic")}`],
       ],
@@ -29,7 +33,7 @@ function Mirror(mirror) {
       columns: [
         ["Furthest behind", (topic) => h("a", { href: link(["topics", topic.name]) }, topic.name), "name"],
         ["Mode", (topic) => (topic.stopped ? h(Badge, { tone: "bad" }, "stopped") : plain(topic.mode))],
-        ["Records", (topic) => number(topic.recordsBehind), "number"],
+        ["Records", (topic) => bound(topic, topic.recordsBehind, number(topic.recordsBehind)), "number"],
         ["Delay", delay, "number"],
       ],
     }),
