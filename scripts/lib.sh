@@ -303,6 +303,8 @@ memory_options() {
     # A small young generation stays in the cache: its collections take one or two milliseconds, instead of a hundred
     # with the default of a third of the heap.
     MEMORY_OPTIONS=(-XX:+UseSerialGC "$young")
+    # Java would start a compiler thread for every few processors, and each takes tens of megabytes while it works.
+    MEMORY_OPTIONS+=(-XX:CICompilerCount=2)
     # A request touches objects and code on many pages, and the processor must look up each of them.
     [[ $1 == controller ]] || ! huge_pages_on_request || MEMORY_OPTIONS+=(-XX:+UseTransparentHugePages)
   else
@@ -341,6 +343,8 @@ jvm_options() {
   JVM_OPTIONS+=(-XX:MetaspaceSize=256m "${MEMORY_OPTIONS[@]}")
   # A controller's messages are small: gRPC allocates memory for them in chunks of 256 KB here, instead of 4 MB.
   [[ $1 != controller ]] || JVM_OPTIONS+=(-Dorg.apache.ratis.thirdparty.io.netty.allocator.maxOrder=5)
+  # Each thread would keep a direct buffer as large as the largest heap buffer that it has ever read or written.
+  JVM_OPTIONS+=(-Djdk.nio.maxCachedBufferSize=131072)
   local word
   for word in ${TIDEMARK_JVM_OPTS:-}; do
     JVM_OPTIONS+=("$word")
@@ -367,8 +371,9 @@ make_room() {
 }
 
 # Sets NODE_JAVA to the command that runs Java for a node, which unpacks its native libraries only to the folder $1.
+# The C library would keep freed memory in up to eight arenas for each processor of the machine.
 node_java() {
-  NODE_JAVA=(env "ROCKSDB_SHAREDLIB_DIR=$1" "$JAVA" "-Djava.io.tmpdir=$1")
+  NODE_JAVA=(env "ROCKSDB_SHAREDLIB_DIR=$1" "MALLOC_ARENA_MAX=${MALLOC_ARENA_MAX:-4}" "$JAVA" "-Djava.io.tmpdir=$1")
 }
 
 # Succeeds if a process accepts connections on host $1, port $2.

@@ -2,6 +2,7 @@ package io.tidemark.store;
 
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
+import io.tidemark.node.MemoryBudget;
 import io.tidemark.store.StoreException.Kind;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -34,9 +35,6 @@ import java.util.function.IntFunction;
 final class DirectoryStore implements Store {
     /** Begins the name of a temporary file. No legal name has a tilde. */
     private static final String UNFINISHED = "~tidemark-";
-
-    /** The JDK copies a heap buffer through native memory of the same size, and keeps that for the thread. */
-    private static final int CHUNK_BYTES = 1 << 20;
 
     /** A put begins again if a deletion, perhaps in another process, removes its folder before it has a file there. */
     private static final int PUT_ATTEMPTS = 100;
@@ -135,7 +133,7 @@ final class DirectoryStore implements Store {
     }
 
     private static ByteBuffer chunk(ByteBuffer content, int from) {
-        return content.slice(from, Math.min(CHUNK_BYTES, content.limit() - from));
+        return content.slice(from, Math.min(MemoryBudget.FILE_PIECE_BYTES, content.limit() - from));
     }
 
     @Override

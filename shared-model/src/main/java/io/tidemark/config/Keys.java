@@ -332,7 +332,7 @@ public final class Keys {
         return List.of(
                 integer("num.network.threads", 1, 1_024)
                         .says("Event loops, which share the partitions and the connections; by default half of the"
-                                + " cores."),
+                                + " cores, and at most one for each 32 MB of heap."),
                 oneOf("ssl.engine", "auto", "native", "jdk")
                         .says("Library that encrypts the listeners: BoringSSL (native), the JDK's, or BoringSSL where"
                                 + " it loads (auto)."),

@@ -7,13 +7,14 @@ public final class ProcessStart {
     private ProcessStart() {}
 
     /**
-     * Sets the filter for serialised Java objects. Also makes sure that the process ends if the calling thread, that of
+     * Sets the filter for serialised Java objects, and the {@link LibraryLimits}. Also makes sure that the process ends if the calling thread, that of
      * {@code main}, throws an uncaught exception: it then prints the reason on standard error and exits with status 1.
      * Otherwise the threads that are already running would keep the process alive, although it would never become
      * ready.
      */
     public static void begin() {
         SerialFilter.set();
+        LibraryLimits.setForProcess();
         // Kafka's and Netty's classes copy a private key into key stores that never leave the memory. Deriving a key
         // for each of them from a password in 10,000 rounds would cost a second of every start.
         System.getProperties().putIfAbsent("keystore.pkcs12.keyPbeIterationCount", "1");

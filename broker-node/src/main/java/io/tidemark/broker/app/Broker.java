@@ -19,6 +19,7 @@ import io.tidemark.console.cluster.Backend;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.Endpoint;
 import io.tidemark.node.DiskReserve;
+import io.tidemark.node.LibraryLimits;
 import io.tidemark.node.NodeDirectory;
 import io.tidemark.schema.SchemaRegistry;
 import io.tidemark.tls.NodeIdentity;
@@ -84,6 +85,7 @@ public final class Broker {
             BrokerHealth health,
             Interference interference)
             throws IOException, InterruptedException {
+        LibraryLimits.setForLoops(config.network().loops());
         NativeLibraries.load();
         this.health = health;
         BrokerContext broker = new BrokerContext(config, node, () -> brokerEpoch, this::image, () -> stopping, fatal);

@@ -101,7 +101,11 @@ final class LoopWiring implements Part {
             loop.wire(
                     partitions,
                     new FollowerFetchers(
-                            loop, endpoint -> PeerConnection.open(host, endpoint, peer), publisher::image, fetch));
+                            loop,
+                            endpoint -> PeerConnection.open(
+                                    host, endpoint, peer, host.memory().replication()),
+                            publisher::image,
+                            fetch));
             loop.waker(host);
             loop.stalls(host.counts().watch());
             host.host(loop);

@@ -55,8 +55,12 @@ final class MirrorWiring implements Part {
         this.probe = new SourceProbe(
                 files, network.relay("source-check", partitions), partitions.loop(0), hosts.get(0), workers);
         this.logins = new SourceLogins(files, workers);
-        this.survey =
-                new ProgressSurvey(broker.image(), partitions, network.relay("mirror-progress", partitions), workers);
+        this.survey = new ProgressSurvey(
+                broker.image(),
+                partitions,
+                network.relay("mirror-progress", partitions),
+                network.server().memory().shortage(),
+                workers);
         ReplicationConfig sizes = broker.config().replication();
         SourceFetchers.Settings settings = new SourceFetchers.Settings(
                 sizes.fetchMaxBytes(), sizes.fetchResponseMaxBytes(), CopyLimits.USUAL, System::currentTimeMillis);

@@ -54,6 +54,7 @@ final class NetworkWiring implements Part {
         LoginApis.register(registry.apis());
         registry.apis().register(ApiKeys.ENVELOPE, reception::open);
         registry.health().add(server.metrics());
+        registry.health().machine().watchMemory(server.memory().shortage()::warning);
         registry.jobs().every(KEEP_ROOM_MS, "count the free file descriptors", this::keepRoom);
     }
 

@@ -257,7 +257,7 @@ final class ExplanationText {
                 : "after keeping up for " + time(slow.probationMs()) + " (" + time(slow.keptUpMs()) + " so far)";
         return "broker " + slow.broker() + " has been slow for " + time(slow.ageMs()) + ": " + slow.reason()
                 + "; it returns to the ISR " + when
-                + ". If it reports neither a slow disk nor pauses, check its network and its load";
+                + ". If it reports no slow disk, no lack of memory and no pauses, check its network and its load";
     }
 
     static String pending(Explanation.Pending pending) {

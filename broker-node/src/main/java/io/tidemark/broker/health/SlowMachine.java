@@ -3,10 +3,12 @@ package io.tidemark.broker.health;
 import io.tidemark.model.MonoTime;
 import io.tidemark.node.MonoClock;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Says why this broker is slow, as far as it can tell by itself: its disk, or pauses of its process. Other brokers only
+ * Says why this broker is slow, as far as it can tell by itself: its disk, a lack of memory, or pauses of its process. Other brokers only
  * see that it is late (B24). May be called on any thread; work that is fast takes no lock.
  */
 public final class SlowMachine {
@@ -67,9 +69,15 @@ public final class SlowMachine {
             "its process stands still repeatedly, last for %s or more; check its memory, its processors and its host",
             3);
     private volatile MonoTime lastBeat;
+    private volatile Supplier<Optional<String>> memory = Optional::empty;
 
     public SlowMachine(MonoClock clock) {
         this.clock = clock;
+    }
+
+    /** @param shortage returns a sentence while the broker lacks memory */
+    public void watchMemory(Supplier<Optional<String>> shortage) {
+        memory = shortage;
     }
 
     /** Reports the duration of a small write. */
@@ -93,6 +101,8 @@ public final class SlowMachine {
     }
 
     List<String> warnings() {
-        return Stream.of(writes, syncs, pauses).flatMap(Symptom::warning).toList();
+        return Stream.concat(
+                        memory.get().stream(), Stream.of(writes, syncs, pauses).flatMap(Symptom::warning))
+                .toList();
     }
 }

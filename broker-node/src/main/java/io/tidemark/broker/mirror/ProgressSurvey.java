@@ -1,5 +1,6 @@
 package io.tidemark.broker.mirror;
 
+import io.tidemark.broker.net.MemoryShortage;
 import io.tidemark.broker.net.relay.Question;
 import io.tidemark.broker.net.relay.Relay;
 import io.tidemark.broker.partition.PartitionHost;
@@ -28,7 +29,8 @@ import java.util.stream.Collectors;
  *
  * @param workers encode and decode the answers, which may have thousands of rows
  */
-public record ProgressSurvey(Supplier<ClusterImage> image, Partitions partitions, Relay relay, Executor workers) {
+public record ProgressSurvey(
+        Supplier<ClusterImage> image, Partitions partitions, Relay relay, MemoryShortage shortage, Executor workers) {
     /** Takes the name of a mirror. */
     public static final Question<String, Answer> QUESTION = new Question<>(-8, String.class, Answer.class);
 
@@ -58,12 +60,22 @@ public record ProgressSurvey(Supplier<ClusterImage> image, Partitions partitions
                 .toList());
     }
 
-    private static List<MirrorProgress> on(PartitionLoop loop, Set<TopicId> topics) {
+    private List<MirrorProgress> on(PartitionLoop loop, Set<TopicId> topics) {
+        boolean lacksMemory = shortage.warning().isPresent();
         return loop.hosts().stream()
                 .filter(host -> topics.contains(host.id().topicId()))
                 .map(PartitionHost::progress)
                 .filter(Objects::nonNull)
+                .map(row -> lacksMemory ? withShortage(row) : row)
                 .toList();
+    }
+
+    /** A shortage may fail only some fetches, which is too brief to be reported as a stop. */
+    private MirrorProgress withShortage(MirrorProgress row) {
+        boolean lags = row.source() != null && !(row.caughtUp() && row.knowsDelay());
+        return !lags || row.stop() != null || row.source().waitsFor() != null
+                ? row
+                : row.waitingFor("its leader, which is short of memory outside its heap; " + shortage.remedy());
     }
 
     /** During an election two brokers may report one partition; the newer leader counts. */

@@ -47,7 +47,8 @@ public final class SourceLogins {
                 if (login == null) {
                     throw new IOException(files.file(mirror) + " has not been read yet");
                 }
-                return PeerConnection.open(host, endpoint, login.settings());
+                return PeerConnection.open(
+                        host, endpoint, login.settings(), host.memory().mirrors());
             }
 
             @Override

@@ -197,7 +197,9 @@ final class Connection extends ChannelInboundHandlerAdapter implements Guarded {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-        if (cause instanceof IOException) {
+        if (host.memory().shortage().explains(cause, "read a request")) {
+            close("this broker is short of memory");
+        } else if (cause instanceof IOException) {
             LOG.debug("connection {} from {} failed: {}", id, clientAddress, cause.getMessage());
             ctx.close();
         } else {
@@ -272,6 +274,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements Guarded {
             }
         } catch (InvalidFrameException e) {
             close(e.getMessage());
+        } catch (OutOfMemoryError e) {
+            exceptionCaught(context, e);
         } finally {
             delivering = false;
             if (closed) {
@@ -345,6 +349,10 @@ final class Connection extends ChannelInboundHandlerAdapter implements Guarded {
         LOG.debug("closing the idle connection {} from {}", id, clientAddress); // at debug level, since this is routine
         closed = true;
         context.close();
+    }
+
+    RequestMemory memory() {
+        return memory;
     }
 
     IdleWatch idleWatch() {

@@ -220,7 +220,9 @@ final class ConnectionCall implements Call {
             return partsOf(allowance.settle(given));
         } catch (RuntimeException | OutOfMemoryError e) {
             MessageEncoder.releaseRegions(given);
-            LOG.error("cannot encode the response to {}", header, e);
+            if (!connection.host().memory().shortage().explains(e, "encode a response")) {
+                LOG.error("cannot encode the response to {}", header, e);
+            }
             closeConnection("the response could not be encoded");
             return null;
         }

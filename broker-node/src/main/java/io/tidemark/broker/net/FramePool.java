@@ -3,43 +3,35 @@ package io.tidemark.broker.net;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.buffer.UnpooledDirectByteBuf;
-import java.nio.ByteBuffer;
+import io.tidemark.broker.net.FreeBuffers.Memory;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ForkJoinPool;
 import java.util.function.BooleanSupplier;
 
 /**
- * Keeps the free frame buffers of one event loop for reuse: direct memory in size classes of quarter powers of two. New
- * direct buffers are zeroed, which costs more than all parsing. Buffers are taken on the event loop and may be released
- * on any thread.
+ * Supplies the frame buffers of one event loop. It reuses memory, because new direct buffers are zeroed, which costs more
+ * than all parsing. The loop keeps a few small pieces for itself, and all others come from the {@link FreeBuffers} of the
+ * broker. Buffers are taken on the event loop and may be released on any thread.
  */
 public final class FramePool {
-    /** Larger buffers are allocated and freed one by one. */
-    static final int MAX_POOLED_BYTES = 8 << 20;
-
-    private static final int MIN_BYTES = 1 << 10;
-    /** Marks a buffer that belongs to no size class. */
-    private static final int UNPOOLED = -1;
-    /**
-     * Limit of the free list: enough for some rounds of reads of busy connections, little compared with a small heap.
-     */
-    private static final long MAX_FREE_BYTES = 32L << 20;
-
+    private final NetworkMemory shared;
     private final BooleanSupplier onLoop;
-    private final List<ArrayDeque<Memory>> free = new ArrayList<>();
-    private final Queue<Memory> foreign = new ConcurrentLinkedQueue<>();
-    private long freeBytes;
-    private volatile boolean closed;
+
+    /** The loop's own free pieces, by size class. */
+    private final List<ArrayDeque<Memory>> own = new ArrayList<>();
+
+    /** The bytes that {@link #own} may still take. */
+    private long room;
 
     /** {@code onLoop} returns true if the calling thread is the one that takes buffers. */
-    FramePool(BooleanSupplier onLoop) {
+    FramePool(NetworkMemory shared, BooleanSupplier onLoop) {
+        this.shared = shared;
         this.onLoop = onLoop;
-        for (int i = 0; i <= classOf(MAX_POOLED_BYTES); i++) {
-            free.add(new ArrayDeque<>());
+        this.room = shared.idleBytesOfLoop();
+        for (int i = 0; i <= FreeBuffers.classOf(NetworkMemory.SMALL_BYTES); i++) {
+            own.add(new ArrayDeque<>());
         }
     }
 
@@ -67,12 +59,12 @@ public final class FramePool {
 
     /**
      * Like {@link #take}, for bytes that the caller has reserved in the budget. May be called on any thread for more than
-     * {@link #MAX_POOLED_BYTES}.
+     * {@link FreeBuffers#MAX_POOLED_BYTES}.
      */
     ByteBuf reserved(int bytes, FrameBudget budget) {
         Memory memory = null;
         try {
-            memory = bytes > MAX_POOLED_BYTES ? memory(bytes, UNPOOLED) : pooled(bytes);
+            memory = bytes > FreeBuffers.MAX_POOLED_BYTES ? shared.allocate(bytes) : pooled(bytes);
             return new Buffer(this, memory, bytes, budget);
         } finally {
             if (memory == null) {
@@ -81,76 +73,38 @@ public final class FramePool {
         }
     }
 
-    private static Memory memory(int size, int sizeClass) {
-        ByteBuf backing = UnpooledByteBufAllocator.DEFAULT.directBuffer(size, size);
-        return new Memory(backing, backing.nioBuffer(0, size), sizeClass);
-    }
-
     private Memory pooled(int bytes) {
-        for (Memory returned = foreign.poll(); returned != null; returned = foreign.poll()) {
-            keep(returned);
+        int sizeClass = FreeBuffers.classOf(bytes);
+        Memory memory = sizeClass < own.size() ? own.get(sizeClass).pollLast() : null;
+        if (memory != null) {
+            room += memory.size();
+            return memory;
         }
-        int sizeClass = classOf(bytes);
-        Memory memory = free.get(sizeClass).pollLast();
-        if (memory == null) {
-            return memory(sizeOf(sizeClass), sizeClass);
-        }
-        freeBytes -= memory.bytes.capacity();
-        return memory;
+        memory = shared.free().take(sizeClass);
+        return memory != null ? memory : shared.allocate(FreeBuffers.sizeOf(sizeClass));
     }
 
-    /** Frees the pooled buffers, and from now on each buffer that is released. Called on the event loop only. */
+    long keptBytes() {
+        return own.stream().flatMap(ArrayDeque::stream).mapToLong(Memory::size).sum();
+    }
+
+    /** Frees the loop's own pieces, and keeps none from now on. Called on the event loop only. */
     void close() {
-        closed = true;
-        for (ArrayDeque<Memory> list : free) {
+        room = 0;
+        for (ArrayDeque<Memory> list : own) {
             list.forEach(Memory::free);
             list.clear();
-        }
-        for (Memory returned = foreign.poll(); returned != null; returned = foreign.poll()) {
-            returned.free();
         }
     }
 
     private void giveBack(Memory memory) {
-        if (closed) {
-            memory.free();
-        } else if (memory.sizeClass == UNPOOLED) {
+        if (memory.size() > FreeBuffers.MAX_POOLED_BYTES) {
             ForkJoinPool.commonPool().execute(memory::free); // X22: the kernel takes back each page
-        } else if (onLoop.getAsBoolean()) {
-            keep(memory);
+        } else if (memory.size() <= NetworkMemory.SMALL_BYTES && onLoop.getAsBoolean() && memory.size() <= room) {
+            room -= memory.size();
+            own.get(FreeBuffers.classOf(memory.size())).addLast(memory);
         } else {
-            foreign.add(memory);
-        }
-    }
-
-    private void keep(Memory memory) {
-        if (freeBytes + memory.bytes.capacity() > MAX_FREE_BYTES) {
-            memory.free();
-            return;
-        }
-        freeBytes += memory.bytes.capacity();
-        free.get(memory.sizeClass).addLast(memory);
-    }
-
-    /** Classes 0, 1, 2, ... are 1024, 1280, 1536, 1792, 2048, 2560, ... bytes. */
-    static int classOf(int bytes) {
-        if (bytes <= MIN_BYTES) {
-            return 0;
-        }
-        int below = Integer.highestOneBit(bytes - 1);
-        int quarter = below / 4;
-        int quarters = (bytes - below + quarter - 1) / quarter;
-        return 4 * (Integer.numberOfTrailingZeros(below) - Integer.numberOfTrailingZeros(MIN_BYTES)) + quarters;
-    }
-
-    static int sizeOf(int sizeClass) {
-        int power = MIN_BYTES << (sizeClass / 4);
-        return power + (sizeClass % 4) * (power / 4);
-    }
-
-    private record Memory(ByteBuf backing, ByteBuffer bytes, int sizeClass) {
-        void free() {
-            backing.release();
+            shared.free().keep(memory);
         }
     }
 
@@ -161,7 +115,7 @@ public final class FramePool {
         private final FrameBudget budget;
 
         Buffer(FramePool pool, Memory memory, int bytes, FrameBudget budget) {
-            super(UnpooledByteBufAllocator.DEFAULT, memory.bytes.slice(0, bytes), bytes);
+            super(UnpooledByteBufAllocator.DEFAULT, memory.bytes().slice(0, bytes), bytes);
             this.pool = pool;
             this.memory = memory;
             this.budget = budget;
@@ -172,8 +126,8 @@ public final class FramePool {
         protected void deallocate() {
             int bytes = capacity();
             super.deallocate();
-            budget.release(bytes);
             pool.giveBack(memory);
+            budget.release(bytes);
         }
     }
 }

@@ -298,7 +298,7 @@ public final class FrameReader {
         if (missing > 0) {
             return;
         }
-        if (size > FramePool.MAX_POOLED_BYTES && largeAllocations != null) {
+        if (size > FreeBuffers.MAX_POOLED_BYTES && largeAllocations != null) {
             growing = true;
             largeAllocations.accept(() -> pool.reserved(size, from));
         } else {

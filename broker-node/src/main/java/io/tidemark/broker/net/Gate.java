@@ -71,10 +71,12 @@ final class Gate extends ChannelInboundHandlerAdapter {
     }
 
     /** Adds the handlers that come before the connection's own. */
-    void install(Channel channel, HandshakeSlots slots) {
+    void install(Channel channel, LoopHost host) {
         if (encrypted()) {
-            channel.config().setRecvByteBufAllocator(TlsEngines.reads());
-            channel.pipeline().addLast(new TlsHello(listener.tls, slots), new TlsWriter());
+            channel.config()
+                    .setRecvByteBufAllocator(
+                            new TlsReads(host.memory(), host.memory().requests()));
+            channel.pipeline().addLast(new TlsHello(listener.tls, host.handshakes()), new TlsWriter(host.memory()));
         }
         channel.pipeline().addLast(this);
     }

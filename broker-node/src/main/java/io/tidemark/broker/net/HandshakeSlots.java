@@ -7,14 +7,23 @@ import java.util.ArrayDeque;
  * that return after a restart then do not delay those that are being served. Called on the event loop only.
  */
 final class HandshakeSlots {
-    static final int SLOTS = 32;
+    private static final int MOST_OF_A_LOOP = 32;
+
+    /** A handshake holds buffers, so many loops divide this number. */
+    private static final int MOST_OF_ALL = 256;
+
+    private final int slots;
 
     private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
     private int taken;
 
+    HandshakeSlots(int loops) {
+        this.slots = Math.max(1, Math.min(MOST_OF_A_LOOP, MOST_OF_ALL / loops));
+    }
+
     /** Runs {@code handshake} now or when a slot is free. It must cause one {@link #release}. */
     void take(Runnable handshake) {
-        if (taken < SLOTS) {
+        if (taken < slots) {
             taken++;
             handshake.run();
         } else {

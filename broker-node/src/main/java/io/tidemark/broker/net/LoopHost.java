@@ -33,7 +33,8 @@ public final class LoopHost implements HostedLoop.Waker {
     private final int index;
     private final FramePool frames;
     private final LoopCounts counts;
-    private final HandshakeSlots handshakes = new HandshakeSlots();
+    private final HandshakeSlots handshakes;
+    private final NetworkMemory memory;
     private final Consumer<Throwable> onFailure;
     private final Runnable wokenTurn = this::takeWokenTurn;
     private final Runnable timedTurn = this::takeTimedTurn;
@@ -52,10 +53,12 @@ public final class LoopHost implements HostedLoop.Waker {
     private Future<?> timer;
     private MonoTime timerAt;
 
-    LoopHost(EventLoop eventLoop, int index, LoopCounts counts, Consumer<Throwable> onFailure) {
+    LoopHost(EventLoop eventLoop, int index, NetworkMemory memory, LoopCounts counts, Consumer<Throwable> onFailure) {
         this.eventLoop = eventLoop;
         this.index = index;
-        this.frames = new FramePool(eventLoop::inEventLoop);
+        this.memory = memory;
+        this.frames = new FramePool(memory, eventLoop::inEventLoop);
+        this.handshakes = new HandshakeSlots(memory.loops());
         this.onFailure = onFailure;
         this.counts = counts;
         eventLoop.scheduleWithFixedDelay(
@@ -130,6 +133,11 @@ public final class LoopHost implements HostedLoop.Waker {
 
     HandshakeSlots handshakes() {
         return handshakes;
+    }
+
+    /** Returns the memory that all loops share. */
+    public NetworkMemory memory() {
+        return memory;
     }
 
     public FramePool frames() {

@@ -27,6 +27,7 @@ import io.netty.util.concurrent.EventExecutor;
 import io.tidemark.broker.latency.ProcessClocks;
 import io.tidemark.broker.latency.RequestTimes;
 import io.tidemark.node.Complaints;
+import io.tidemark.node.MemoryBudget;
 import io.tidemark.node.MetricSource;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -70,7 +71,7 @@ public final class NetServer implements AutoCloseable {
     private final List<LoopHost> loops = new ArrayList<>();
     private final Complaints complaints = new Complaints();
     private final RequestTimes times = new RequestTimes(new ProcessClocks(), System.nanoTime());
-    private final FrameBudget budget;
+    private final NetworkMemory memory;
     private final RequestWorkers workers;
 
     private static final AttributeKey<Long> NUMBER = AttributeKey.valueOf("connection number");
@@ -90,18 +91,15 @@ public final class NetServer implements AutoCloseable {
     }
 
     public NetServer(NetSettings settings, ConnectionSettings limits, Consumer<Throwable> onLoopFailure) {
-        this(settings, limits, Runtime.getRuntime().maxMemory() / 2, onLoopFailure);
+        this(settings, limits, new NetworkMemory(MemoryBudget.ofProcess(), settings.loops()), onLoopFailure);
     }
 
-    /**
-     * {@code frameBytes} limits the memory of the frames of all clients. The default is half of the direct memory,
-     * whose limit is the maximum size of the heap.
-     */
-    NetServer(NetSettings settings, ConnectionSettings limits, long frameBytes, Consumer<Throwable> onLoopFailure) {
+    NetServer(
+            NetSettings settings, ConnectionSettings limits, NetworkMemory memory, Consumer<Throwable> onLoopFailure) {
         this.settings = settings;
         this.limits = limits;
         this.workers = new RequestWorkers(settings.loops());
-        this.budget = new FrameBudget(frameBytes);
+        this.memory = memory;
         this.admission = new Admission(limits, complaints, this::closeSilentOne, this::closeIdleOnes);
         this.strangers = new Strangers(admission::most);
         SocketShutdown sockets = new SocketShutdown();
@@ -109,7 +107,7 @@ public final class NetServer implements AutoCloseable {
         this.group = new MultiThreadIoEventLoopGroup(
                 settings.loops(), new DefaultThreadFactory("loop"), sockets.guarding(transport()));
         for (EventExecutor executor : group) {
-            LoopHost host = new LoopHost((EventLoop) executor, loops.size(), times.addLoop(), onLoopFailure);
+            LoopHost host = new LoopHost((EventLoop) executor, loops.size(), memory, times.addLoop(), onLoopFailure);
             hosts.put(executor, host);
             loops.add(host);
         }
@@ -187,6 +185,7 @@ public final class NetServer implements AutoCloseable {
         for (Connection connection : connections.values()) {
             if (connection.host() == host) {
                 connection.responses().review();
+                connection.memory().review(now);
                 connection.idleWatch().closeIfIdle(now, idle, PATIENCE_NANOS);
             }
         }
@@ -266,12 +265,12 @@ public final class NetServer implements AutoCloseable {
                 complaints,
                 listener.name(),
                 channel.attr(NUMBER).get(),
-                budget);
+                memory.requests());
         Gate gate = listener.security()
                 .map(security -> new Gate(security, connection, strangers))
                 .orElse(null);
         if (gate != null) {
-            gate.install(channel, host.handshakes());
+            gate.install(channel, host);
         }
         connection.install(channel, gate);
         connections.put(channel, connection);
@@ -323,8 +322,8 @@ public final class NetServer implements AutoCloseable {
         return new ConnectionMetrics(admission, connections.values(), workers);
     }
 
-    FrameBudget frameBudget() {
-        return budget;
+    public NetworkMemory memory() {
+        return memory;
     }
 
     /** Stops listening; open connections stay. */
@@ -345,6 +344,7 @@ public final class NetServer implements AutoCloseable {
         loops.forEach(host -> host.eventLoop().execute(host.frames()::close));
         group.shutdownGracefully(0, 3, TimeUnit.SECONDS).awaitUninterruptibly(5, TimeUnit.SECONDS);
         entrance.close();
+        memory.free().close();
     }
 
     /** The transport for event loops: epoll where there is one. */

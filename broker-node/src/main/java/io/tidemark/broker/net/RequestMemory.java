@@ -1,6 +1,7 @@
 package io.tidemark.broker.net;
 
 import io.netty.buffer.ByteBuf;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
@@ -8,11 +9,16 @@ import java.util.function.Supplier;
  * {@link FrameBudget} while that is exhausted, and has a worker allocate large buffers. Used on the event loop only.
  */
 final class RequestMemory {
+    /** A connection that has waited for this long is a sign of a shortage, and not of a burst. */
+    private static final long SHORTAGE_NANOS = TimeUnit.SECONDS.toNanos(5);
+
     private final Connection connection;
     private final FrameReader reader;
     private final FrameBudget budget;
     /** This connection's place in the queue for memory; null if it does not wait for any. */
     private FrameBudget.Waiter waiter;
+
+    private long waitingSinceNanos;
 
     RequestMemory(Connection connection, FrameReader reader, FrameBudget budget) {
         this.connection = connection;
@@ -31,8 +37,16 @@ final class RequestMemory {
         if (waiter == null) {
             waiter = new FrameBudget.Waiter(
                     reader.missing(), source -> connection.host().execute(() -> retry(source)));
+            waitingSinceNanos = System.nanoTime();
             connection.readOrNot();
             budget.await(waiter);
+        }
+    }
+
+    /** Reports a long wait. Called every few seconds. */
+    void review(long nowNanos) {
+        if (waiter != null && nowNanos - waitingSinceNanos > SHORTAGE_NANOS) {
+            connection.host().memory().shortage().occurred("the requests of clients wait for buffers");
         }
     }
 
@@ -62,7 +76,7 @@ final class RequestMemory {
                     connection.resume();
                 });
             } catch (OutOfMemoryError e) {
-                connection.later(() -> connection.close(e.toString()));
+                connection.later(() -> connection.channel().pipeline().fireExceptionCaught(e));
             }
         });
     }

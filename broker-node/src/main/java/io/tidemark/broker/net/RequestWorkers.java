@@ -4,6 +4,7 @@ import com.google.common.cache.CacheBuilder;
 import com.google.common.cache.CacheLoader;
 import com.google.common.cache.LoadingCache;
 import com.google.common.util.concurrent.MoreExecutors;
+import io.tidemark.config.Processors;
 import io.tidemark.node.Threads;
 import java.util.EnumSet;
 import java.util.List;
@@ -66,7 +67,7 @@ final class RequestWorkers implements AutoCloseable {
             .build(CacheLoader.from(() -> MoreExecutors.newSequentialExecutor(large)));
 
     RequestWorkers(int loops) {
-        this.batches = pool(loops, "validation");
+        this.batches = pool(Math.min(loops, Processors.usable()), "validation");
     }
 
     /** True if a request that {@link RequestParser#parseIfQuick} has parsed is handled on its event loop. */
@@ -114,7 +115,7 @@ final class RequestWorkers implements AutoCloseable {
                 IDLE_SECONDS,
                 TimeUnit.SECONDS,
                 new LinkedBlockingQueue<>(),
-                ThreadScratch.freeing(Threads.numberedDaemons(name)),
+                Threads.numberedDaemons(name),
                 new ThreadPoolExecutor.DiscardPolicy());
         pool.allowCoreThreadTimeOut(true);
         return pool;

@@ -2,9 +2,7 @@ package io.tidemark.broker.net;
 
 import com.google.common.base.Throwables;
 import io.netty.buffer.ByteBuf;
-import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
-import io.netty.channel.RecvByteBufAllocator;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.OpenSsl;
 import io.netty.handler.ssl.SslContext;
@@ -13,6 +11,7 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import io.netty.handler.ssl.SslProvider;
 import io.netty.util.ReferenceCountUtil;
+import io.tidemark.config.Processors;
 import io.tidemark.node.Threads;
 import io.tidemark.tls.Certificates;
 import io.tidemark.tls.KeyMaterial;
@@ -39,8 +38,8 @@ public final class TlsEngines implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(TlsEngines.class);
 
     /** Signs and verifies certificates, which would delay the partitions of an event loop (U1.7). */
-    private static final Executor HANDSHAKES = Executors.newFixedThreadPool(
-            Math.max(1, Runtime.getRuntime().availableProcessors() / 2), Threads.numberedDaemons("handshake"));
+    private static final Executor HANDSHAKES =
+            Executors.newFixedThreadPool(Processors.loops(), Threads.numberedDaemons("handshake"));
 
     /**
      * The contexts of one reading of the stores. Each is null if no connection uses it, and all are if a plug-in creates
@@ -202,11 +201,6 @@ public final class TlsEngines implements AutoCloseable {
         ReferenceCountUtil.release(contexts.nativeServer());
         ReferenceCountUtil.release(contexts.nativeClient());
         contexts = newer;
-    }
-
-    /** Returns an allocator for a channel's encrypted bytes, with reads of up to sixteen TLS records. */
-    public static RecvByteBufAllocator reads() {
-        return new AdaptiveRecvByteBufAllocator(512, 2 << 10, 256 << 10);
     }
 
     /** Explains why a handshake has failed (U1.10). */

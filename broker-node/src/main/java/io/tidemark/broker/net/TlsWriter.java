@@ -13,7 +13,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Copies responses into buffers for TLS, which cannot send a file region (U1.8). The next buffer is filled only when
- * the last one has reached the socket, so a slow client holds one buffer, however large its responses are.
+ * the last one has reached the socket, so a slow client holds one buffer, however large its responses are. While
+ * slow clients hold the whole share of the broker's memory, further buffers have the size of one TLS record.
  */
 final class TlsWriter extends ChannelOutboundHandlerAdapter {
     private static final int BUFFER_BYTES = 256 << 10;
@@ -23,6 +24,7 @@ final class TlsWriter extends ChannelOutboundHandlerAdapter {
     /** @param content a ByteBuf or a SliceRegion */
     private record Part(Object content, int bytes, ChannelPromise promise) {}
 
+    private final NetworkMemory memory;
     private final ArrayDeque<Part> parts = new ArrayDeque<>();
 
     /** The promises of the parts that end in the buffer that is being sent. */
@@ -34,6 +36,13 @@ final class TlsWriter extends ChannelOutboundHandlerAdapter {
     private long queuedBytes;
     private boolean busy;
     private boolean filling;
+
+    /** The bytes of the share that the buffer which is being sent has reserved. */
+    private int reserved;
+
+    TlsWriter(NetworkMemory memory) {
+        this.memory = memory;
+    }
 
     @Override
     public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) {
@@ -58,7 +67,8 @@ final class TlsWriter extends ChannelOutboundHandlerAdapter {
                 busy = true;
                 ctx.writeAndFlush(buffer).addListener((ChannelFuture result) -> sent(ctx, result));
             }
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException | OutOfMemoryError e) {
+            memory.shortage().explains(e, "encrypt a response");
             drop(e);
             ctx.close();
         } finally {
@@ -68,13 +78,17 @@ final class TlsWriter extends ChannelOutboundHandlerAdapter {
 
     private ByteBuf fill(ChannelHandlerContext ctx) throws IOException {
         int size = (int) Math.min(BUFFER_BYTES, queuedBytes);
+        if (size > TlsReads.RECORD_BYTES) {
+            reserved = memory.tls().tryReserve(size) ? size : 0;
+            size = Math.max(reserved, TlsReads.RECORD_BYTES);
+        }
         ByteBuf buffer = ctx.alloc().directBuffer(size, size);
         try {
             do {
                 copy(parts.peek(), buffer);
             } while (buffer.isWritable());
             return buffer;
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException | OutOfMemoryError e) {
             buffer.release();
             throw e;
         }
@@ -97,7 +111,9 @@ final class TlsWriter extends ChannelOutboundHandlerAdapter {
     }
 
     private void sent(ChannelHandlerContext ctx, ChannelFuture result) {
+        releaseShare();
         if (!result.isSuccess()) {
+            memory.shortage().explains(result.cause(), "encrypt a response");
             drop(result.cause());
             ctx.close();
             return;
@@ -114,7 +130,15 @@ final class TlsWriter extends ChannelOutboundHandlerAdapter {
         drop(new ClosedChannelException());
     }
 
+    private void releaseShare() {
+        if (reserved > 0) {
+            memory.tls().release(reserved);
+            reserved = 0;
+        }
+    }
+
     private void drop(Throwable cause) {
+        releaseShare();
         busy = true;
         for (Part part = parts.poll(); part != null; part = parts.poll()) {
             ReferenceCountUtil.release(part.content);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.common.primitives.Bytes;
+import io.tidemark.node.MemoryBudget;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
@@ -235,7 +236,13 @@ class AdmissionTest {
     @Test
     void requestWaitsUntilThereIsMemoryForIt() throws Exception {
         NetSettings settings = new NetSettings(2, 100 << 20, 128, 16 << 20);
-        int port = serve(new NetServer(settings, ConnectionSettings.UNLIMITED, 12 << 20, failures::add), "CLIENTS");
+        int port = serve(
+                new NetServer(
+                        settings,
+                        ConnectionSettings.UNLIMITED,
+                        new NetworkMemory(MemoryBudget.ofProcess(), settings.loops(), 12 << 20),
+                        failures::add),
+                "CLIENTS");
         hold = true;
         byte[] large = largeRequest(3 << 20);
         List<Thread> senders = new ArrayList<>();
@@ -253,9 +260,9 @@ class AdmissionTest {
         }
         // Some requests are accepted and held, and one more exceeds the limit. The others cannot be read completely.
         await().until(() -> !held.isEmpty());
-        await().until(() -> server.frameBudget().exhausted());
+        await().until(() -> server.memory().requests().exhausted());
         assertThat(held.size()).isLessThanOrEqualTo(5);
-        assertThat(server.frameBudget().used()).isLessThanOrEqualTo((12 << 20) + 6 * (4 << 10));
+        assertThat(server.memory().requests().used()).isLessThanOrEqualTo((12 << 20) + 6 * (4 << 10));
         for (int answered = 0; answered < 6; answered++) {
             int next = answered;
             await().until(() -> held.size() > next);
@@ -268,7 +275,7 @@ class AdmissionTest {
         for (RawClient client : clients) {
             assertThat(client.receive()).isNotEmpty();
         }
-        await().until(() -> server.frameBudget().used() == 0);
+        await().until(() -> server.memory().requests().used() == 0);
         assertThat(server.connectionCount()).isEqualTo(6);
     }
 
@@ -276,9 +283,9 @@ class AdmissionTest {
     void largeRequestBehindAnUnansweredOneGivesWayWhenMemoryIsExhausted() throws Exception {
         int port = serveOnOneLoop(ConnectionSettings.UNLIMITED, 1);
         RawClient patient = largeRequestBehindAnUnansweredOne(port);
-        await().until(() -> server.frameBudget().used() == 0); // it alone exceeds the limit
+        await().until(() -> server.memory().requests().used() == 0); // it alone exceeds the limit
         connect(port).send(largeRequest(10 << 10));
-        await().until(() -> server.frameBudget().exhausted());
+        await().until(() -> server.memory().requests().exhausted());
 
         reviewAnHourLater();
 
@@ -298,12 +305,18 @@ class AdmissionTest {
 
         await().until(() -> {
             reviewAnHourLater();
-            return server.connectionCount() == 0 && server.frameBudget().used() == 0;
+            return server.connectionCount() == 0 && server.memory().requests().used() == 0;
         });
     }
 
     private int serveOnOneLoop(ConnectionSettings limits, long frameBytes) throws IOException {
-        return serve(new NetServer(NetSettings.defaults(1), limits, frameBytes, failures::add), "CLIENTS");
+        return serve(
+                new NetServer(
+                        NetSettings.defaults(1),
+                        limits,
+                        new NetworkMemory(MemoryBudget.ofProcess(), 1, frameBytes),
+                        failures::add),
+                "CLIENTS");
     }
 
     /** The first request stands for a fetch with a long wait, which keeps no memory. */

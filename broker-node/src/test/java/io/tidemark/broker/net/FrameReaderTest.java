@@ -7,6 +7,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.RecvByteBufAllocator;
 import io.netty.util.ReferenceCountUtil;
+import io.tidemark.node.MemoryBudget;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,7 +40,8 @@ class FrameReaderTest {
         }
         stream.flip();
         long before = directBytes();
-        FramePool pool = new FramePool(() -> true);
+        NetworkMemory memory = new NetworkMemory(MemoryBudget.ofProcess(), 1);
+        FramePool pool = new FramePool(memory, () -> true);
         FrameReader reader = new FrameReader(pool, LIMIT);
         RecvByteBufAllocator.ExtendedHandle handle = handle(reader);
         List<ByteBuf> frames = new ArrayList<>();
@@ -64,6 +66,7 @@ class FrameReaderTest {
         }
         reader.close();
         pool.close();
+        memory.free().close();
         assertThat(directBytes()).isEqualTo(before);
     }
 
@@ -78,7 +81,7 @@ class FrameReaderTest {
     /** U5.5: a muted client has closed its connection, so the channel reads on while no frame is taken. */
     @Test
     void bytesThatPileUpAreNotCopiedAfterEachRead() throws Exception {
-        FramePool pool = new FramePool(() -> true);
+        FramePool pool = new FramePool(new NetworkMemory(MemoryBudget.ofProcess(), 1), () -> true);
         FrameReader reader = new FrameReader(pool, LIMIT);
         RecvByteBufAllocator.ExtendedHandle handle = handle(reader);
         int frames = 0;
@@ -102,7 +105,7 @@ class FrameReaderTest {
     /** U5.5. */
     @Test
     void decryptedBytesOfAClosedConnectionCountTowardsTheBudget() throws Exception {
-        FramePool pool = new FramePool(() -> true);
+        FramePool pool = new FramePool(new NetworkMemory(MemoryBudget.ofProcess(), 1), () -> true);
         FrameBudget budget = new FrameBudget(1 << 20);
         FrameReader reader = new FrameReader(pool, LIMIT, budget);
         reader.receivedDecrypted(Unpooled.copyInt(4, 1, 4));
@@ -122,7 +125,7 @@ class FrameReaderTest {
 
     @Test
     void announcedLengthAloneAllocatesNoMemory() throws Exception {
-        FramePool pool = new FramePool(() -> true);
+        FramePool pool = new FramePool(new NetworkMemory(MemoryBudget.ofProcess(), 1), () -> true);
         FrameReader reader = new FrameReader(pool, LIMIT);
         RecvByteBufAllocator.ExtendedHandle handle = handle(reader);
         int sent = 4;
@@ -151,23 +154,24 @@ class FrameReaderTest {
     @Test
     void sizeClassesAreQuarterPowersOfTwo() {
         int last = 0;
-        for (int bytes = 1; bytes <= FramePool.MAX_POOLED_BYTES; bytes += 1 + bytes / 50) {
-            int sizeClass = FramePool.classOf(bytes);
-            assertThat(FramePool.sizeOf(sizeClass)).isGreaterThanOrEqualTo(bytes);
+        for (int bytes = 1; bytes <= FreeBuffers.MAX_POOLED_BYTES; bytes += 1 + bytes / 50) {
+            int sizeClass = FreeBuffers.classOf(bytes);
+            assertThat(FreeBuffers.sizeOf(sizeClass)).isGreaterThanOrEqualTo(bytes);
             assertThat(sizeClass).isGreaterThanOrEqualTo(last);
             if (sizeClass > 0) {
-                assertThat(FramePool.sizeOf(sizeClass - 1)).isLessThan(bytes);
+                assertThat(FreeBuffers.sizeOf(sizeClass - 1)).isLessThan(bytes);
             }
             last = sizeClass;
         }
-        assertThat(FramePool.sizeOf(FramePool.classOf(FramePool.MAX_POOLED_BYTES)))
-                .isEqualTo(FramePool.MAX_POOLED_BYTES);
+        assertThat(FreeBuffers.sizeOf(FreeBuffers.classOf(FreeBuffers.MAX_POOLED_BYTES)))
+                .isEqualTo(FreeBuffers.MAX_POOLED_BYTES);
     }
 
     @Test
     void memoryIsReusedWhicheverThreadReleasedIt() throws Exception {
         Thread owner = Thread.currentThread();
-        FramePool pool = new FramePool(() -> Thread.currentThread() == owner);
+        FramePool pool =
+                new FramePool(new NetworkMemory(MemoryBudget.ofProcess(), 1), () -> Thread.currentThread() == owner);
         ByteBuf first = pool.take(5000);
         first.writeInt(42);
         long before = directBytes();
@@ -192,7 +196,7 @@ class FrameReaderTest {
 
     @Test
     void framesOfAllReadersShareOneBudget() throws InvalidFrameException {
-        FramePool pool = new FramePool(() -> true);
+        FramePool pool = new FramePool(new NetworkMemory(MemoryBudget.ofProcess(), 1), () -> true);
         FrameBudget budget = new FrameBudget(40 << 20);
         ByteBuf small = pool.tryTake(1 << 20, budget);
         ByteBuf large = pool.tryTake(30 << 20, budget);
@@ -211,7 +215,7 @@ class FrameReaderTest {
 
     @Test
     void largeFramesOfChangingSizesAreReadInPlaceAfterAShortRead() throws Exception {
-        FramePool pool = new FramePool(() -> true);
+        FramePool pool = new FramePool(new NetworkMemory(MemoryBudget.ofProcess(), 1), () -> true);
         FrameReader reader = new FrameReader(pool, LIMIT);
         receive(reader, 200_000);
         for (int bytes : new int[] {300_000, 100_000, 400_000}) {

@@ -101,7 +101,7 @@ class MuteTest {
                     .until(() -> client.write(many.hasRemaining() ? many : many.rewind()) == 0);
             await().until(() -> client.read(ByteBuffer.allocate(100)) > 0);
             assertThat(handled).hasValue(1);
-            assertThat(server.frameBudget().used()).as("one read").isLessThanOrEqualTo(16 << 10);
+            assertThat(server.memory().requests().used()).as("one read").isLessThanOrEqualTo(16 << 10);
             assertThat(other.call(PING)).isInstanceOf(ApiVersionsResponse.class);
         }
     }
@@ -121,7 +121,7 @@ class MuteTest {
         await().until(() -> handled.get() == 2500);
         assertThat(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start)).isGreaterThanOrEqualTo(600);
         await().until(() ->
-                server.connectionCount() == 0 && server.frameBudget().used() == 0);
+                server.connectionCount() == 0 && server.memory().requests().used() == 0);
     }
 
     /** U5.8. */

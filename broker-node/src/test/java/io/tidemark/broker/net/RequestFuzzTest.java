@@ -6,6 +6,7 @@ import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.tidemark.model.fuzz.Proportion;
+import io.tidemark.node.MemoryBudget;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -69,7 +70,7 @@ class RequestFuzzTest {
             return;
         }
         int piece = 1 + (input[0] & 0xFF);
-        FramePool pool = new FramePool(() -> true);
+        FramePool pool = new FramePool(new NetworkMemory(MemoryBudget.ofProcess(), 1), () -> true);
         FrameBudget budget = new FrameBudget(Long.MAX_VALUE - 1);
         FrameReader reader = new FrameReader(pool, MAX_FRAME, budget);
         var handle = reader.allocator().newHandle();

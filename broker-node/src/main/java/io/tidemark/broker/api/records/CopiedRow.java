@@ -150,9 +150,9 @@ final class CopiedRow implements CopiedBatches {
     private static void checkRecords(BatchHeader header, ByteBuffer batch, long mostUnpacked) {
         CompressionType codec = CompressionType.forId(header.attributes() & RecordCursor.CODEC_BITS);
         ByteBuffer body = batch.duplicate().position(BatchHeader.SIZE);
-        ByteBuffer plain =
-                codec == CompressionType.NONE ? body : Unpacker.ofThread().unpack(body.duplicate(), codec);
-        if (plain != null && PlainRecords.areReadable(plain, header)) {
+        if (codec == CompressionType.NONE
+                ? PlainRecords.areReadable(body, header)
+                : Unpacker.passes(body.duplicate(), codec, plain -> PlainRecords.areReadable(plain, header))) {
             return;
         }
         BufferSupplier buffers = ProducedBatch.BUFFERS.get();

@@ -56,7 +56,7 @@ final class ProducedBatch implements ClientBatch {
     private static final int MOST_RECORDS_OF_KAFKA = 2_000;
     private static final long MOST_BYTES_OF_KAFKA = 256 << 10;
 
-    static final ThreadLocal<BufferSupplier> BUFFERS = ThreadLocal.withInitial(BufferSupplier::create);
+    static final ThreadLocal<BufferSupplier> BUFFERS = ThreadLocal.withInitial(StreamBuffers::new);
 
     /** Receives the outcome of the batch. */
     interface Outcome {
@@ -181,11 +181,11 @@ final class ProducedBatch implements ClientBatch {
             }
             long began = System.nanoTime();
             try {
-                if (unchanged && source != CompressionType.NONE) {
-                    ByteBuffer unpacked = Unpacker.ofThread().unpack(body(), source);
-                    if (unpacked != null && areSound(unpacked, settings.maxUnpackedBytes(), settings)) {
-                        return assigned(records.buffer(), baseOffset, leaderEpoch);
-                    }
+                if (unchanged
+                        && source != CompressionType.NONE
+                        && Unpacker.passes(
+                                body(), source, plain -> areSound(plain, settings.maxUnpackedBytes(), settings))) {
+                    return assigned(records.buffer(), baseOffset, leaderEpoch);
                 }
                 return fullyValidated(settings, source, target(settings, source), baseOffset, leaderEpoch);
             } finally {

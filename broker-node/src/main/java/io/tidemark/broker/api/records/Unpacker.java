@@ -1,11 +1,13 @@
 package io.tidemark.broker.api.records;
 
 import com.github.luben.zstd.ZstdDecompressCtx;
-import io.tidemark.broker.net.ThreadScratch;
+import com.google.common.primitives.Longs;
 import io.tidemark.broker.storage.log.InflationGuard;
+import io.tidemark.node.MemoryBudget;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.function.Predicate;
 import java.util.zip.CRC32;
 import java.util.zip.DataFormatException;
 import java.util.zip.Inflater;
@@ -18,7 +20,8 @@ import org.xerial.snappy.Snappy;
 
 /**
  * Decompresses the records of a batch, so that {@link PlainRecords} can check them. Kafka's readers create streams and
- * a native context for every batch; here each thread keeps one buffer and one context for each codec.
+ * a native context for every batch; an unpacker keeps one buffer and one context for each codec. All
+ * threads share as many unpackers as the {@link MemoryBudget} allows.
  *
  * <p>It accepts only what ordinary producers write and Kafka's consumer reads as the same bytes: one complete frame
  * with common options, and nothing after it. All other data is left to Kafka's validator, which knows whether it is
@@ -27,6 +30,9 @@ import org.xerial.snappy.Snappy;
 final class Unpacker {
     /** The size of the buffer. The largest batch of librdkafka's default producer fits. */
     static final int MAX_BYTES = 1 << 20;
+
+    /** Limits the unpackers of a large budget, because a thread may look at each to find a free one. */
+    private static final int MOST = 256;
 
     /** The magic number, the method deflate, and no optional field (RFC 1952). */
     private static final int GZIP_START = 0x00088B1F;
@@ -49,8 +55,8 @@ final class Unpacker {
     /** The bytes that Kafka's consumer asks for in its first read. */
     private static final int ZSTD_FIRST_READ = 16 << 10;
 
-    private static final ThreadScratch<Unpacker> OF_THREAD =
-            new ThreadScratch<>(MAX_BYTES, Unpacker::new, Unpacker::free);
+    private static final Lender<Unpacker> ALL = new Lender<>(
+            (int) Longs.constrainToRange(MemoryBudget.ofProcess().decompression() / MAX_BYTES, 1, MOST), Unpacker::new);
 
     /** Loads the library only when a batch needs it. */
     private static final class Lz4 {
@@ -58,19 +64,29 @@ final class Unpacker {
         static final XXHash32 HASH = XXHashFactory.fastestInstance().hash32();
     }
 
-    private final ByteBuffer out;
+    private final ByteBuffer out = ByteBuffer.allocateDirect(MAX_BYTES);
     private final CRC32 gzipChecksum = new CRC32();
 
     // Each context is null until the first batch of its codec.
     private Inflater gzipContext;
     private ZstdDecompressCtx zstdContext;
 
-    private Unpacker(ByteBuffer out) {
-        this.out = out;
-    }
-
-    static Unpacker ofThread() {
-        return OF_THREAD.get();
+    /**
+     * Returns true if the data can be unpacked and then passes the check. Returns false also if no unpacker is free.
+     *
+     * @param packed as for {@link #unpack}
+     */
+    static boolean passes(ByteBuffer packed, CompressionType type, Predicate<ByteBuffer> check) {
+        Unpacker unpacker = ALL.borrow();
+        if (unpacker == null) {
+            return false;
+        }
+        try {
+            ByteBuffer unpacked = unpacker.unpack(packed, type);
+            return unpacked != null && check.test(unpacked);
+        } finally {
+            ALL.giveBack(unpacker);
+        }
     }
 
     /**
@@ -226,14 +242,5 @@ final class Unpacker {
         // The library checks less if the whole content fits the first read, so that read is as large as the consumer's.
         return zstdContext.decompressDirectByteBufferStream(out.limit(ZSTD_FIRST_READ), in)
                 || zstdContext.decompressDirectByteBufferStream(out.limit(MAX_BYTES), in);
-    }
-
-    private void free() {
-        if (gzipContext != null) {
-            gzipContext.end();
-        }
-        if (zstdContext != null) {
-            zstdContext.close();
-        }
     }
 }

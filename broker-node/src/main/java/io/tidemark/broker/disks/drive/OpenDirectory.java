@@ -16,6 +16,7 @@ import io.tidemark.broker.storage.io.DiskGuard;
 import io.tidemark.broker.storage.io.Gate;
 import io.tidemark.broker.storage.io.OffsetIndex;
 import io.tidemark.broker.storage.io.OpenFiles;
+import io.tidemark.config.Processors;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.node.NodeDirectory;
 import io.tidemark.node.Threads;
@@ -172,8 +173,8 @@ public class OpenDirectory implements Opening {
     }
 
     private List<LogDirectory.Recovered> recoverAll(DataDirectory files, Progress progress) throws IOException {
-        ExecutorService pool = Executors.newFixedThreadPool(
-                Math.max(2, Runtime.getRuntime().availableProcessors()), Threads.numberedDaemons("recovery"));
+        ExecutorService pool =
+                Executors.newFixedThreadPool(Math.max(2, Processors.usable()), Threads.numberedDaemons("recovery"));
         try {
             List<Future<LogDirectory.Recovered>> futures = new ArrayList<>();
             for (DataDirectory.FoundLog found : files.logs()) {

@@ -36,6 +36,7 @@ import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.FetchResponse;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Fetches from one leader for all partitions of a loop that follow it. The requests of its incremental session
@@ -176,13 +177,14 @@ final class LeaderFetch {
         if (session.isEmpty() && forgotten.isEmpty() || !connect(nowMs)) {
             return;
         }
+        int maxBytes = connection.portion(settings.responseMaxBytes());
         FetchRequestData data = new FetchRequestData()
                 .setReplicaState(new FetchRequestData.ReplicaState()
                         .setReplicaId(settings.brokerId())
                         .setReplicaEpoch(settings.brokerEpoch().getAsLong()))
                 .setMaxWaitMs(session.maxWaitMs(settings.maxWaitMs()))
-                .setMinBytes(settings.minBytes())
-                .setMaxBytes(settings.responseMaxBytes())
+                .setMinBytes(Math.min(settings.minBytes(), maxBytes))
+                .setMaxBytes(maxBytes)
                 .setIsolationLevel(IsolationLevel.READ_UNCOMMITTED.id())
                 .setSessionId(session.id())
                 .setSessionEpoch(session.epoch())
@@ -373,7 +375,8 @@ final class LeaderFetch {
             }
             if (reachable) {
                 reachable = false;
-                LOG.info("cannot fetch from broker {}, retrying: {}", leader, cause.toString());
+                LOG.atLevel(cause.getCause() instanceof OutOfMemoryError ? Level.WARN : Level.INFO)
+                        .log("cannot fetch from broker {}, retrying: {}", leader, cause.toString());
             }
             loop.refreshTime();
             session.startOver();

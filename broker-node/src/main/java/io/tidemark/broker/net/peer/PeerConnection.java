@@ -16,11 +16,14 @@ import io.netty.util.NetUtil;
 import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.tidemark.broker.net.Expelled;
+import io.tidemark.broker.net.FrameBudget;
 import io.tidemark.broker.net.FrameReader;
 import io.tidemark.broker.net.InvalidFrameException;
 import io.tidemark.broker.net.LoopHost;
+import io.tidemark.broker.net.MemoryShortage;
 import io.tidemark.broker.net.MessageEncoder;
 import io.tidemark.broker.net.NetServer;
+import io.tidemark.broker.net.ResponseMemory;
 import io.tidemark.broker.net.TlsEngines;
 import io.tidemark.broker.security.login.Logins;
 import io.tidemark.broker.security.login.Remote;
@@ -58,6 +61,7 @@ public final class PeerConnection implements PeerLink, LoopHost.Flushable {
     private final LoopHost host;
     private final Endpoint endpoint;
     private final PeerSettings settings;
+    private final ResponseMemory memory;
     private final FrameReader reader;
     private final ArrayDeque<Pending> pending = new ArrayDeque<>();
     /** Encoded requests that wait until the connection is established. */
@@ -77,16 +81,22 @@ public final class PeerConnection implements PeerLink, LoopHost.Flushable {
 
     private record Pending(RequestHeader header, PeerCallback callback, MonoTime deadline) {}
 
-    private PeerConnection(LoopHost host, Endpoint endpoint, PeerSettings settings) {
+    private PeerConnection(LoopHost host, Endpoint endpoint, PeerSettings settings, FrameBudget budget) {
         this.host = host;
         this.endpoint = endpoint;
         this.settings = settings;
-        this.reader = new FrameReader(host.frames(), settings.maxResponseBytes());
+        this.memory = new ResponseMemory(host, budget, settings.maxResponseBytes(), this::deliver);
+        this.reader = memory.reader();
     }
 
     /** Starts to connect; if that fails, the requests sent fail. Called on the event loop only. */
     public static PeerConnection open(LoopHost host, Endpoint endpoint, PeerSettings settings) {
-        PeerConnection connection = new PeerConnection(host, endpoint, settings);
+        return open(host, endpoint, settings, null);
+    }
+
+    /** Opens a connection that fetches records. Its responses count in {@code budget} until they are released. */
+    public static PeerConnection open(LoopHost host, Endpoint endpoint, PeerSettings settings, FrameBudget budget) {
+        PeerConnection connection = new PeerConnection(host, endpoint, settings, budget);
         if (NetUtil.isValidIpV4Address(endpoint.host()) || NetUtil.isValidIpV6Address(endpoint.host())) {
             connection.connect(new InetSocketAddress(endpoint.host(), endpoint.port()));
         } else {
@@ -115,7 +125,7 @@ public final class PeerConnection implements PeerLink, LoopHost.Flushable {
                     @Override
                     protected void initChannel(Channel created) {
                         TlsEngines tls = settings.security().tls();
-                        created.config().setRecvByteBufAllocator(tls == null ? reader.allocator() : TlsEngines.reads());
+                        created.config().setRecvByteBufAllocator(tls == null ? reader.allocator() : memory.tlsReads());
                         if (tls != null) {
                             created.pipeline().addLast(tls.connect(created, endpoint.host(), endpoint.port()));
                         }
@@ -138,7 +148,17 @@ public final class PeerConnection implements PeerLink, LoopHost.Flushable {
 
     @Override
     public long reads() {
-        return reads;
+        return memory.awaited() ? ++reads : reads;
+    }
+
+    @Override
+    public int portion(int wanted) {
+        return memory.portion(wanted);
+    }
+
+    @Override
+    public boolean tight() {
+        return memory.tight();
     }
 
     public Endpoint endpoint() {
@@ -154,8 +174,17 @@ public final class PeerConnection implements PeerLink, LoopHost.Flushable {
         }
         ApiKeys key = request.apiKey();
         RequestHeader header = new RequestHeader(key, request.version(), settings.clientId(), correlationId++);
-        List<Object> parts = MessageEncoder.encode(
-                ByteBufAllocator.DEFAULT, header.data(), header.headerVersion(), request.data(), request.version());
+        List<Object> parts;
+        try {
+            parts = MessageEncoder.encode(
+                    ByteBufAllocator.DEFAULT, header.data(), header.headerVersion(), request.data(), request.version());
+        } catch (OutOfMemoryError e) {
+            host.execute(() -> {
+                fail(e);
+                callback.failed(end);
+            });
+            return;
+        }
         if (login != null && pending.isEmpty() && login.due()) {
             connected = false;
             login.begin();
@@ -216,16 +245,36 @@ public final class PeerConnection implements PeerLink, LoopHost.Flushable {
         if (end != null) {
             return;
         }
-        end = cause;
+        MemoryShortage shortage = host.memory().shortage();
+        end = shortage.explains(cause, "talk to " + endpoint.host() + ":" + endpoint.port())
+                ? new IOException(
+                        "the receiving broker is short of memory outside its heap; " + shortage.remedy(), cause)
+                : cause;
+        memory.close();
         queued.forEach(ReferenceCountUtil::release);
         queued.clear();
         if (channel != null) {
             channel.close();
         }
         while (!pending.isEmpty()) {
-            pending.pollFirst().callback().failed(cause);
+            pending.pollFirst().callback().failed(end);
         }
         host.wake();
+    }
+
+    /** Passes on the complete responses. The channel does not read while the next one waits for memory. */
+    private void deliver() {
+        try {
+            ByteBuf frame = reader.next();
+            while (frame != null) {
+                answer(frame);
+                frame = end == null ? reader.next() : null;
+            }
+        } catch (InvalidFrameException | RuntimeException | OutOfMemoryError e) {
+            fail(e);
+        }
+        memory.awaitIfRefused();
+        channel.config().setAutoRead(!memory.awaited());
     }
 
     private void answer(ByteBuf frame) throws InvalidFrameException {
@@ -297,14 +346,8 @@ public final class PeerConnection implements PeerLink, LoopHost.Flushable {
             } else {
                 reader.receivedDecrypted((ByteBuf) message);
             }
-            try {
-                ByteBuf frame = reader.next();
-                while (frame != null) {
-                    answer(frame);
-                    frame = end == null ? reader.next() : null;
-                }
-            } catch (InvalidFrameException e) {
-                fail(e);
+            if (!memory.awaited()) {
+                deliver();
             }
         }
 

@@ -30,9 +30,10 @@ final class HeldResponses {
         held.remove(partition);
     }
 
-    boolean tooMany() {
+    /** @param tight true if the mirrors of all loops have nearly used up their memory; one held response is too many then */
+    boolean tooMany(boolean tight) {
         Set<PeerResponse> distinct = Sets.newIdentityHashSet();
         distinct.addAll(held.values());
-        return distinct.stream().mapToLong(PeerResponse::heldBytes).sum() > MOST_BYTES;
+        return distinct.stream().mapToLong(PeerResponse::heldBytes).sum() > (tight ? 0 : MOST_BYTES);
     }
 }

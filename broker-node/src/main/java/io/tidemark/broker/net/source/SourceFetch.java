@@ -138,7 +138,7 @@ final class SourceFetch {
         } else if (!link.connected()) {
             session.startOver();
             source.describe(link, List.of(), rightCluster -> nextRound());
-        } else if (source.responses.tooMany()) {
+        } else if (source.responses.tooMany(link.connection().tight())) {
             loop.at(roundBeganMs + SHORTEST_WAIT_MS, this::beginRound);
         } else if (!source.quota().open(roundBeganMs)) {
             loop.at(source.quota().askAgainMs(roundBeganMs), this::beginRound);
@@ -196,7 +196,7 @@ final class SourceFetch {
                 .setIsolationLevel(IsolationLevel.READ_UNCOMMITTED.id())
                 .setMaxWaitMs(waitMs)
                 .setMinBytes(1)
-                .setMaxBytes(quota.portion(settings.responseMaxBytes(), roundBeganMs));
+                .setMaxBytes(quota.portion(link.connection().portion(settings.responseMaxBytes()), roundBeganMs));
         StoreWaits.askFor(data);
         link.send(new FetchRequest(data, version), response -> {
             FetchResponse body = (FetchResponse) response.body();

@@ -93,6 +93,11 @@ public final class SourceLink {
         return current != null;
     }
 
+    /** Returns the present connection, which knows how much memory its responses may take. The link must be connected. */
+    PeerLink connection() {
+        return connection;
+    }
+
     /** Returns the version for a request. The link must be connected. */
     short version(Api api) {
         return (short) Math.min(api.newest, versions.apiVersion(api.key.id).maxVersion());

@@ -6,6 +6,7 @@ import io.tidemark.broker.storage.io.LostWritesException;
 import io.tidemark.broker.storage.io.OpenFiles;
 import io.tidemark.broker.storage.io.UnreadableException;
 import io.tidemark.node.FileLookup;
+import io.tidemark.node.MemoryBudget;
 import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -243,7 +244,12 @@ public final class RealDisk implements Disk {
 
         private int readOnce(ByteBuffer target, long position) throws IOException {
             try {
-                return channel.read(target, position);
+                if (!isLargeOnHeap(target)) {
+                    return channel.read(target, position);
+                }
+                int count = channel.read(target.slice(target.position(), MemoryBudget.FILE_PIECE_BYTES), position);
+                target.position(target.position() + Math.max(0, count));
+                return count;
             } catch (ClosedChannelException e) {
                 throw e;
             } catch (IOException e) {
@@ -262,7 +268,7 @@ public final class RealDisk implements Disk {
             int first = 0;
             while (first < sources.length) {
                 if (sources[first].hasRemaining()) {
-                    size += channel.write(sources, first, sources.length - first);
+                    size += writeOnce(sources, first);
                 } else {
                     first++;
                 }
@@ -270,6 +276,28 @@ public final class RealDisk implements Disk {
             next = position + size;
             unsyncedBytes.addAndGet(size);
             report(wrote, size, startNanos);
+        }
+
+        /** Writes buffers from {@code first} on, but at most one piece of those that are on the heap. */
+        private long writeOnce(ByteBuffer[] sources, int first) throws IOException {
+            ByteBuffer source = sources[first];
+            if (isLargeOnHeap(source)) {
+                int count = channel.write(source.slice(source.position(), MemoryBudget.FILE_PIECE_BYTES));
+                source.position(source.position() + count);
+                return count;
+            }
+            int end = first;
+            for (long onHeap = 0; end < sources.length; end++) {
+                onHeap += sources[end].isDirect() ? 0 : sources[end].remaining();
+                if (onHeap > MemoryBudget.FILE_PIECE_BYTES) {
+                    break;
+                }
+            }
+            return channel.write(sources, first, end - first);
+        }
+
+        private static boolean isLargeOnHeap(ByteBuffer buffer) {
+            return !buffer.isDirect() && buffer.remaining() > MemoryBudget.FILE_PIECE_BYTES;
         }
 
         @Override

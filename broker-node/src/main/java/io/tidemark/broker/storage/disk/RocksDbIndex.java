@@ -6,6 +6,7 @@ import io.tidemark.broker.storage.io.IndexEntry;
 import io.tidemark.broker.storage.io.OffsetIndex;
 import io.tidemark.broker.storage.io.SegmentSummary;
 import io.tidemark.model.PartitionId;
+import io.tidemark.node.MemoryBudget;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -45,9 +46,6 @@ public final class RocksDbIndex implements OffsetIndex {
     private static final byte[] FORMAT_KEY = "format".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] FORMAT = {1};
     private static final long MEMTABLE_BYTES = 8L << 20;
-    /** The cache lies outside the heap, but a small heap shows that the node's container has little memory. */
-    private static final long CACHE_BYTES =
-            Math.min(32L << 20, Runtime.getRuntime().maxMemory() / 8);
     /** The size at which RocksDB begins a new file for its own messages. */
     private static final long LOG_BYTES = 1L << 20;
 
@@ -58,7 +56,7 @@ public final class RocksDbIndex implements OffsetIndex {
     }
 
     /** All databases of the process share it. */
-    private static final Cache BLOCKS = new LRUCache(CACHE_BYTES);
+    private static final Cache BLOCKS = new LRUCache(MemoryBudget.ofProcess().indexCache());
 
     // These are shared too, so that an index that fails to open holds no native memory.
     private static final WriteOptions WITHOUT_WAL = new WriteOptions().setDisableWAL(true);

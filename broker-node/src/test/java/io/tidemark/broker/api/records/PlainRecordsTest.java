@@ -65,7 +65,7 @@ class PlainRecordsTest {
     private static boolean sound(ByteBuffer batch, CompressionType codec, boolean keyed) {
         ByteBuffer records = SentBatches.body(batch);
         if (codec != CompressionType.NONE) {
-            records = Unpacker.ofThread().unpack(records, codec);
+            records = SentBatches.UNPACKER.get().unpack(records, codec);
         }
         return records != null
                 && PlainRecords.areSound(records, BatchHeader.read(batch, 0), MAX_RECORD, keyed, 0, NOW + 10_000);

@@ -21,6 +21,8 @@ import org.apache.kafka.common.utils.internals.ByteBufferOutputStream;
 
 /** Makes batches as a broker receives them, and reads compressed data as Kafka's consumer does. */
 final class SentBatches {
+    static final ThreadLocal<Unpacker> UNPACKER = ThreadLocal.withInitial(Unpacker::new);
+
     private static final int JSON_BYTES = 330;
 
     private SentBatches() {}
@@ -72,7 +74,7 @@ final class SentBatches {
 
     /** Returns true if {@link Unpacker} accepts the data, and fails if Kafka's reader then gets other bytes. */
     static boolean unpacksLikeKafka(CompressionType codec, byte[] packed) throws IOException {
-        ByteBuffer ours = Unpacker.ofThread().unpack(direct(ByteBuffer.wrap(packed)), codec);
+        ByteBuffer ours = UNPACKER.get().unpack(direct(ByteBuffer.wrap(packed)), codec);
         if (ours != null) {
             try (InputStream in = Compression.of(codec)
                     .build()

@@ -10,12 +10,15 @@ import io.tidemark.broker.net.LoopHost;
 import io.tidemark.broker.net.NetServer;
 import io.tidemark.broker.net.NetSettings;
 import io.tidemark.model.metadata.Endpoint;
+import io.tidemark.node.MemoryBudget;
 import io.tidemark.quorum.FreePorts;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.UnknownHostException;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
@@ -124,6 +127,50 @@ class PeerConnectionTest {
         check(second, records(2_000_000));
         assertThat(connection.usable()).isTrue();
         loop.execute(connection::close);
+    }
+
+    /** The fetches of many loops and leaders divide one share, and responses that exceed their portion take turns. */
+    @Test
+    void responsesOfManyConnectionsShareOneBudget() throws Exception {
+        long share = MemoryBudget.ofProcess().replication();
+        MemoryRecords batch = records((int) (share / 8));
+        int port = serve(call -> call.respond(fetched(batch)));
+        List<PeerConnection> connections = new ArrayList<>();
+        long asked = CompletableFuture.supplyAsync(
+                        () -> {
+                            while (connections.size() < 12) {
+                                connections.add(PeerConnection.open(
+                                        loop,
+                                        new Endpoint("L", "127.0.0.1", port),
+                                        SETTINGS,
+                                        server.memory().replication()));
+                            }
+                            connections.forEach(connection -> connection.portion(Integer.MAX_VALUE));
+                            return connections.stream()
+                                    .mapToLong(connection -> connection.portion(Integer.MAX_VALUE))
+                                    .sum();
+                        },
+                        loop::execute)
+                .join();
+        assertThat(asked).isBetween(share / 4, share);
+
+        List<Outcome> outcomes =
+                new ArrayList<>(connections.stream().map(this::send).toList());
+        await().until(() -> CompletableFuture.supplyAsync(
+                        () -> connections.get(0).tight() && connections.get(0).portion(1 << 20) < 1 << 20,
+                        loop::execute)
+                .join());
+        while (!outcomes.isEmpty()) {
+            Outcome next = await().until(
+                            () -> outcomes.stream()
+                                    .filter(one -> one.response.isDone())
+                                    .findAny(),
+                            Optional::isPresent)
+                    .orElseThrow();
+            check(next, batch);
+            outcomes.remove(next);
+        }
+        loop.execute(() -> connections.forEach(PeerConnection::close));
     }
 
     private static void check(Outcome outcome, MemoryRecords expected) throws Exception {
