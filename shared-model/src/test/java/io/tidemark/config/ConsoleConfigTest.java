@@ -29,7 +29,9 @@ class ConsoleConfigTest {
                 "inter.broker.listener.name",
                 listeners.split(":")[0]));
         if (more != null) {
-            keys.putAll(Splitter.on(' ').withKeyValueSeparator('=').split(more));
+            keys.putAll(Splitter.on(' ')
+                    .withKeyValueSeparator(Splitter.on('=').limit(2))
+                    .split(more));
         }
         return BrokerConfig.from(new ConfigReader("test", keys));
     }
@@ -79,5 +81,18 @@ class ConsoleConfigTest {
             """)
     void incompleteSingleSignOnStopsTheStart(String keys, String words) {
         assertThatThrownBy(() -> read("PLAINTEXT://127.0.0.1:1", keys)).hasMessageContaining(words);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            audience      | expected NAME=VALUE
+            ?audience=a   | expected NAME=VALUE
+            a=1&state=x   | leave out state
+            a=1&a=2       | a is given twice
+            audience=100% | as %25
+            """)
+    void wrongParametersOfSingleSignOnAreNamed(String parameters, String words) {
+        assertThatThrownBy(() -> read("PLAINTEXT://127.0.0.1:1", OidcConfig.PARAMETERS + "=" + parameters))
+                .hasMessageContainingAll(OidcConfig.PARAMETERS, words);
     }
 }

@@ -8,6 +8,7 @@ import io.tidemark.broker.net.ListenerSecurity;
 import io.tidemark.broker.security.login.Login;
 import io.tidemark.broker.security.login.Remote;
 import io.tidemark.config.Listener;
+import io.tidemark.config.OidcConfig;
 import io.tidemark.console.http.Refusal;
 import io.tidemark.console.http.Request;
 import io.tidemark.model.metadata.AccessState;
@@ -22,6 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLSession;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
@@ -36,6 +38,9 @@ import org.apache.kafka.common.security.scram.internals.ScramMechanism;
  * connection, such as from its certificate. No password is kept.
  */
 public final class Entrance {
+    /** A JWT that is not encrypted has three parts, and the first is a JSON object in Base64. */
+    private static final Pattern JWT = Pattern.compile("e[wy][^.]*\\.[^.]+\\.[^.]*");
+
     /** Either a user with a password, or an OAuth token. */
     record Credential(String user, String password, String token) {
         @Override
@@ -165,6 +170,14 @@ public final class Entrance {
                 return sessions.begin(in.principal(), () -> unchanged.getAsBoolean() && inTime.getAsBoolean());
             }
             reason = ((Login.Failed) step).reason();
+        }
+        // The listener was asked first, since a validator of the operator's own may accept opaque tokens.
+        if (byToken && !JWT.matcher(secret).matches()) {
+            failed(request, "the token is no JWT: " + reason);
+            throw new Refusal(
+                    401,
+                    "the token is not valid: it is no JWT; have the provider issue JWTs. For single sign-on, it may need"
+                            + " audience=NAME in " + OidcConfig.PARAMETERS);
         }
         failed(request, reason);
         throw new Refusal(

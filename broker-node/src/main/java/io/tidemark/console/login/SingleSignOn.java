@@ -21,6 +21,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
@@ -68,7 +69,8 @@ public final class SingleSignOn {
         entrance.admit(request);
         String state = BASE64_URL.encodeToString(ScramSecrets.random().bytes());
         String verifier = BASE64_URL.encodeToString(ScramSecrets.random().bytes());
-        String query = form(Map.of(
+        Map<String, String> fields = new HashMap<>(config.parameters());
+        fields.putAll(Map.of(
                 "response_type", "code",
                 "client_id", config.clientId(),
                 "scope", config.scope(),
@@ -78,6 +80,7 @@ public final class SingleSignOn {
                 "code_challenge",
                         BASE64_URL.encodeToString(
                                 Hashing.sha256().hashString(verifier, UTF_8).asBytes())));
+        String query = form(fields);
         return endpoint("authorization_endpoint")
                 .thenApply(url -> new Departure(url + (url.getQuery() == null ? "?" : "&") + query, state, verifier));
     }
@@ -89,20 +92,21 @@ public final class SingleSignOn {
         if (arrival.code() == null || arrival.verifier() == null || arrival.redirect() == null) {
             throw Refusal.badInput("give code, verifier and redirect");
         }
-        String body = form(Map.of(
+        Map<String, String> fields = new HashMap<>(Map.of(
                 "grant_type", "authorization_code",
-                "client_id", config.clientId(),
                 "code", arrival.code(),
                 "code_verifier", arrival.verifier(),
                 "redirect_uri", arrival.redirect()));
-        HttpRequest.Builder post = HttpRequest.newBuilder()
-                .header("Content-Type", "application/x-www-form-urlencoded")
-                .POST(HttpRequest.BodyPublishers.ofString(body));
-        if (!config.clientSecret().isEmpty()) {
+        HttpRequest.Builder post = HttpRequest.newBuilder().header("Content-Type", "application/x-www-form-urlencoded");
+        // Okta takes an id in the body for a second credential, and refuses it beside the header (RFC 6749, 4.1.3).
+        if (config.clientSecret().isEmpty()) {
+            fields.put("client_id", config.clientId());
+        } else {
             String client =
                     URLEncoder.encode(config.clientId(), UTF_8) + ":" + URLEncoder.encode(config.clientSecret(), UTF_8);
             post.header("Authorization", "Basic " + Base64.getEncoder().encodeToString(client.getBytes(UTF_8)));
         }
+        post.POST(HttpRequest.BodyPublishers.ofString(form(fields)));
         return endpoint("token_endpoint")
                 .thenCompose(url -> ask(post.uri(url)))
                 .thenApply(answer -> () -> logIn(request, answer));
@@ -111,12 +115,27 @@ public final class SingleSignOn {
     private String logIn(Request request, JsonNode answer) {
         String token = answer.path("access_token").asText("");
         if (token.isEmpty()) {
+            String error = answer.path("error").asText();
+            String description = answer.path("error_description").asText("");
             String reason = "the provider gives no token: "
-                    + Login.printable(answer.path("error").asText());
+                    + Login.printable(withoutSecret(description.isEmpty() ? error : error + ": " + description));
             entrance.failed(request, reason);
-            throw new Refusal(401, reason + "; try again, or check the console's client id and secret");
+            throw new Refusal(
+                    401,
+                    reason
+                            + (error.equals("invalid_grant")
+                                    ? "; try again"
+                                    : "; check the console's client id and secret, and its registration at the provider"));
         }
         return entrance.logIn(request, new Entrance.Credential(null, null, token));
+    }
+
+    /** A provider may quote the credentials that it refuses, and anybody can read the refusal. */
+    private String withoutSecret(String text) {
+        String secret = config.clientSecret();
+        return secret.isEmpty()
+                ? text
+                : text.replace(secret, "(hidden)").replace(URLEncoder.encode(secret, UTF_8), "(hidden)");
     }
 
     /** Asks each time, so that no browser is sent to a provider that is down. */

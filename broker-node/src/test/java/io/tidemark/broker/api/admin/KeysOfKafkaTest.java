@@ -32,6 +32,7 @@ class KeysOfKafkaTest {
             "console.oidc.client.id",
             "console.oidc.client.secret",
             "console.oidc.issuer",
+            "console.oidc.parameters",
             "console.oidc.scope",
             "console.port",
             "console.read.only",
