@@ -28,12 +28,16 @@ public final class Decoder {
 
     /** A part of a record, with the header that may name its schema. */
     public enum Part {
-        KEY("__key_schema_id"),
-        VALUE("__value_schema_id");
+        KEY("__key_schema_id", "-key"),
+        VALUE("__value_schema_id", "-value");
 
         public final String header;
 
-        Part(String header) {
+        /** Follows the topic's name in the subject that Confluent's serializers use by default. */
+        private final String suffix;
+
+        Part(String header, String suffix) {
+            this.suffix = suffix;
             this.header = header;
         }
     }
@@ -58,7 +62,7 @@ public final class Decoder {
      *
      * @param header the value of the part's header, or null
      */
-    public Decoded decode(Part part, byte[] bytes, byte[] header) {
+    public Decoded decode(Part part, String topic, byte[] bytes, byte[] header) {
         String named = header == null ? null : id(header, true);
         String id = named != null ? named : id(bytes, false);
         if (id == null) {
@@ -71,7 +75,7 @@ public final class Decoder {
         try {
             Undecodable.unless(bytes.length <= MOST_BYTES, "it is larger than 1 MB");
             if (registry.isPresent()) {
-                return read(id, registry.get().get(id, () -> countLookUp(part)), content);
+                return read(id, registry.get().get(id, topic + part.suffix, () -> countLookUp(part)), content);
             }
         } catch (Undecodable e) {
             problem = about(id, e.getMessage());

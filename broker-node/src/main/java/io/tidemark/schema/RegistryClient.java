@@ -17,6 +17,8 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -28,6 +30,18 @@ final class RegistryClient {
     private static final int MOST_ANSWER_BYTES = 2 << 20;
 
     private static final ObjectMapper JSON = new ObjectMapper();
+
+    /** After these statuses the next address is asked, as by Confluent's clients. */
+    private static final Set<Integer> PASSING = Set.of(408, 429, 500, 502, 503, 504);
+
+    /** An address has answered with one of {@link #PASSING}. */
+    private static final class Unavailable extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        Unavailable(String message) {
+            super(message);
+        }
+    }
 
     private final SchemaRegistryConfig config;
     private final HttpClient http;
@@ -48,21 +62,29 @@ final class RegistryClient {
         this.http = builder.build();
     }
 
-    /** Throws IOException if no address answers before the deadline, and Undecodable for an answer without a schema. */
-    JsonNode get(String path, long deadlineNanos) throws IOException {
+    /**
+     * Returns nothing if the registry does not have it. Throws IOException if no address answers before the deadline,
+     * and Undecodable for any other answer without a schema.
+     */
+    Optional<JsonNode> get(String path, long deadlineNanos) throws IOException {
+        Unavailable answered = null;
         for (int left = urls.size(); ; left--) {
             try {
                 return ask(URI.create(urls.get(0) + path), (deadlineNanos - System.nanoTime()) / left);
             } catch (IOException e) {
                 Collections.rotate(urls, -1);
-                if (left == 1) {
+                answered = e instanceof Unavailable status ? status : answered;
+                if (left == 1 && answered != null) {
+                    // Such a status may concern this schema alone, so the registry does not count as silent.
+                    throw new Undecodable(answered.getMessage());
+                } else if (left == 1) {
                     throw e;
                 }
             }
         }
     }
 
-    private JsonNode ask(URI address, long nanos) throws IOException {
+    private Optional<JsonNode> ask(URI address, long nanos) throws IOException {
         HttpRequest.Builder request = HttpRequest.newBuilder(address);
         if (!config.userInfo().isEmpty()) {
             request.header(
@@ -85,12 +107,17 @@ final class RegistryClient {
             CompletableFuture.anyOf(answer, tooLarge).get(nanos, TimeUnit.NANOSECONDS);
             Undecodable.unless(!tooLarge.isDone(), SchemaRegistry.TOO_LARGE);
             int status = answer.get().statusCode();
-            Undecodable.unless(status != 404, "the registry does not have it");
+            String unusual = "the registry answers with the status " + status;
+            if (status == 404) {
+                return Optional.empty();
+            } else if (PASSING.contains(status)) {
+                throw new Unavailable(unusual);
+            }
             Undecodable.unless(
                     status != 401 && status != 403,
                     "the registry refuses access; check " + SchemaRegistryConfig.USER_INFO);
-            Undecodable.unless(status == 200, "the registry answers with the status " + status);
-            return JSON.readTree(body.toByteArray());
+            Undecodable.unless(status == 200, unusual);
+            return Optional.of(JSON.readTree(body.toByteArray()));
         } catch (JsonProcessingException e) {
             throw new IOException("its answer is no JSON", e);
         } catch (ExecutionException e) {

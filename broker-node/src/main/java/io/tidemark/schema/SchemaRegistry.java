@@ -19,6 +19,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Fetches schemas from a registry with Confluent's API, parses them, and caches them and its failures. A process has one
@@ -39,6 +41,9 @@ public final class SchemaRegistry {
     /** Stands for every id among the failures, while the registry does not answer. */
     private static final String ALL = "";
 
+    /** A subject outside the default context begins with its context, as in {@code :.eu:orders-value}. */
+    private static final Pattern CONTEXT = Pattern.compile(":\\.[^:]*:");
+
     /** Turns the bytes behind a schema id into JSON. */
     interface Reader {
         String json(byte[] bytes) throws IOException;
@@ -53,7 +58,7 @@ public final class SchemaRegistry {
     private final Cache<String, Schema> schemas = CacheBuilder.newBuilder()
             .concurrencyLevel(1)
             .maximumWeight(CACHE_BYTES)
-            .weigher((String id, Schema schema) -> schema.bytes())
+            .weigher((String address, Schema schema) -> schema.bytes())
             .build();
 
     SchemaRegistry(SchemaRegistryConfig config, Duration patience, Ticker ticker) {
@@ -77,35 +82,43 @@ public final class SchemaRegistry {
                 : Optional.of(new SchemaRegistry(config, patience, Ticker.systemTicker()));
     }
 
-    /** Returns the schema with this number or GUID, or throws Undecodable. {@code beforeLookUp} may throw that too. */
-    synchronized Schema get(String id, Runnable beforeLookUp) {
-        Schema schema = schemas.getIfPresent(id);
+    /**
+     * Returns the schema with this number or GUID, or throws Undecodable. {@code beforeLookUp} may throw that too.
+     *
+     * @param subject lets the registry choose the context, since one number can mean another schema in each
+     */
+    synchronized Schema get(String id, String subject, Runnable beforeLookUp) {
+        String address = id.contains("-")
+                ? "/schemas/guids/" + id
+                : "/schemas/ids/" + id + "?subject="
+                        + UrlEscapers.urlFormParameterEscaper().escape(subject);
+        Schema schema = schemas.getIfPresent(address);
         if (schema != null) {
             return schema;
         }
-        Undecodable earlier = failures.asMap().getOrDefault(id, failures.getIfPresent(ALL));
+        Undecodable earlier = failures.asMap().getOrDefault(address, failures.getIfPresent(ALL));
         if (earlier != null) {
             throw earlier;
         }
         beforeLookUp.run();
         try {
-            schema = new LookUp().schema(id);
+            schema = new LookUp().schema(address);
         } catch (InvalidProtocolBufferException e) {
-            throw remember(id, "the schema is neither text nor a descriptor");
+            throw remember(address, "the schema is neither text nor a descriptor");
         } catch (IOException e) {
             throw remember(ALL, "the registry does not answer (" + e.getMessage() + "); check its address");
         } catch (Undecodable | ConfigException e) {
-            throw remember(id, e.getMessage());
+            throw remember(address, e.getMessage());
         } catch (RuntimeException | StackOverflowError e) {
-            throw remember(id, "the schema cannot be parsed: " + Objects.toString(e.getMessage(), e.toString()));
+            throw remember(address, "the schema cannot be parsed: " + Objects.toString(e.getMessage(), e.toString()));
         }
-        schemas.put(id, schema);
+        schemas.put(address, schema);
         return schema;
     }
 
-    private Undecodable remember(String id, String reason) {
+    private Undecodable remember(String address, String reason) {
         Undecodable failure = new Undecodable(reason);
-        failures.put(id, failure);
+        failures.put(address, failure);
         return failure;
     }
 
@@ -113,12 +126,18 @@ public final class SchemaRegistry {
     private final class LookUp {
         private final RegistryClient http = client.get();
         private final long deadlineNanos = System.nanoTime() + patience.toNanos();
+        private final Set<String> names = new HashSet<>();
         private final Set<String> references = new HashSet<>();
         private final List<String> texts = new ArrayList<>();
         private int chars;
 
-        Schema schema(String id) throws IOException {
-            String type = fetch((id.contains("-") ? "/schemas/guids/" : "/schemas/ids/") + id);
+        Schema schema(String address) throws IOException {
+            Optional<JsonNode> found = http.get(address, deadlineNanos);
+            if (found.isEmpty() && address.contains("?")) {
+                // Some registries search only the subject, and a serializer may name its subjects in another way.
+                found = http.get(address.substring(0, address.indexOf('?')), deadlineNanos);
+            }
+            String type = add(found, "");
             String text = Iterables.getLast(texts);
             int bytes = 4_096 + 12 * chars;
             return switch (type) {
@@ -132,25 +151,37 @@ public final class SchemaRegistry {
             };
         }
 
-        /** Adds a text after those that it refers to, and returns its type. */
-        private String fetch(String path) throws IOException {
-            JsonNode answer = http.get(path, deadlineNanos);
+        /**
+         * Adds a text after those that it refers to, and returns its type. As in Confluent's clients, the first reference
+         * with a name counts, and a reference without a context lies in that of its schema.
+         *
+         * @param asked the subject of the request, for an answer that names none
+         */
+        private String add(Optional<JsonNode> found, String asked) throws IOException {
+            JsonNode answer = found.orElseThrow(() -> new Undecodable("the registry does not have it"));
             String text = answer.path("schema").asText();
             chars += text.length();
             Undecodable.unless(chars <= MOST_CHARS, TOO_LARGE);
+            String context = contextOf(answer.path("subject").asText(asked));
             for (JsonNode reference : answer.path("references")) {
-                String next = "/subjects/"
-                        + UrlEscapers.urlPathSegmentEscaper()
-                                .escape(reference.path("subject").asText()) + "/versions/"
+                String given = reference.path("subject").asText();
+                String subject = contextOf(given).isEmpty() ? context + given : given;
+                String next = "/subjects/" + UrlEscapers.urlPathSegmentEscaper().escape(subject) + "/versions/"
                         + reference.path("version").asInt();
-                if (references.add(next)) {
+                if (names.add(reference.path("name").asText(next)) && references.add(next)) {
                     Undecodable.unless(references.size() <= MOST_REFERENCES, "the schema has more than 100 references");
                     // Old records still need a version that was deleted softly.
-                    fetch(next + "?deleted=true");
+                    add(http.get(next + "?deleted=true", deadlineNanos), subject);
                 }
             }
             texts.add(text);
             return answer.path("schemaType").asText("AVRO");
         }
+    }
+
+    /** Returns the prefix that names the context of a subject; empty if it has none. */
+    private static String contextOf(String subject) {
+        Matcher context = CONTEXT.matcher(subject);
+        return context.lookingAt() ? context.group() : "";
     }
 }

@@ -16,6 +16,7 @@ import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import io.tidemark.config.SchemaRegistryConfig;
 import io.tidemark.model.fuzz.TestSeed;
+import io.tidemark.schema.RecordedRegistry.Reference;
 import io.tidemark.tls.Certificates;
 import io.tidemark.tls.TestIssuer;
 import java.io.IOException;
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Decodes records against a registry on loopback: every format and type, and every limit. */
 @Tag("cluster")
@@ -69,7 +71,7 @@ class DecoderTest {
     }
 
     private Decoded decode(byte[] value) {
-        return decoder.decode(Decoder.Part.VALUE, value, null);
+        return decoder.decode(Decoder.Part.VALUE, "orders", value, null);
     }
 
     /** Returns the JSON with single quotes, or the problem. */
@@ -90,7 +92,7 @@ class DecoderTest {
                 .extracting(Decoded::format, Decoded::json, Decoded::problem)
                 .containsExactly(format, registry.json(), null);
         byte[] header = Bytes.concat(registry.guidOf(format), Arrays.copyOfRange(record, 5, prefix));
-        assertThat(decoder.decode(Decoder.Part.KEY, Arrays.copyOfRange(record, prefix, record.length), header)
+        assertThat(decoder.decode(Decoder.Part.KEY, "orders", Arrays.copyOfRange(record, prefix, record.length), header)
                         .json())
                 .isEqualTo(registry.json());
 
@@ -264,13 +266,13 @@ class DecoderTest {
     @Test
     void keysThatAreNumbersLeaveLookUpsForValues() throws IOException {
         for (long key = 1_000; key < 1_100; key++) {
-            assertThat(decoder.decode(Decoder.Part.KEY, Longs.toByteArray(key << 24), null)
+            assertThat(decoder.decode(Decoder.Part.KEY, "orders", Longs.toByteArray(key << 24), null)
                             .id())
                     .isNull();
         }
         assertThat(decode(registry.record("JSON")).schema()).isNotNull();
         IntStream.range(100, 200).forEach(id -> read(id, ""));
-        assertThat(registry.asked).hasSize(20);
+        assertThat(registry.asked.stream().distinct()).hasSize(20);
     }
 
     @Test
@@ -320,5 +322,79 @@ class DecoderTest {
         assertThat(decode("\0\1\0\tanalytics\0\0\0\5".getBytes(UTF_8))).isNull();
         assertThat(decode("\0\0\0\0\3{}{}".getBytes(UTF_8))).isNull();
         assertThat(decode(registry.record("Avro"))).isNull();
+    }
+
+    private static String record(String name, String type) {
+        return "{'type':'record','name':'" + name + "','fields':[{'name':'f','type':" + type + "}]}";
+    }
+
+    @Test
+    void firstVersionOfASharedTypeCounts() {
+        registry.put("/subjects/money/versions/1?deleted=true", "money", record("Money", "'int'"));
+        registry.put("/subjects/money/versions/2?deleted=true", "money", record("Money", "'boolean'"));
+        registry.put(
+                "/subjects/a/versions/1?deleted=true", "a", record("A", "'Money'"), new Reference("Money", "money", 1));
+        registry.put(
+                "/subjects/b/versions/1?deleted=true", "b", record("B", "'Money'"), new Reference("Money", "money", 2));
+        registry.put(
+                "/schemas/ids/50",
+                "orders-value",
+                "['A','B']",
+                new Reference("A", "a", 1),
+                new Reference("B", "b", 1),
+                new Reference("alias", "a", 1));
+        assertThat(read(50, "02 02")).isEqualTo("{'f':{'f':1}}");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {408, 429, 500, 502, 503, 504})
+    void nextAddressIsAskedAfterAPassingFailure(int status) throws IOException {
+        try (RecordedRegistry failing = new RecordedRegistry()) {
+            failing.failWith(status);
+            decoder = open(failing.url() + "," + registry.url(), Map.of(), PATIENCE);
+            registry.add(50, "AVRO", "'int'");
+            assertThat(read(50, "02")).isEqualTo("1");
+
+            registry.failWith(status);
+            assertThat(read(51, "02")).endsWith("the status " + status);
+            registry.failWith(0);
+            registry.add(52, "AVRO", "'int'");
+            assertThat(read(52, "02")).as("one id's failure blocks no other").isEqualTo("1");
+        }
+    }
+
+    @Test
+    void subjectChoosesTheContextOfASchemaAndOfItsReferences() {
+        registry.add(50, "AVRO", "'int'");
+        registry.put("/subjects/money/versions/1?deleted=true", "money", record("Money", "'int'"));
+        registry.put("/subjects/:.eu:money/versions/1?deleted=true", ":.eu:money", record("Money", "'boolean'"));
+        registry.put("/subjects/:.all:tax/versions/1?deleted=true", ":.all:tax", record("Tax", "'int'"));
+        registry.put(
+                "/schemas/ids/50?subject=orders-value",
+                ":.eu:orders-value",
+                record("Order", "['Money','Tax']"),
+                new Reference("Money", "money", 1),
+                new Reference("Tax", ":.all:tax", 1));
+        byte[] bytes = {0, 0, 0, 0, 50, 0};
+        assertThat(decoder.decode(Decoder.Part.KEY, "orders", bytes, null).json())
+                .isEqualTo("0");
+        assertThat(read(50, "00 00")).isEqualTo("{'f':{'f':false}}");
+        assertThat(decoder.decode(Decoder.Part.VALUE, "other", bytes, null).json())
+                .isEqualTo("0");
+    }
+
+    @Test
+    void schemaOfAnotherSubjectIsFoundByItsIdAlone() {
+        registry.limitsToSubject = true;
+        registry.add(50, "AVRO", "'int'");
+        assertThat(read(50, "02")).isEqualTo("1");
+    }
+
+    @Test
+    void addressMayNameAContext() {
+        registry.add(50, "AVRO", "'int'");
+        registry.put("/contexts/.eu/schemas/ids/50", null, "'boolean'");
+        decoder = open(registry.url() + "/contexts/.eu", Map.of(), PATIENCE);
+        assertThat(read(50, "00")).isEqualTo("false");
     }
 }

@@ -26,8 +26,11 @@ import java.util.concurrent.CopyOnWriteArrayList;
 public final class RecordedRegistry implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    /** The paths of all requests so far. */
+    /** The paths of all requests so far, without their queries. */
     public final List<String> asked = new CopyOnWriteArrayList<>();
+
+    /** True to find an id only in the subject that a request names, as some registries do. */
+    volatile boolean limitsToSubject;
 
     private final JsonNode recorded =
             JSON.readTree(getClass().getResource("recorded.json").openStream());
@@ -35,6 +38,7 @@ public final class RecordedRegistry implements AutoCloseable {
     private final HttpServer server;
     private volatile String login;
     private volatile boolean silent;
+    private volatile int failure;
 
     public RecordedRegistry() throws IOException {
         this(HttpServer.create());
@@ -50,8 +54,8 @@ public final class RecordedRegistry implements AutoCloseable {
 
     /** The id 302 redirects to a recorded schema. */
     private void answer(HttpExchange call) throws IOException {
-        String path = call.getRequestURI().toString();
-        asked.add(path);
+        String path = resolve(call.getRequestURI().toString());
+        asked.add(call.getRequestURI().getRawPath());
         if (silent) {
             return;
         }
@@ -60,10 +64,15 @@ public final class RecordedRegistry implements AutoCloseable {
         byte[] body = JSON.writeValueAsBytes(answers.get(path));
         call.getResponseHeaders().add("Location", url() + pathOf("Avro"));
         call.getResponseHeaders().add("Connection", "close");
-        call.sendResponseHeaders(
-                !admitted ? 401 : path.endsWith("/302") ? 302 : answers.containsKey(path) ? 200 : 404, body.length);
+        int status = !admitted ? 401 : path.endsWith("/302") ? 302 : answers.containsKey(path) ? 200 : 404;
+        call.sendResponseHeaders(failure == 0 ? status : failure, body.length);
         call.getResponseBody().write(body);
         call.close();
+    }
+
+    /** Like Confluent's registry, prefers the context in which the subject has that id, and else ignores the subject. */
+    private String resolve(String address) {
+        return answers.containsKey(address) || limitsToSubject ? address : address.replaceFirst("\\?subject=.*", "");
     }
 
     public String url() {
@@ -97,11 +106,25 @@ public final class RecordedRegistry implements AutoCloseable {
         for (int other : references) {
             answer.withArrayProperty("references")
                     .addObject()
+                    .put("name", "n" + other)
                     .put("subject", "s/" + other)
                     .put("version", 1);
         }
         answers.put("/schemas/ids/" + id, answer);
         answers.put("/subjects/s%2F" + id + "/versions/1?deleted=true", answer);
+    }
+
+    /** Sets the answer to one address. The quotes of the schema are single ones. */
+    void put(String address, String subject, String avro, Reference... references) {
+        ObjectNode answer = JSON.createObjectNode().put("subject", subject).put("schema", avro.replace('\'', '"'));
+        answers.put(address, answer.set("references", JSON.valueToTree(references)));
+    }
+
+    record Reference(String name, String subject, int version) {}
+
+    /** Answers every request with this status; 0 ends that. */
+    void failWith(int status) {
+        failure = status;
     }
 
     public void requireLogin(String userInfo) {

@@ -65,7 +65,9 @@ final class Decoding {
     private String json(ConsumerRecord<byte[], byte[]> record, Decoder.Part part, Terminal terminal) {
         byte[] bytes = part == Decoder.Part.KEY ? record.key() : record.value();
         Header header = record.headers().lastHeader(part.header);
-        Decoded decoded = bytes == null ? null : decoder.decode(part, bytes, header == null ? null : header.value());
+        Decoded decoded = bytes == null
+                ? null
+                : decoder.decode(part, record.topic(), bytes, header == null ? null : header.value());
         if (decoded != null && decoded.problem() != null && noted.size() < MOST_NOTES && noted.add(decoded.problem())) {
             terminal.note("the " + Ascii.toLowerCase(part.name()) + " at offset " + record.offset() + " of "
                     + record.topic() + "-" + record.partition() + " and others like it are printed as bytes: "

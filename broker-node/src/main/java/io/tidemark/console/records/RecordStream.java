@@ -59,6 +59,7 @@ final class RecordStream implements Closeable {
         }
     }
 
+    private final String topic;
     private final DefaultRecordBatch batch;
     private final InputStream in;
     private final Filter filter;
@@ -75,6 +76,7 @@ final class RecordStream implements Closeable {
     private boolean contained;
 
     RecordStream(
+            String topic,
             DefaultRecordBatch batch,
             BufferSupplier buffers,
             Filter filter,
@@ -82,6 +84,7 @@ final class RecordStream implements Closeable {
             Decoder decoder,
             int keptOfValue) {
         this.decoder = decoder;
+        this.topic = topic;
         this.batch = batch;
         this.in = batch.recordInputStream(buffers);
         this.filter = filter;
@@ -164,7 +167,7 @@ final class RecordStream implements Closeable {
                 id = header.value().head();
             }
         }
-        Decoded decoded = Objects.requireNonNullElse(decoder.decode(part, field.head(), id), NO_SCHEMA);
+        Decoded decoded = Objects.requireNonNullElse(decoder.decode(part, topic, field.head(), id), NO_SCHEMA);
         if (decoded.json() != null) {
             budget.decoded(decoded.json().length());
             search("", decoded.json().getBytes(StandardCharsets.UTF_8));

@@ -230,7 +230,8 @@ public final class Scan {
 
     /** Returns true if the whole batch was read. */
     private boolean takeRecords(Place place, DefaultRecordBatch batch, String transaction) throws IOException {
-        try (RecordStream records = new RecordStream(batch, buffers, filter, budget, decoder, keptOfValue)) {
+        try (RecordStream records =
+                new RecordStream(source.topic().name(), batch, buffers, filter, budget, decoder, keptOfValue)) {
             while (place.open() && !spent) {
                 RecordStream.Parsed record = records.next(place.next);
                 if (record == null) {

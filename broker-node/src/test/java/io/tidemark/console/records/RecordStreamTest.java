@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RecordStreamTest {
     private static RecordStream open(MemoryRecords records, String contains) {
         return new RecordStream(
+                "orders",
                 (DefaultRecordBatch) records.firstBatch(),
                 BufferSupplier.create(),
                 Filter.of(null, null, contains),
