@@ -29,7 +29,8 @@ public record LatencySummary(String verdict, long sinceMs, long slowMs, List<Kin
     /**
      * One cause, with its part of the time of the slow requests.
      *
-     * @param broker the awaited follower, or else the broker that had the requests
+     * @param broker the awaited follower, or else the broker that had the requests; for a client or quota at several
+     *     brokers, the one with most of the time
      * @param detail the directory, quota or client id, also of a follower's disk; empty if there is none
      */
     public record Share(double percent, double seconds, String cause, int broker, String detail, String text) {}

@@ -1,5 +1,6 @@
 package io.tidemark.broker.health.latency;
 
+import io.tidemark.broker.latency.Cause;
 import io.tidemark.broker.latency.Culprit;
 import io.tidemark.broker.latency.LatencyReport.Example;
 import io.tidemark.broker.latency.LatencyReport.Spell;
@@ -33,12 +34,18 @@ final class CauseText {
                         ": behind other work of the partition, such as its creation or a change of leader";
                     case COORDINATOR -> " waited for the coordinator of a group or transaction";
                     case EARLIER_REQUEST -> ": behind an earlier request of the same connection";
-                    case CLIENT ->
-                        ": " + (detail.isEmpty() ? "a client" : "client " + detail)
-                                + " did not read its responses, or its network is slow";
-                    case QUOTA ->
-                        ": " + (detail.isEmpty() ? "a quota" : "the quota " + detail) + " held connections for " + upTo;
+                    case CLIENT, QUOTA -> ": " + ofClient(culprit, spells);
                 };
+    }
+
+    /** Describes a client that reads slowly or that a quota holds, and names no broker. */
+    static String ofClient(Culprit culprit, List<Spell> waits) {
+        String detail = culprit.detail();
+        return culprit.cause() == Cause.CLIENT
+                ? (detail.isEmpty() ? "a client" : "client " + detail)
+                        + " did not read its responses, or its network is slow"
+                : (detail.isEmpty() ? "a quota" : "the quota " + detail) + " held connections for up to "
+                        + Quantities.millis(longestMs(waits));
     }
 
     /** Leaves out the stages that would show as 0.0 ms. */

@@ -14,6 +14,7 @@ import io.tidemark.broker.latency.LatencyReport.Wanted;
 import io.tidemark.broker.latency.RequestTimes;
 import io.tidemark.model.LatencySummary;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -22,6 +23,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
@@ -45,8 +47,20 @@ record LatencyJoin(Wanted wanted, Map<Integer, LatencyReport> reports, Map<Integ
     /** Of several stalls that each explain this part, the first cause counts: a collection also makes a sync long. */
     private static final double WHOLLY = 0.8;
 
-    /** The waits of all leaders for one follower are one line. All other causes have a line for each broker. */
-    private record Subject(int broker, Culprit culprit) {}
+    /**
+     * One line of causes. The waits of all leaders for one follower are one line, and so is the time that one client or
+     * quota has cost at all brokers. All other causes have a line for each broker.
+     *
+     * @param broker -1 for a client or quota
+     */
+    private record Subject(int broker, Culprit culprit) {
+        static Subject of(int reporter, Culprit culprit) {
+            if (culprit.cause() == Cause.CLIENT || culprit.cause() == Cause.QUOTA) {
+                return new Subject(-1, culprit);
+            }
+            return new Subject(culprit.follower() < 0 ? reporter : culprit.follower(), culprit);
+        }
+    }
 
     LatencySummary summary() {
         long slowMs =
@@ -114,7 +128,7 @@ record LatencyJoin(Wanted wanted, Map<Integer, LatencyReport> reports, Map<Integ
 
     private LatencySummary.Kind kind(Explained request, Predicate<Blame> chosen) {
         List<OfKind> parts = new ArrayList<>();
-        Map<Subject, List<Blame>> blames = new LinkedHashMap<>();
+        Map<Subject, Map<Integer, Blame>> blames = new LinkedHashMap<>();
         List<LatencySummary.Slow> slowest = new ArrayList<>();
         reports.forEach((broker, report) -> report.kinds().stream()
                 .filter(part -> part.request() == request)
@@ -131,15 +145,12 @@ record LatencyJoin(Wanted wanted, Map<Integer, LatencyReport> reports, Map<Integ
                                     one.stagesMs(),
                                     CauseText.stages(one))));
                     for (Blame blame : part.causes().stream().filter(chosen).toList()) {
-                        int follower = blame.culprit().follower();
-                        blames.computeIfAbsent(
-                                        new Subject(follower < 0 ? broker : follower, blame.culprit()),
-                                        first -> new ArrayList<>())
-                                .add(blame);
+                        blames.computeIfAbsent(Subject.of(broker, blame.culprit()), first -> new TreeMap<>())
+                                .put(broker, blame);
                     }
                 }));
         double allMs = blames.values().stream()
-                .flatMap(some -> spells(some).stream())
+                .flatMap(some -> spells(some.values()).stream())
                 .mapToDouble(Spell::totalMs)
                 .sum();
         Histogram delays = Histograms.sum(parts.stream().map(OfKind::delays));
@@ -162,12 +173,21 @@ record LatencyJoin(Wanted wanted, Map<Integer, LatencyReport> reports, Map<Integ
                         .toList());
     }
 
-    private LatencySummary.Share share(Subject subject, List<Blame> blames, double allMs) {
+    /** @param byReporter the part that each broker has reported */
+    private LatencySummary.Share share(Subject subject, Map<Integer, Blame> byReporter, double allMs) {
+        Collection<Blame> blames = byReporter.values();
         List<Spell> waits = spells(blames);
         Culprit culprit = subject.culprit();
-        int broker = subject.broker();
+        int broker = subject.broker() >= 0
+                ? subject.broker()
+                : Collections.max(
+                        byReporter.keySet(),
+                        Comparator.comparingDouble(
+                                id -> totalMs(byReporter.get(id).spells())));
         String text;
-        if (culprit.follower() < 0) {
+        if (subject.broker() < 0 && byReporter.size() > 1) {
+            text = CauseText.ofClient(culprit, waits) + " (at " + brokers(byReporter.keySet()) + ")";
+        } else if (culprit.follower() < 0) {
             List<Spell> stalls = stallsDuring(broker, culprit, waits);
             text = CauseText.of(broker, culprit, stalls.isEmpty() ? waits : stalls);
         } else {
@@ -182,7 +202,7 @@ record LatencyJoin(Wanted wanted, Map<Integer, LatencyReport> reports, Map<Integ
                             .orElseGet(() -> withoutStall(broker, waits));
             culprit = behind.orElse(culprit);
         }
-        double ms = waits.stream().mapToDouble(Spell::totalMs).sum();
+        double ms = totalMs(waits);
         return new LatencySummary.Share(
                 100 * ms / allMs, ms / 1e3, subject.culprit().cause().label(), broker, culprit.detail(), text);
     }
@@ -244,7 +264,11 @@ record LatencyJoin(Wanted wanted, Map<Integer, LatencyReport> reports, Map<Integ
                 .toList();
     }
 
-    private static List<Spell> spells(List<Blame> blames) {
+    private static double totalMs(List<Spell> spells) {
+        return spells.stream().mapToDouble(Spell::totalMs).sum();
+    }
+
+    private static List<Spell> spells(Collection<Blame> blames) {
         return blames.stream().flatMap(blame -> blame.spells().stream()).toList();
     }
 }

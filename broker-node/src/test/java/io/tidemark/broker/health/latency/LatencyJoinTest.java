@@ -8,6 +8,7 @@ import io.tidemark.broker.latency.RequestStamps;
 import io.tidemark.broker.latency.TimedBroker;
 import io.tidemark.broker.storage.log.LogName;
 import io.tidemark.model.LatencySummary;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -150,5 +151,47 @@ class LatencyJoinTest {
                                 follower.times.report(wanted, follower.now, 0)),
                         Map.of())
                 .summary();
+    }
+
+    /** Lets a broker hold the response for a client whose socket is full. */
+    private static void sendSlowly(TimedBroker broker, String client, int ms) {
+        RequestStamps request = broker.receive(ApiKeys.PRODUCE, client);
+        request.answered(broker.now);
+        request.released(broker.now);
+        request.socketWasFull(true);
+        broker.pass(ms);
+        broker.loop.finished(request, broker.now);
+    }
+
+    @Test
+    void slowClientIsOneCauseAtAllBrokers() {
+        sendSlowly(leader, "slow", 300);
+        sendSlowly(follower, "slow", 400);
+        sendSlowly(follower, "other", 100);
+        leader.produce("b", TimedBroker.ORDERS, () -> leader.stand(Cause.BUSY, 500));
+
+        LatencySummary summary = summary(ALL);
+        assertThat(summary.verdict())
+                .contains(
+                        "main cause: client slow did not read its responses, or its network is slow (at brokers 1, 3)");
+        assertThat(summary.kinds().get(0).causes())
+                .filteredOn(share -> share.cause().equals("client"))
+                .extracting(share -> share.detail() + " " + Math.round(share.seconds() * 10) + " " + share.broker())
+                .containsExactly("slow 7 3", "other 1 3");
+    }
+
+    @Test
+    void quotaIsOneCauseAtAllBrokers() {
+        for (TimedBroker broker : List.of(leader, follower)) {
+            RequestStamps request = broker.receive(ApiKeys.PRODUCE, "a");
+            request.throttled(300, "producer_byte_rate=1024 of client a");
+            broker.respond(request);
+            broker.pass(1_000);
+        }
+
+        assertThat(summary(ALL).kinds().get(0).causes())
+                .extracting(LatencySummary.Share::text)
+                .containsExactly(
+                        "the quota producer_byte_rate=1024 of client a held connections for up to 300 ms (at brokers 1, 3)");
     }
 }
