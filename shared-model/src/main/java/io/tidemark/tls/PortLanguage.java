@@ -3,6 +3,7 @@ package io.tidemark.tls;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.NoSuchAlgorithmException;
@@ -13,6 +14,8 @@ import javax.net.ssl.SSLEngine;
 public enum PortLanguage {
     TLS,
     PLAIN,
+    /** The port ends the connection without an answer, as a plain listener of a broker does. */
+    CLOSING,
     /** The port refuses connections or does not answer. */
     UNKNOWN;
 
@@ -25,6 +28,7 @@ public enum PortLanguage {
         try (Socket socket = new Socket()) {
             SSLEngine engine = SSLContext.getDefault().createSSLEngine();
             engine.setUseClientMode(true);
+            engine.setSSLParameters(ProbeMark.on(engine.getSSLParameters()));
             ByteBuffer hello = ByteBuffer.allocate(engine.getSession().getPacketBufferSize());
             engine.wrap(ByteBuffer.allocate(0), hello);
             // An HTTP server answers only complete lines. For TLS these bytes are less than the header of a record.
@@ -32,13 +36,21 @@ public enum PortLanguage {
             socket.connect(new InetSocketAddress(host, port), TIMEOUT_MS);
             socket.setSoTimeout(TIMEOUT_MS);
             socket.getOutputStream().write(hello.array(), 0, hello.position());
-            int first = socket.getInputStream().read();
-            if (first < 0) {
-                return UNKNOWN;
-            }
-            return first == ALERT || first == HANDSHAKE ? TLS : PLAIN;
+            return ofAnswer(socket);
         } catch (IOException | NoSuchAlgorithmException e) {
             return UNKNOWN;
+        }
+    }
+
+    private static PortLanguage ofAnswer(Socket socket) throws IOException {
+        try {
+            int first = socket.getInputStream().read();
+            if (first < 0) {
+                return CLOSING;
+            }
+            return first == ALERT || first == HANDSHAKE ? TLS : PLAIN;
+        } catch (SocketException reset) {
+            return CLOSING;
         }
     }
 }

@@ -273,7 +273,12 @@ final class Connection extends ChannelInboundHandlerAdapter implements Guarded {
                 accept(frame);
             }
         } catch (InvalidFrameException e) {
-            close(e.getMessage());
+            if (reader.holdsProbe()) {
+                closed = true;
+                context.close();
+            } else {
+                close(e.getMessage());
+            }
         } catch (OutOfMemoryError e) {
             exceptionCaught(context, e);
         } finally {

@@ -1,11 +1,14 @@
 package io.tidemark.broker.net;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.ChannelConfig;
 import io.netty.channel.DefaultMaxMessagesRecvByteBufAllocator;
 import io.netty.channel.RecvByteBufAllocator;
 import io.netty.util.UncheckedBooleanSupplier;
+import io.tidemark.tls.ProbeMark;
 import java.util.ArrayDeque;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -224,6 +227,15 @@ public final class FrameReader {
             backToBudget();
         }
         return frame;
+    }
+
+    /** True if the unread bytes are a TLS handshake with the {@link ProbeMark}. */
+    boolean holdsProbe() {
+        return pending != null
+                && pending.readableBytes() >= LENGTH_BYTES
+                && pending.getShort(pending.readerIndex()) == TLS_HANDSHAKE
+                && pending.toString(pending.readerIndex(), Math.min(MIN_READ, pending.readableBytes()), ISO_8859_1)
+                        .contains(ProbeMark.NAME);
     }
 
     private String whatAnnounces(int length) {

@@ -89,23 +89,31 @@ final class Reachability {
         throw failure;
     }
 
-    /** Returns the reason if a client with that {@code security.protocol} cannot work with this address. */
+    /**
+     * Returns the reason if a client with that {@code security.protocol} cannot work with this address. Tries the
+     * client's own protocol first, so that a broker that is only slow has no wrong protocol to warn of.
+     */
     static Optional<String> mismatch(HostPort address, String protocol) {
-        if (!protocol.endsWith("SSL") && PortLanguage.of(address.host(), address.port()) == PortLanguage.TLS) {
-            return Optional.of(
-                    address + " speaks TLS; give --command-config a file with security.protocol=SSL or SASL_SSL");
+        boolean withTls = protocol.endsWith("SSL");
+        if (withTls && PortLanguage.of(address.host(), address.port()) != PortLanguage.CLOSING) {
+            return Optional.empty();
         }
+        boolean plain = false;
         try (Socket socket = connect(address)) {
             ApiVersionsResponse versions =
                     (ApiVersionsResponse) ask(socket, new ApiVersionsRequest.Builder().build(FEATURES_VERSION));
-            if (protocol.endsWith("SSL")) {
+            plain = true;
+            if (withTls) {
                 return Optional.of(address + " does not speak TLS, but security.protocol is " + protocol);
             }
             return protocol.equals("PLAINTEXT") && !isStarting(versions)
                     ? ofMetadata(socket, address)
                     : Optional.empty();
-        } catch (IOException | RuntimeException noPlainBroker) {
-            return Optional.empty();
+        } catch (IOException | RuntimeException noAnswer) {
+            return !withTls && !plain && PortLanguage.of(address.host(), address.port()) == PortLanguage.TLS
+                    ? Optional.of(address
+                            + " speaks TLS; give --command-config a file with security.protocol=SSL or SASL_SSL")
+                    : Optional.empty();
         }
     }
 

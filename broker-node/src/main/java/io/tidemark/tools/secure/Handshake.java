@@ -2,6 +2,7 @@ package io.tidemark.tools.secure;
 
 import io.tidemark.config.HostPort;
 import io.tidemark.tls.Issued;
+import io.tidemark.tls.ProbeMark;
 import java.io.IOException;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
@@ -13,7 +14,6 @@ import java.util.Arrays;
 import java.util.List;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedKeyManager;
@@ -34,7 +34,7 @@ final class Handshake extends X509ExtendedKeyManager implements X509TrustManager
         this.identity = identity;
     }
 
-    /** @param http2 true to offer the protocol of the controllers' port */
+    /** @param http2 true to offer the protocol of the controllers' port, and to mark the handshake as a probe */
     SSLSocket over(Socket plain, HostPort address, boolean http2) throws IOException {
         SSLContext context;
         try {
@@ -46,9 +46,7 @@ final class Handshake extends X509ExtendedKeyManager implements X509TrustManager
         SSLSocket socket =
                 (SSLSocket) context.getSocketFactory().createSocket(plain, address.host(), address.port(), true);
         if (http2) {
-            SSLParameters parameters = socket.getSSLParameters();
-            parameters.setApplicationProtocols(new String[] {"h2", "http/1.1"});
-            socket.setSSLParameters(parameters);
+            socket.setSSLParameters(ProbeMark.on(socket.getSSLParameters()));
         }
         socket.startHandshake();
         version = socket.getSession().getProtocol();

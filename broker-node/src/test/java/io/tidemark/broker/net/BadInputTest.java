@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.tidemark.model.fuzz.Proportion;
+import io.tidemark.tls.PortLanguage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.SSLSocketFactory;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -109,6 +112,20 @@ class BadInputTest {
         // SASL without a handshake, as in old clients: only tokens.
         closesAfter(RawClient.frame(
                 ByteBuffer.wrap("\0user\0secret".getBytes(java.nio.charset.StandardCharsets.US_ASCII))));
+    }
+
+    @Test
+    void probeOfTidemarksToolsIsNotLoggedButARealHandshakeIs() throws Exception {
+        try (LogLines log = new LogLines()) {
+            assertThat(PortLanguage.of("127.0.0.1", port)).isNotEqualTo(PortLanguage.TLS);
+            await().until(() -> server.connectionCount() == 1);
+            assertThat(log.complaints()).isEmpty();
+
+            try (SSLSocket client = (SSLSocket) SSLSocketFactory.getDefault().createSocket("127.0.0.1", port)) {
+                assertThatThrownBy(client::startHandshake).isInstanceOf(IOException.class);
+            }
+            await().until(() -> log.complaints().stream().anyMatch(line -> line.contains("a TLS handshake")));
+        }
     }
 
     @Test
