@@ -121,7 +121,7 @@ require_value() {
     MEMBER) [[ $2 =~ ^[0-9]+$ ]] || misused "$3 needs the id of a controller${2:+, not $2}" ;;
     BROKER) [[ ${role[${2:--}]:-} == broker ]] || misused "$3 needs the id of a broker${2:+, not $2}" ;;
     PARTITION) [[ $2 =~ ^[0-9]+$ ]] || misused "$3 needs the number of a partition${2:+, not $2}" ;;
-    S) [[ $2 =~ ^([0-9]+|([0-9]+[smhd])+)$ ]] || misused "$3 needs seconds or a time such as 2m${2:+, not $2}" ;;
+    S) [[ $2 =~ ^[0-9pP] ]] || misused "$3 needs seconds or a time such as 2m${2:+, not $2}" ;;
     *"|"*) [[ -n $2 && "|$1|" == *"|$2|"* ]] || misused "$3 needs ${1//|/ or }${2:+, not $2}" ;;
     *) [[ -n $2 ]] || misused "$3 needs $1" ;;
   esac

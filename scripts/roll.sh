@@ -16,7 +16,10 @@ roll() {
   done
   [[ ${#order[@]} -gt 0 ]] || die "there is nothing to restart"
   begun=$SECONDS
-  health --wait "$timeout" || die "nothing was restarted: a cluster that is not healthy is not rolled"
+  health --wait "$timeout" || case $? in
+    2) die "nothing was restarted: --timeout $timeout is wrong" ;;
+    *) die "nothing was restarted: a cluster that is not healthy is not rolled" ;;
+  esac
   # A single node needs no order.
   if [[ ${#order[@]} -gt 1 ]]; then
     answer=$(ask --roll-order "$(IFS=, && echo "${order[*]}")") || die "nothing was restarted: no controller answers"

@@ -16,7 +16,7 @@ import io.tidemark.cli.record.Consume;
 import io.tidemark.cli.record.Produce;
 import io.tidemark.cli.tier.TierCommands;
 import io.tidemark.cli.topic.TopicCommands;
-import io.tidemark.node.Moment;
+import io.tidemark.node.Durations;
 import io.tidemark.node.Position;
 import io.tidemark.node.ProcessStart;
 import io.tidemark.node.TerminalStream;
@@ -111,7 +111,7 @@ public final class CliMain implements Terminal.Owner {
                 .setUsageHelpLongOptionsMaxWidth(32)
                 .registerConverter(
                         Position.class, text -> Position.parse(text, ZoneId.systemDefault(), CliMain::wrongValue))
-                .registerConverter(Duration.class, CliMain::timeout)
+                .registerConverter(Duration.class, text -> Durations.timeout(text, CliMain::wrongValue))
                 .setParameterExceptionHandler((wrong, words) -> {
                     terminal.note("tidemark: " + wrong.getMessage());
                     CommandLine command = wrong.getCommandLine();
@@ -132,14 +132,6 @@ public final class CliMain implements Terminal.Owner {
                     }
                     return failure instanceof Failure own ? own.status : 1;
                 });
-    }
-
-    private static Duration timeout(String text) {
-        try {
-            return Moment.timeout(text);
-        } catch (IllegalArgumentException e) {
-            throw wrongValue(e.getMessage());
-        }
     }
 
     /** Java 25 crashes while it writes the class archive if a method reference names this constructor of picocli. */

@@ -21,16 +21,22 @@ final class Locations {
 
     private Locations() {}
 
+    static String canonical(String location) {
+        return location.replaceFirst("(?i)^s3[an]?://(.*?[^/])/?$", "s3://$1").replaceFirst("(?i)^file:", "file:");
+    }
+
     static Store open(String location, boolean create, Patience patience) throws StoreException {
-        return location.startsWith("s3:")
-                ? bucket(location, System.getenv(), patience)
-                : DirectoryStore.open(directory(location), create);
+        String canonical = canonical(location);
+        return canonical.startsWith("s3:")
+                ? bucket(canonical, System.getenv(), patience)
+                : DirectoryStore.open(directory(canonical), create);
     }
 
     /** Only this loads the AWS SDK, so a directory works without its jars. */
     static Store bucket(String location, Map<String, String> environment, Patience patience) throws StoreException {
-        Matcher url = BUCKET.matcher(location.endsWith("/") ? location : location + "/");
-        if (location.length() > LONGEST_URL || !url.matches()) {
+        String canonical = canonical(location);
+        Matcher url = BUCKET.matcher(canonical + "/");
+        if (canonical.length() > LONGEST_URL || !url.matches()) {
             throw malformed();
         }
         return SdkLoader.open(url.group(1), url.group(2), environment, patience);

@@ -38,6 +38,15 @@ public interface Store extends AutoCloseable {
     }
 
     /**
+     * Gives a location one spelling, so that two can be compared. Writes the scheme in lower case, takes Hadoop's
+     * {@code s3a} and {@code s3n} for {@code s3}, and drops the slash at the end of a bucket's location. Names keep
+     * their case, and any other text stays as it is.
+     */
+    static String canonical(String location) {
+        return Locations.canonical(location);
+    }
+
+    /**
      * True if a file may have this name: up to 700 characters, in parts that slashes separate. A part has 1 to 255 ASCII
      * letters, digits, dots, hyphens and underscores, and is neither "." nor "..".
      */

@@ -139,6 +139,26 @@ class CommandsTest {
     }
 
     @Test
+    void everyOptionTakesTheUsualSpellingsAndExplainsAnAmbiguousOne() throws IOException {
+        aged("spelled");
+        assertThat(read("spelled --from -2w --until end --timeout 1.5min")).isEqualTo("a b c");
+        assertThat(read("spelled --from -0.25H --until END")).isEqualTo("c");
+        assertThat(run(0, "latency --json --since 0.5H").json().get("sinceMs").asLong())
+                .isEqualTo(1_800_000);
+        for (String command : List.of(
+                "consume spelled --from -1M",
+                "topic list --timeout 1M",
+                "latency --since 1M",
+                "balance pause 1M",
+                "backup prune nowhere --keep 1M",
+                "backup restore nowhere --at -1M")) {
+            assertThat(run(2, command).err).contains("minutes or months");
+        }
+        assertThat(run(2, "backup create nowhere --rate 1,5G").err).contains("--rate", "comma");
+        assertThat(run(2, "backup create nowhere --every 500ms").err).contains("at least 1s");
+    }
+
+    @Test
     void registryTurnsRecordsIntoJson() throws IOException {
         cluster.createTopic("avro");
         try (RecordedRegistry registry = new RecordedRegistry()) {

@@ -282,6 +282,9 @@ class ConsoleApiTest {
             GET    | charts?of=group                   |                                    | 400 | must be one of
             GET    | brokers/9/partitions              |                                    | 404 | not registered
             GET    | groups/none                       |                                    | 404 | does not exist
+            GET    | state?at=-1M                      |                                    | 400 | minutes or months
+            POST   | access/quotas | {'parts':{'user':'a'},'name':'producer_byte_rate','value':'1,5G'} | 400 | has a comma
+            POST   | access/quotas | {'parts':{'user':'a'},'name':'producer_byte_rate','value':-5} | 400 | cannot change the quota
             GET    | state?at=yesterday                |                                    | 400 | neither an index nor a time
             GET    | state?at=2999-01-01               |                                    | 400 | lies in the future
             PUT    | topics                            |                                    | 405 | GET and POST

@@ -71,7 +71,7 @@ class DirectoryStoreTest extends StoreContract {
 
     @Test
     void mistypedUrlIsNoDirectory() {
-        for (String location : List.of("", "S3://bucket", "gs://bucket", "file://relative/path", "file:path")) {
+        for (String location : List.of("", "s3a:/bucket", "gs://bucket", "file://relative/path", "file:path")) {
             fails(Kind.INVALID, "s3://bucket/prefix", () -> Store.open(location));
         }
     }

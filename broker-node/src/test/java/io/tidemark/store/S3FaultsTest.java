@@ -189,6 +189,16 @@ class S3FaultsTest {
     }
 
     @Test
+    void allSpellingsOfABucketNameOneStore() throws Exception {
+        for (String location :
+                List.of("s3://bucket/Cold/", "S3://bucket/Cold", "s3a://bucket/Cold", "S3N://bucket/Cold/")) {
+            try (Store store = Locations.bucket(location, environment, NO_RETRY)) {
+                assertThat(store.location()).isEqualTo("s3://bucket/Cold").isEqualTo(Store.canonical(location));
+            }
+        }
+    }
+
+    @Test
     void malformedLocationIsRefused() {
         for (String location : List.of(
                 "s3:/bucket",

@@ -106,7 +106,7 @@ public record TierConfig(
     private static Optional<String> url(ConfigReader reader) {
         String url = reader.text(URL);
         boolean present = !url.isEmpty();
-        if (present && !url.matches("file:(//)?/[^/].*|s3://[^/@:]+(/.*)?")) {
+        if (present && !url.matches("(?i)file:(//)?/[^/].*|s3[an]?://[^/@:]+(/.*)?")) {
             // The message leaves out the value, which may hold a password.
             reader.problem(URL + ": write file:///path or s3://bucket/prefix, without credentials");
         }

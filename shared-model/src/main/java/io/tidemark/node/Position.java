@@ -1,5 +1,6 @@
 package io.tidemark.node;
 
+import com.google.common.base.Ascii;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.function.Function;
@@ -19,7 +20,7 @@ public record Position(long offset, Moment time) {
 
     /** @param refusal makes the exception for a text that is no position */
     public static Position parse(String text, ZoneId zone, Function<String, RuntimeException> refusal) {
-        return switch (text) {
+        return switch (Ascii.toLowerCase(text)) {
             case "start", "beginning", "earliest" -> START;
             case "end", "latest" -> END;
             default ->
@@ -27,9 +28,12 @@ public record Position(long offset, Moment time) {
                         ? new Position(Long.parseLong(text), null)
                         : new Position(
                                 -1,
-                                Moment.parse(text, zone, Instant.now())
-                                        .orElseThrow(
-                                                () -> refusal.apply("'" + text + "' is no position; give " + FORMS)));
+                                Moment.parse(
+                                        text,
+                                        zone,
+                                        Instant.now(),
+                                        why -> refusal.apply(
+                                                "'" + text + "' is no position" + why + "; give " + FORMS)));
         };
     }
 

@@ -248,6 +248,9 @@ class ConfigReaderTest {
         "s3://bucket, false, false",
         "cold, '', false",
         "file://cold, '', false",
+        "S3://bucket/Cold/, '', true",
+        "s3a://bucket, '', true",
+        "FILE:///Cold, '', true",
         "s3://me:secret@bucket, '', false"
     })
     void theUrlOfAStoreTurnsTheTierOn(String url, String enable, boolean accepted) {

@@ -6,9 +6,9 @@ import io.tidemark.config.HealthConfig;
 import io.tidemark.config.NodeConfig;
 import io.tidemark.config.QuorumVoter;
 import io.tidemark.model.metadata.MetadataLevel;
+import io.tidemark.node.Durations;
 import io.tidemark.node.FileWarnings;
 import io.tidemark.node.HttpProbe;
-import io.tidemark.node.Moment;
 import io.tidemark.node.ProcessStart;
 import io.tidemark.node.TerminalStream;
 import io.tidemark.quorum.status.StatusMain;
@@ -69,7 +69,9 @@ public final class NodeFileMain {
     public static void main(String[] arguments) {
         ProcessStart.begin();
         System.exit(new CommandLine(new NodeFileMain())
-                .registerConverter(Duration.class, Moment::timeout)
+                .registerConverter(
+                        Duration.class,
+                        text -> Durations.timeout(text, why -> new CommandLine.TypeConversionException(why)))
                 .setExecutionExceptionHandler((failure, command, parsed) -> {
                     System.err.println("tidemark: " + failure.getMessage());
                     return 1;

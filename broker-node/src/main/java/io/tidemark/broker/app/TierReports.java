@@ -8,6 +8,7 @@ import io.tidemark.config.TierConfig;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.OwnResource;
 import io.tidemark.model.metadata.Tiering;
+import io.tidemark.store.Store;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -22,7 +23,7 @@ record TierReports(BrokerContext broker, Partitions partitions, NetworkWiring ne
     @Override
     public void register(Registry registry) {
         TierSurvey survey = new TierSurvey(
-                broker.config().tier().url().orElse(""),
+                broker.config().tier().url().map(Store::canonical).orElse(""),
                 broker.node().clusterId(),
                 broker.image(),
                 network.relay("tier", partitions),

@@ -81,7 +81,7 @@ final class BackupCreate extends ClientCommand {
 
     @Override
     protected void checkUsage() {
-        if (every != null && every.isZero()) {
+        if (every != null && every.toSeconds() < 1) {
             throw Failure.ofUsage("--every needs at least 1s");
         }
         excluded.checkUsage();

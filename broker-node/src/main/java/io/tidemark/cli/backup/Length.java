@@ -1,6 +1,6 @@
 package io.tidemark.cli.backup;
 
-import io.tidemark.node.Moment;
+import io.tidemark.node.Durations;
 import java.time.Duration;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
@@ -9,8 +9,10 @@ import picocli.CommandLine.TypeConversionException;
 final class Length implements ITypeConverter<Duration> {
     @Override
     public Duration convert(String text) {
-        return Moment.length(text)
-                .orElseThrow(() -> new TypeConversionException(
-                        "'" + text + "' is no length of time, such as 30s, 5m, 12h or 14d"));
+        try {
+            return Durations.parse(text);
+        } catch (IllegalArgumentException e) {
+            throw new TypeConversionException(e.getMessage());
+        }
     }
 }

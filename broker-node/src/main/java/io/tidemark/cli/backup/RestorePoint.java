@@ -82,8 +82,11 @@ final class RestorePoint {
         } else if (id != null) {
             throw Failure.ofUsage("give either --id or --at");
         }
-        Moment moment = Moment.parse(at, ZoneId.systemDefault(), Instant.now())
-                .orElseThrow(() -> Failure.ofUsage("--at needs " + FORMS + ", not '" + at + "'"));
+        Moment moment = Moment.parse(
+                at,
+                ZoneId.systemDefault(),
+                Instant.now(),
+                why -> Failure.ofUsage("--at needs " + FORMS + ", not '" + at + "'" + why));
         if (moment.timeMs() > System.currentTimeMillis()) {
             throw Failure.ofUsage("--at " + at + " lies in the future; give an earlier day with its date");
         }

@@ -8,8 +8,9 @@ import io.tidemark.cli.common.OwnCalls;
 import io.tidemark.model.metadata.BalanceReport;
 import io.tidemark.model.metadata.BalanceSettings;
 import io.tidemark.model.metadata.OwnResource;
-import io.tidemark.node.Moment;
+import io.tidemark.node.Durations;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -52,15 +53,20 @@ public final class Balance extends ClientCommand {
     @Parameters(index = "1", arity = "0..1", paramLabel = "ARGUMENT", description = "of the action")
     private String argument;
 
+    private Duration pause;
+
     @Override
     protected void checkUsage() {
         if (!action.isEmpty() && !ACTIONS.contains(action)) {
             throw Failure.ofUsage("unknown action " + action + "; the actions are on, advise, pause, resume and unpin");
-        } else if (action.equals("pause")
-                && Moment.length(String.valueOf(argument)).isEmpty()) {
-            throw Failure.ofUsage("pause needs a time such as 4h or 30m");
-        } else if (argument != null
-                && (argument.isEmpty() || !List.of("pause", "unpin").contains(action))) {
+        } else if (action.equals("pause")) {
+            try {
+                pause = Durations.parse(Strings.nullToEmpty(argument));
+            } catch (IllegalArgumentException e) {
+                throw Failure.ofUsage(
+                        "pause needs a time such as 4h or 30m" + (argument == null ? "" : ": " + e.getMessage()));
+            }
+        } else if (argument != null && (argument.isEmpty() || !action.equals("unpin"))) {
             throw Failure.ofUsage("unexpected argument '" + argument + "'");
         }
     }
@@ -79,11 +85,7 @@ public final class Balance extends ClientCommand {
 
     private void act(OwnCalls calls) {
         switch (action) {
-            case "pause" ->
-                calls.set(
-                        BalanceSettings.PAUSED_UNTIL,
-                        System.currentTimeMillis()
-                                + Moment.length(argument).orElseThrow().toMillis());
+            case "pause" -> calls.set(BalanceSettings.PAUSED_UNTIL, System.currentTimeMillis() + pause.toMillis());
             case "resume" -> calls.set(BalanceSettings.PAUSED_UNTIL, 0);
             case "unpin" -> calls.order(OwnResource.BALANCE, OwnResource.UNPIN, Strings.nullToEmpty(argument));
             default -> calls.set(BalanceSettings.MODE, action);

@@ -2,18 +2,16 @@ package io.tidemark.cli.common;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.tidemark.node.Rates;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Locale;
 import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** Text helpers of the commands: escapes bytes for a terminal, formats counts, and splits {@code KEY=VALUE}. */
 public final class Text {
     private static final HexFormat HEX = HexFormat.of();
-    private static final Pattern RATE = Pattern.compile("([1-9]\\d{0,8})([KMG])(I?B)?");
 
     private Text() {}
 
@@ -67,10 +65,10 @@ public final class Text {
 
     /** Returns the bytes in the value of {@code --rate}. */
     public static long rate(String text) {
-        Matcher parts = RATE.matcher(text.toUpperCase(Locale.ROOT));
-        if (!parts.matches()) {
-            throw Failure.ofUsage("--rate needs a size such as 500K, 50M or 1G, not '" + text + "'");
+        try {
+            return Rates.parse(text);
+        } catch (IllegalArgumentException e) {
+            throw Failure.ofUsage("--rate: " + e.getMessage());
         }
-        return Long.parseLong(parts.group(1)) << (10 * (1 + "KMG".indexOf(parts.group(2))));
     }
 }

@@ -6,7 +6,7 @@ import io.tidemark.cli.common.Failure;
 import io.tidemark.cli.common.OwnCalls;
 import io.tidemark.model.LatencySummary;
 import io.tidemark.model.Quantities;
-import io.tidemark.node.Moment;
+import io.tidemark.node.Durations;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -37,22 +37,28 @@ public final class Latency extends ClientCommand {
     @Option(names = "--since", paramLabel = "TIME", description = "looks back this far, such as 15m; at most 1h (1m)")
     private String since = "1m";
 
+    /** Brokers of every release understand whole seconds. */
+    private long seconds;
+
     @Override
     protected void checkUsage() {
         // Other commands write a time in the past with a minus.
-        since = since.replaceFirst("^-", "");
-        if (Moment.length(since)
-                .filter(time -> !time.isZero() && time.toMillis() <= LatencySummary.KEPT_MS)
-                .isEmpty()) {
-            throw Failure.ofUsage(
-                    "--since needs a time of up to 1h, such as 30s or 15m; the console's charts go back a day");
+        String length = since.replaceFirst("^-", "");
+        String needs = "--since needs a time of up to 1h, such as 30s or 15m; ";
+        try {
+            seconds = Durations.parse(length).toSeconds();
+        } catch (IllegalArgumentException e) {
+            throw Failure.ofUsage(needs + e.getMessage());
+        }
+        if (seconds < 1 || seconds * 1_000 > LatencySummary.KEPT_MS) {
+            throw Failure.ofUsage(needs + (seconds < 1 ? "give at least 1s" : "the console's charts go back a day"));
         }
     }
 
     @Override
     protected void run(Cluster cluster) throws IOException {
         LatencySummary summary = new OwnCalls(cluster)
-                .latency("since=" + since + parameter("topic", topic) + parameter("client", client));
+                .latency("since=" + seconds + "s" + parameter("topic", topic) + parameter("client", client));
         print(OwnCalls.JSON.convertValue(summary, Map.class), lines(summary));
     }
 

@@ -7,6 +7,7 @@ import io.tidemark.console.http.Request;
 import io.tidemark.model.metadata.Acl;
 import io.tidemark.model.metadata.ScramKeys;
 import io.tidemark.model.metadata.ScramUser;
+import io.tidemark.node.Rates;
 import io.tidemark.node.ScramSecrets;
 import java.util.HashMap;
 import java.util.List;
@@ -50,7 +51,15 @@ record AccessEdits(KafkaCalls kafka) {
     record OldUser(String name, boolean acls, String confirm) {}
 
     /** A value of null removes the quota. {@code parts} is as in {@link AccessApi.Quota}. */
-    record NewQuota(Map<String, String> parts, String name, Double value) {}
+    record NewQuota(Map<String, String> parts, String name, String value) {
+        Double number() {
+            try {
+                return value == null ? null : Rates.quota(name, value);
+            } catch (IllegalArgumentException e) {
+                throw Refusal.badInput(e.getMessage());
+            }
+        }
+    }
 
     Done addAcl(User user, Request request) {
         AclBinding acl = request.json(AccessApi.Rule.class).binding();
@@ -160,7 +169,7 @@ record AccessEdits(KafkaCalls kafka) {
         quota.parts().forEach((type, name) -> parts.put(TopicChanges.fitting(type), TopicChanges.fitting(name)));
         ClientQuotaAlteration change = new ClientQuotaAlteration(
                 new ClientQuotaEntity(parts),
-                List.of(new ClientQuotaAlteration.Op(AccessApi.given("name", quota.name()), quota.value())));
+                List.of(new ClientQuotaAlteration.Op(AccessApi.given("name", quota.name()), quota.number())));
         kafka.change(
                         user,
                         kafka.here(),

@@ -1,5 +1,6 @@
 package io.tidemark.console.api;
 
+import com.google.common.base.Ascii;
 import com.google.common.primitives.Longs;
 import io.tidemark.console.cluster.Past;
 import io.tidemark.console.cluster.User;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.ResourceType;
 
@@ -93,20 +95,21 @@ record HistoryApi(Past past) {
     /** Returns the time that the parameter {@code at} names; nothing for an index, and for the present. */
     static Optional<Long> time(Request request) {
         String at = request.text("at", "now").strip();
-        if (at.equals("now") || at.matches("\\d+")) {
+        if (Ascii.equalsIgnoreCase(at, "now") || at.matches("\\d+")) {
             return Optional.empty();
         }
         ZonedDateTime now = ZonedDateTime.now(request.zone());
-        long timeMs = Moment.parse(at, now.getZone(), now.toInstant())
-                .orElseThrow(() -> Refusal.badInput(
-                        "'" + at + "' is neither an index nor a time such as -10m, 10:42 or 2026-11-30T12:03:04Z"))
-                .timeMs();
+        Function<String, RuntimeException> refusal = why -> Refusal.badInput(
+                "'" + at + "' is neither an index nor a time such as -10m, 10:42 or 2026-11-30T12:03:04Z" + why);
+        long timeMs = Moment.parse(at, now.getZone(), now.toInstant(), refusal).timeMs();
         // A time of day that is still to come means yesterday's.
         if (timeMs > now.toInstant().toEpochMilli() + CLOCKS_APART_MS) {
-            return Optional.of(Moment.parse(at, now.getZone(), now.minusDays(1).toInstant())
-                    .map(Moment::timeMs)
-                    .filter(earlier -> earlier < timeMs)
-                    .orElseThrow(() -> Refusal.badInput(at + " lies in the future")));
+            long earlier = Moment.parse(at, now.getZone(), now.minusDays(1).toInstant(), refusal)
+                    .timeMs();
+            if (earlier >= timeMs) {
+                throw Refusal.badInput(at + " lies in the future");
+            }
+            return Optional.of(earlier);
         }
         return Optional.of(timeMs);
     }

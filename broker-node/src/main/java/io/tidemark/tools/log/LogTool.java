@@ -1,6 +1,6 @@
 package io.tidemark.tools.log;
 
-import io.tidemark.node.Moment;
+import io.tidemark.node.Durations;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.PrintWriter;
@@ -44,7 +44,10 @@ public final class LogTool implements Runnable {
 
     /** Returns the exit status. */
     public static int run(PrintStream out, PrintStream err, String... arguments) {
-        CommandLine command = new CommandLine(new LogTool(out, err)).registerConverter(Duration.class, Moment::timeout);
+        CommandLine command = new CommandLine(new LogTool(out, err))
+                .registerConverter(
+                        Duration.class,
+                        text -> Durations.timeout(text, why -> new CommandLine.TypeConversionException(why)));
         command.setOut(new PrintWriter(out, true, StandardCharsets.UTF_8));
         command.setErr(new PrintWriter(err, true, StandardCharsets.UTF_8));
         command.setExecutionExceptionHandler((problem, failed, parsed) -> {

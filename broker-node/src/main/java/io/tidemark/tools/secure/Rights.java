@@ -1,5 +1,6 @@
 package io.tidemark.tools.secure;
 
+import io.tidemark.node.Rates;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -12,7 +13,10 @@ import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
 
 /** The rights and quotas that {@code user add} gives to a user. A name that ends with * is a prefix. */
 final class Rights {
@@ -31,11 +35,22 @@ final class Rights {
     @Option(names = "--transactional-id", split = ",", paramLabel = "ID")
     private List<String> transactionalIds = new ArrayList<>();
 
-    @Option(names = "--quota", split = ",", paramLabel = "KEY=VALUE")
-    private Map<String, Double> quotas = new TreeMap<>();
-
     @Option(names = "--admin")
     private boolean admin;
+
+    @Spec(Spec.Target.MIXEE)
+    private CommandSpec command;
+
+    private final Map<String, Double> quotas = new TreeMap<>();
+
+    @Option(names = "--quota", split = ",", paramLabel = "KEY=VALUE")
+    void setQuotas(Map<String, String> texts) {
+        try {
+            texts.forEach((name, text) -> quotas.put(name, Rates.quota(name, text)));
+        } catch (IllegalArgumentException e) {
+            throw new ParameterException(command.commandLine(), "--quota: " + e.getMessage());
+        }
+    }
 
     /** Returns the ACLs. READ and WRITE include DESCRIBE (U3.2); a producer may not create topics. */
     List<AclBinding> acls(String principal) {

@@ -3,6 +3,7 @@ package io.tidemark.tools.secure;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tidemark.config.HostPort;
 import io.tidemark.node.ClientSettings;
+import io.tidemark.node.Durations;
 import io.tidemark.node.ProcessStart;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -10,8 +11,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -24,7 +23,7 @@ import picocli.CommandLine.Parameters;
  */
 @Command(name = "secure", mixinStandardHelpOptions = true, description = "Keeps a cluster's certificates and users.")
 public final class SecureTool {
-    private static final Pattern TIME = Pattern.compile("([1-9]\\d{0,3})([smhd])");
+    private static final Duration LONGEST_LIFE = Duration.ofDays(9_999);
     private static final int FAILED = 1;
 
     @Option(names = "--directory", required = true, description = "the folder of the cluster's secrets")
@@ -45,7 +44,7 @@ public final class SecureTool {
                 .setExpandAtFiles(false)
                 .registerConverter(ClusterNode.class, ClusterNode::parse)
                 .registerConverter(HostPort.class, HostPort::parse)
-                .registerConverter(Duration.class, SecureTool::time)
+                .registerConverter(Duration.class, SecureTool::life)
                 .setParameterExceptionHandler((failure, given) -> fail(err, failure.getMessage()))
                 .setExecutionExceptionHandler((failure, line, given) -> fail(
                         err, failure instanceof SecureException ? failure.getMessage() : ProcessStart.reason(failure)))
@@ -57,12 +56,19 @@ public final class SecureTool {
         return FAILED;
     }
 
-    private static Duration time(String text) {
-        Matcher time = TIME.matcher(text);
-        if (!time.matches()) {
-            throw new CommandLine.TypeConversionException("expected a time like 90d, 12h, 5m or 30s, not " + text);
+    /** Reads the time for which a certificate is valid. */
+    private static Duration life(String text) {
+        Duration life;
+        try {
+            life = Durations.parse(text);
+        } catch (IllegalArgumentException e) {
+            throw new CommandLine.TypeConversionException(e.getMessage());
         }
-        return Duration.parse((time.group(2).equals("d") ? "P" : "PT") + text);
+        if (life.toSeconds() < 1 || life.compareTo(LONGEST_LIFE) > 0) {
+            throw new CommandLine.TypeConversionException(
+                    "expected a time from 1s to " + LONGEST_LIFE.toDays() + "d, not " + text);
+        }
+        return life;
     }
 
     private KeyFolder folder() {

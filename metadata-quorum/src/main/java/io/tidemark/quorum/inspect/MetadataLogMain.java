@@ -88,9 +88,10 @@ public final class MetadataLogMain implements Runnable {
         command.setParameterExceptionHandler(LogOptions::misused);
         command.setUsageHelpLongOptionsMaxWidth(30);
         command.getSubcommands().values().forEach(MetadataLogMain::describe);
+        // Only diff takes a time without an option before it. The parser would take -5m there for an option.
+        boolean diff = List.of(arguments).contains("diff");
         return command.execute(Stream.of(arguments)
-                // Otherwise the parser takes it for an option.
-                .map(word -> word.startsWith("-") && Moment.isRelative(word) ? "now" + word : word)
+                .map(word -> diff && word.startsWith("-") && Moment.isRelative(word) ? "now" + word : word)
                 .toArray(String[]::new));
     }
 

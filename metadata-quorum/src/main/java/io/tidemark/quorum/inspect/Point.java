@@ -35,9 +35,12 @@ record Point(long index, long timeMs, long endMs) {
         if (text.matches("\\d{1,18}")) {
             return ofIndex(Long.parseLong(text));
         }
-        return Moment.parse(text, zone, now)
-                .map(moment -> new Point(-1, moment.timeMs(), moment.endMs()))
-                .orElseThrow(
-                        () -> new IllegalArgumentException("'" + text + "' is no point in the log; give " + FORMATS));
+        Moment moment = Moment.parse(
+                text,
+                zone,
+                now,
+                why -> new IllegalArgumentException(
+                        "'" + text + "' is no point in the log" + why + "; give " + FORMATS));
+        return new Point(-1, moment.timeMs(), moment.endMs());
     }
 }

@@ -10,7 +10,7 @@ import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.QuorumQuery;
 import io.tidemark.node.ClusterCommand;
-import io.tidemark.node.Moment;
+import io.tidemark.node.Durations;
 import io.tidemark.node.NodeFacts;
 import io.tidemark.node.ProcessStart;
 import io.tidemark.node.TerminalStream;
@@ -132,7 +132,14 @@ public final class StatusMain implements Callable<Integer> {
     /** Returns the exit status. */
     public static int run(PrintStream out, String... arguments) {
         return new CommandLine(new StatusMain(out))
-                .registerConverter(Duration.class, Moment::timeout)
+                .registerConverter(
+                        Duration.class,
+                        text -> Durations.timeout(text, why -> new CommandLine.TypeConversionException(why)))
+                // The usage would list options that the scripts set, and that their users do not know.
+                .setParameterExceptionHandler((wrong, words) -> {
+                    wrong.getCommandLine().getErr().println("tidemark: " + wrong.getMessage());
+                    return CommandLine.ExitCode.USAGE;
+                })
                 .execute(arguments);
     }
 

@@ -8,9 +8,8 @@ import io.tidemark.broker.net.relay.Reply;
 import io.tidemark.model.LatencySummary;
 import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ClusterImage;
-import io.tidemark.node.Moment;
+import io.tidemark.node.Durations;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -28,10 +27,17 @@ public record LatencySurvey(int brokerId, Supplier<ClusterImage> image, Relay re
 
     /** Reads the parameters {@code since}, {@code topic} and {@code client}. Throws IllegalArgumentException. */
     public static Wanted wanted(Function<String, String> parameters) {
-        long sinceMs = Moment.length(Objects.requireNonNullElse(parameters.apply("since"), "1m"))
-                .map(Duration::toMillis)
-                .filter(ms -> ms > 0 && ms <= LatencySummary.KEPT_MS)
-                .orElseThrow(() -> new IllegalArgumentException("since needs a time of up to 1h, such as 30s or 15m"));
+        String needs = "since needs a time of up to 1h, such as 30s or 15m";
+        long sinceMs;
+        try {
+            sinceMs = Durations.parse(Objects.requireNonNullElse(parameters.apply("since"), "1m"))
+                    .toMillis();
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(needs + "; " + e.getMessage(), e);
+        }
+        if (sinceMs < 1_000 || sinceMs > LatencySummary.KEPT_MS) {
+            throw new IllegalArgumentException(needs);
+        }
         return new Wanted(sinceMs, parameters.apply("topic"), -1, parameters.apply("client"));
     }
 

@@ -145,7 +145,7 @@ export function SetQuota() {
       .map(([type, text]) => [type, text.trim()])
       .filter(([, text]) => text);
     const parts = Object.fromEntries(given.map(([type, text]) => [type, text === "*" ? null : text]));
-    return told("POST", ["access", "quotas"], { parts, name, value: Number(value) });
+    return told("POST", ["access", "quotas"], { parts, name, value });
   }
   return h(
     Action,
@@ -155,7 +155,7 @@ export function SetQuota() {
       "div.fields",
       null,
       ENTITIES.map(([name, label]) => h(Field, { label, name })),
-      h(Field, { label: "Limit at each broker", name: "value", type: "number", step: "any", min: 0, required: true }),
+      h(Field, { label: "Limit at each broker", name: "value", placeholder: "1000000, or 50M", required: true }),
     ),
     h(
       "small",
