@@ -156,8 +156,7 @@ final class PartitionEnd {
         work.add(new Leaving() {
             @Override
             public void end() {
-                SegmentLog log = partition.log();
-                work.pause(() -> partition.directory().logs().remove(partition.claim(), log, removal), () -> {
+                work.pauseShared(removalOfLog(removal), () -> {
                     loop.log(partition.name(), removal::inWords);
                     work.stop();
                     whenGone.complete(true);
@@ -173,14 +172,18 @@ final class PartitionEnd {
         return whenGone;
     }
 
+    private WorkOrder.Shared removalOfLog(Removal removal) {
+        SegmentLog log = partition.log();
+        return (threads, done) -> partition.directory().logs().remove(partition.claim(), log, removal, threads, done);
+    }
+
     /** Removes the log of a partition that is out of service. Otherwise its name would stay taken. */
     private void removeFailed(Removal removal) {
         if (stage == Stage.GONE) {
             return;
         }
         stage = Stage.GONE;
-        SegmentLog log = partition.log();
-        work.last(() -> partition.directory().logs().remove(partition.claim(), log, removal), problem -> {
+        work.last(removalOfLog(removal), problem -> {
             if (problem == null) {
                 LOG.info("[{}] {} (it was out of service)", partition.name(), removal.inWords());
             } else {

@@ -30,6 +30,12 @@ public final class WorkOrder {
         void run() throws IOException;
     }
 
+    /** Blocking work that shares a thread with that of other partitions. */
+    public interface Shared {
+        /** Must not block. {@code done} receives what the work has thrown, or null, on any thread. */
+        void begin(Executor threads, Consumer<Throwable> done);
+    }
+
     /** Runs on the loop after blocking work. Returns an event for the replica, or null. */
     public interface Next {
         ReplicaEvent run() throws IOException;
@@ -283,6 +289,12 @@ public final class WorkOrder {
         onceFlushed(elsewhere(work, then));
     }
 
+    /** Like {@link #pause}, for work that needs no thread of its own. */
+    public void pauseShared(Shared work, Next then) {
+        hold();
+        last(work, problem -> resume(problem, then));
+    }
+
     /** Like {@link #pause}, for work that neither disturbs a flush or a swap nor depends on its result. */
     public void pauseAtOnce(Blocking work, Next then) {
         hold();
@@ -342,8 +354,8 @@ public final class WorkOrder {
      * Runs {@code work} on another thread when no flush is in progress, even after {@link #stop}. {@code then} receives
      * what it has thrown, or null.
      */
-    public void last(Blocking work, Consumer<Throwable> then) {
-        onceFlushed(() -> beside(blocking, work, then));
+    public void last(Shared work, Consumer<Throwable> then) {
+        onceFlushed(() -> work.begin(blocking, problem -> loop.execute(() -> then.accept(problem))));
     }
 
     private void beside(Executor threads, Blocking work, Consumer<Throwable> then) {

@@ -17,12 +17,15 @@ import io.tidemark.model.metadata.QuorumCommand.DirectoryState;
 import io.tidemark.node.DirectoryIdentity;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -326,21 +329,12 @@ public final class DataDirectory implements AutoCloseable {
         movable.put(mount.folder.name(), mount);
     }
 
-    /** Removes a log that the metadata places in another directory, and keeps its folder as {@code -old} (D2). */
-    synchronized SpareFolder keepAsOld(FoundLog found, SegmentLog log) throws IOException {
+    /** Returns the committed records of an open log, as far as this directory has stored its high watermark. */
+    private synchronized SpareFolder.Committed committed(FoundLog found) {
         long mark = Math.max(
                 recent.of(found.id()).offset(),
                 checkpoints.known(found.name(), false, false, true, false).highWatermark());
-        SpareFolder.Committed committed = SpareFolder.Committed.of(log, mark);
-        SpareFolder old;
-        int number = 0;
-        do {
-            number++;
-            old = SpareFolder.named(SpareFolder.Kind.OLD, root, found.name(), found.id(), "" + number, committed);
-        } while (disk.exists(old.path()));
-        disk.rename(found.directory(), old.path());
-        forget(found.name(), found.id());
-        return old;
+        return SpareFolder.Committed.of(open.get(found.name()), mark);
     }
 
     /**
@@ -455,26 +449,51 @@ public final class DataDirectory implements AutoCloseable {
         stored.run();
     }
 
-    /**
-     * Removes a partition whose log was closed or abandoned. On return its name is free. Pass the returned directory to
-     * {@link #deleteRemoved} later; otherwise the next start deletes it.
-     */
-    public synchronized Path removeLog(FoundLog log) throws IOException {
-        Path renamed = folders.remove(log);
-        open.remove(log.name());
-        movable.remove(log.name());
-        recent.forget(log.id());
-        removed.add(log.name(), log.id(), renamed);
-        return renamed;
+    /** Like {@link #removeLogs}, for one log that is to be deleted. */
+    public Path removeLog(FoundLog log) throws IOException {
+        return removeLogs(Map.of(log, Removal.DELETE), old -> {}).get(log);
     }
 
     /**
-     * Removes a partition but keeps its directory as {@code TOPIC-PARTITION.TOPIC_ID-unknown} or {@code -damaged},
-     * until an operator deletes it or gives it its old name.
+     * Removes partitions whose logs were closed or abandoned, and returns the new paths of their folders. On return their
+     * names are free. Pass the folder of a deleted log to {@link #deleteRemoved} later; otherwise the next start deletes
+     * it. The other folders stay until an operator, or for an old copy the broker, deletes them.
+     *
+     * <p>All renames share one sync, without the lock. Files and entries of a log go only after that sync: a loss of power
+     * before it can bring the log back, which must then be whole.
+     *
+     * @param oldCopies receives the folders that are kept for {@link Removal#OLD_COPY}
      */
-    public synchronized Path setLogAside(FoundLog log, boolean damaged) throws IOException {
-        Path renamed = folders.setAside(log, damaged);
-        forget(log.name(), log.id());
+    public Map<FoundLog, Path> removeLogs(Map<FoundLog, Removal> logs, Consumer<SpareFolder> oldCopies)
+            throws IOException {
+        Map<FoundLog, Path> renamed = new LinkedHashMap<>();
+        List<SpareFolder> old = new ArrayList<>();
+        for (Map.Entry<FoundLog, Removal> one : logs.entrySet()) {
+            FoundLog log = one.getKey();
+            if (one.getValue() == Removal.DELETE) {
+                renamed.put(log, folders.remove(log));
+            } else if (one.getValue() == Removal.OLD_COPY) {
+                SpareFolder copy = folders.keepAsOld(log, committed(log));
+                old.add(copy);
+                renamed.put(log, copy.path());
+            } else {
+                renamed.put(log, folders.setAside(log, one.getValue() == Removal.DAMAGED));
+            }
+        }
+        disk.syncDirectory(root);
+        synchronized (this) {
+            renamed.forEach((log, folder) -> {
+                open.remove(log.name());
+                movable.remove(log.name());
+                recent.forget(log.id());
+                removed.add(log.name(), log.id(), folder);
+            });
+            if (logs.values().stream().anyMatch(removal -> removal != Removal.DELETE)) {
+                // Only the folder of a deleted log tells a start that the log is not lost.
+                removed.finish();
+            }
+        }
+        old.forEach(oldCopies);
         return renamed;
     }
 

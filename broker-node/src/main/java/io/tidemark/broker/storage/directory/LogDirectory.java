@@ -11,12 +11,15 @@ import io.tidemark.model.metadata.HiddenName;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
@@ -49,6 +52,9 @@ public final class LogDirectory {
     final AtomicInteger switches = new AtomicInteger();
 
     private final Set<SpareFolder> deleting = ConcurrentHashMap.newKeySet();
+    /** True while a thread deletes spare folders, or is about to. It stays so after a failure. */
+    private final AtomicBoolean erasing = new AtomicBoolean();
+
     private volatile DiskReport found;
 
     /**
@@ -164,7 +170,11 @@ public final class LogDirectory {
         if (taken != null) {
             Claim claim = logs.found(taken.found().name(), log);
             logs.leaves(claim);
-            beside(() -> logs.remove(claim, taken.opened().log(), removal));
+            logs.remove(claim, taken.opened().log(), removal, workers.blocking(), problem -> {
+                if (problem != null) {
+                    fail(problem);
+                }
+            });
         }
     }
 
@@ -174,26 +184,49 @@ public final class LogDirectory {
 
     /** Deletes the folder in the background. {@link #spare} has it until that is durable. */
     public void delete(SpareFolder folder) {
-        if (deleting.add(folder)) {
+        deleting.add(folder);
+        eraseDue();
+    }
+
+    /** The folders that are waiting share one thread and one sync. */
+    private void eraseDue() {
+        if (!deleting.isEmpty() && erasing.compareAndSet(false, true)) {
             beside(() -> {
-                erase(folder);
-                deleting.remove(folder);
+                List<SpareFolder> due = deleting.stream()
+                        .sorted(Comparator.comparing(SpareFolder::path))
+                        .toList();
+                erase(due);
+                due.forEach(deleting::remove);
+                erasing.set(false);
+                eraseDue();
             });
         }
     }
 
-    void erase(SpareFolder folder) throws IOException {
+    void erase(List<SpareFolder> folders) throws IOException {
         Disk disk = files().disk;
-        if (disk.exists(folder.path())) {
-            // Renamed first, because a folder that is half deleted must never become a log.
-            Path doomed = path().resolve(HiddenName.of(folder.id().topicId()) + "."
-                    + folder.id().partition() + "." + folder.move() + "."
-                    + folder.committed().end() + Disk.DELETED_SUFFIX);
-            disk.delete(doomed);
-            disk.rename(folder.path(), doomed);
+        Set<Path> renamed = new LinkedHashSet<>();
+        for (SpareFolder folder : folders) {
+            if (disk.exists(folder.path())) {
+                // Renamed first, because a folder that is half deleted must never become a log.
+                Path doomed = path().resolve(HiddenName.of(folder.id().topicId()) + "."
+                        + folder.id().partition() + "." + folder.move() + "."
+                        + folder.committed().end() + Disk.DELETED_SUFFIX);
+                if (!renamed.add(doomed)) {
+                    // Two folders of one log can have that name.
+                    disk.syncDirectory(path());
+                }
+                disk.delete(doomed);
+                disk.move(folder.path(), doomed);
+            }
+        }
+        if (!renamed.isEmpty()) {
+            disk.syncDirectory(path());
+        }
+        for (Path doomed : renamed) {
             disk.delete(doomed);
         }
-        logs.spare.remove(folder);
+        logs.spare.removeAll(Set.copyOf(folders));
     }
 
     /** True if nothing here could be mistaken for that log after a crash, so that a move may have this target (D9). */

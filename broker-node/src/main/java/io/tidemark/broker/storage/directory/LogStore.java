@@ -13,13 +13,13 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,7 +34,6 @@ public final class LogStore {
     private static final Logger LOG = LoggerFactory.getLogger(LogStore.class);
 
     final DataDirectory directory;
-    private final Path root;
     final Claims claims = new Claims();
     /** The folders in this directory that hold inactive copies of logs. */
     final List<SpareFolder> spare = new CopyOnWriteArrayList<>();
@@ -47,6 +46,7 @@ public final class LogStore {
 
     private final BiConsumer<LogName, IOException> onFailure;
     private final LogStartStore starts;
+    private final LogRemovals removals;
     private final DiskRoom room;
 
     public LogStore(DataDirectory directory, Path root) {
@@ -56,7 +56,7 @@ public final class LogStore {
     /** @param onFailure called on any thread when the disk has failed a log (R7.23); must not block */
     public LogStore(DataDirectory directory, Path root, DiskRoom room, BiConsumer<LogName, IOException> onFailure) {
         this.directory = directory;
-        this.root = root;
+        this.removals = new LogRemovals(this, root);
         this.room = room;
         this.onFailure = onFailure;
         this.starts = new LogStartStore(directory);
@@ -176,51 +176,34 @@ public final class LogStore {
     }
 
     <T> T underName(Claim claim, OnFolder<T> work) throws IOException {
+        return withoutRenames(() -> work.run(claim.held));
+    }
+
+    interface OnFolders<T> {
+        T run() throws IOException;
+    }
+
+    /** Runs work during which every claim keeps its name. */
+    <T> T withoutRenames(OnFolders<T> work) throws IOException {
         names.readLock().lock();
         try {
             if (unsettled != null) {
                 throw new IOException("the rename of a log has failed", unsettled);
             }
-            return work.run(claim.held);
+            return work.run();
         } finally {
             names.readLock().unlock();
         }
     }
 
     /**
-     * Blocking: closes the files of the log, and deletes its directory or sets it aside. If {@code log} is null, its
-     * creation has failed, and this deletes what was left behind.
+     * Closes the files of the log, and deletes its directory or sets it aside. All removals share one of these threads. If
+     * {@code log} is null, its creation has failed, and this deletes what was left behind.
+     *
+     * @param done receives what the removal has thrown, or null; called on that thread
      */
-    public void remove(Claim claim, SegmentLog log, Removal removal) throws IOException {
-        Optional<Path> removed = underName(claim, name -> {
-            Optional<Path> left = vacate(name, claim.id, log, removal);
-            claims.removed(claim);
-            return left;
-        });
-        renameDue(Runnable::run);
-        if (removed.isPresent() && claims.hasLeaving()) {
-            directory.emptyRemoved(removed.get());
-        } else if (removed.isPresent()) {
-            directory.deleteRemoved(removed.get());
-        }
-    }
-
-    /** Frees the name, and returns the folder if it is still to be deleted. */
-    private Optional<Path> vacate(LogName name, PartitionId id, SegmentLog log, Removal removal) throws IOException {
-        if (log == null) {
-            directory.discardUnfinished(name);
-            return Optional.empty();
-        }
-        log.abandon();
-        DataDirectory.FoundLog found = new DataDirectory.FoundLog(name, id, LogFileNames.directory(root, name));
-        if (removal == Removal.OLD_COPY) {
-            spare.add(directory.keepAsOld(found, log));
-            return Optional.empty();
-        } else if (removal != Removal.DELETE) {
-            directory.setLogAside(found, removal == Removal.DAMAGED);
-            return Optional.empty();
-        }
-        return Optional.of(directory.removeLog(found));
+    public void remove(Claim claim, SegmentLog log, Removal removal, Executor blocking, Consumer<Throwable> done) {
+        removals.add(new LogRemovals.Request(claim, log, removal, done), blocking);
     }
 
     /** Blocking: keeps the records of a log from {@code offset} on, because they may be committed (B27). */

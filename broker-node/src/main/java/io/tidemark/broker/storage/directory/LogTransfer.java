@@ -8,6 +8,7 @@ import io.tidemark.broker.storage.log.PartitionMetadata;
 import io.tidemark.broker.storage.log.SegmentLog;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 
 /**
  * The file operations that move one open log to another data directory (D9). The partition's {@code LogMove} calls them
@@ -114,7 +115,7 @@ public final class LogTransfer {
     public void discard() {
         target.beside(() -> {
             copy.close();
-            target.erase(future);
+            target.erase(List.of(future));
             release(target, to);
         });
     }

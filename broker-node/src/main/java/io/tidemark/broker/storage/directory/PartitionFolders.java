@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Finds the partition directories of a data directory, and renames those that are removed or set aside. All methods may
- * block. {@link DataDirectory} holds its lock while a name changes.
+ * block. The new name of a log that leaves is durable after the next sync of the data directory, which many can share.
  */
 final class PartitionFolders {
     private static final Logger LOG = LoggerFactory.getLogger(PartitionFolders.class);
@@ -76,6 +76,7 @@ final class PartitionFolders {
         for (FoundLog copy : copies(expected)) {
             found.remove(copy);
             setAside(copy, false);
+            disk.syncDirectory(root);
             if (expected.contains(copy.name())) {
                 missing.add(copy.name());
             }
@@ -118,6 +119,7 @@ final class PartitionFolders {
         Path directory = LogFileNames.directory(root, name);
         if (unidentified.remove(directory)) {
             setAside(directory, name, UNIDENTIFIED_SUFFIX);
+            disk.syncDirectory(root);
         }
     }
 
@@ -135,16 +137,28 @@ final class PartitionFolders {
         for (int i = 2; disk.exists(aside); i++) {
             aside = root.resolve(LogFileNames.of(name, suffix + i));
         }
-        disk.rename(directory, aside);
+        disk.move(directory, aside);
         LOG.warn("renamed {} to {}; delete it when you no longer need its data", directory, aside.getFileName());
         return aside;
+    }
+
+    /** Keeps the directory of a log as a spare one that ends in {@code -old} (D2). */
+    SpareFolder keepAsOld(FoundLog log, SpareFolder.Committed committed) throws IOException {
+        SpareFolder old;
+        int number = 0;
+        do {
+            number++;
+            old = SpareFolder.named(SpareFolder.Kind.OLD, root, log.name(), log.id(), "" + number, committed);
+        } while (disk.exists(old.path()));
+        disk.move(log.directory(), old.path());
+        return old;
     }
 
     /** Returns the new path, which {@link #deleteRemoved} or the next start deletes. */
     Path remove(FoundLog log) throws IOException {
         Path renamed = root.resolve(removedName(log.name(), log.id().topicId()));
         disk.delete(renamed);
-        disk.rename(log.directory(), renamed);
+        disk.move(log.directory(), renamed);
         return renamed;
     }
 

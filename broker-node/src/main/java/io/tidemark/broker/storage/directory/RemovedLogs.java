@@ -34,6 +34,7 @@ final class RemovedLogs {
         this.index = index;
     }
 
+    /** Call this once the new name of the folder is durable. It is deleted only after {@link #emptied}. */
     void add(LogName name, PartitionId id, Path folder) {
         names.add(name);
         ids.add(id);

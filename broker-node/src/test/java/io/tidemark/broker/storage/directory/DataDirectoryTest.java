@@ -490,7 +490,9 @@ class DataDirectoryTest {
             SegmentLog log = create("boot 1");
             append(log, round);
             log.abandon();
-            Path aside = directory.setLogAside(found, false);
+            Path aside = directory
+                    .removeLogs(Map.of(found, Removal.SET_ASIDE), old -> {})
+                    .get(found);
             assertThat(aside.resolve(Segment.fileName(0))).isNotEmptyFile();
             assertThat(aside.getFileName())
                     .hasToString(NAME + "." + ID.topicId() + "-unknown" + (round == 1 ? "" : round));

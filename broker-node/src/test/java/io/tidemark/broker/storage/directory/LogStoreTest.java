@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -64,7 +65,7 @@ class LogStoreTest {
         assertThatThrownBy(() -> store.create(first, LogSettings.DEFAULTS)).isInstanceOf(IOException.class);
         disk.faults((operation, path, bytes) -> {});
         store.whenFree(second, () -> granted.add(second));
-        store.remove(first, null, Removal.DELETE);
+        store.remove(first, null, Removal.DELETE, Runnable::run, Assertions::assertNull);
         assertThat(granted).containsExactly(first, second);
         assertThat(store.create(second, LogSettings.DEFAULTS).log().logEndOffset())
                 .isZero();

@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -81,7 +82,7 @@ class LongNamesTest {
         SegmentLog opened = directory.openLog(log, LogSettings.DEFAULTS).log();
         assertThat(opened.logEndOffset()).isEqualTo(10);
         LogStore store = new LogStore(directory, root);
-        store.remove(store.found(name, log.id()), opened, Removal.DELETE);
+        store.remove(store.found(name, log.id()), opened, Removal.DELETE, Runnable::run, Assertions::assertNull);
         assertThat(disk.list(root))
                 .noneMatch(file -> file.startsWith(name.topic().substring(0, 9)));
     }
@@ -121,7 +122,10 @@ class LongNamesTest {
     void logIsSetAsideAgainAndAgain(LogName name) throws IOException {
         for (String end : new String[] {"-unknown", "-damaged", "-unknown2", "-damaged2"}) {
             FoundLog log = stored(name);
-            Path aside = directory.setLogAside(log, end.startsWith("-damaged"));
+            Path aside = directory
+                    .removeLogs(
+                            Map.of(log, end.startsWith("-damaged") ? Removal.DAMAGED : Removal.SET_ASIDE), old -> {})
+                    .get(log);
             assertThat(aside.toString()).endsWith("-" + name.partition() + "." + TOPIC_ID + end);
             restart();
             assertThat(aside.resolve(Segment.fileName(0))).isNotEmptyFile();

@@ -19,39 +19,65 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The logs of a deleted topic share the writes of the files that list all logs. */
+/** The logs of a deleted topic share one thread, one sync, and the writes of the files that list all logs. */
 @Tag("core")
 class ManyRemovalsTest {
     private static final Path ROOT = Path.of("/data");
     private static final TopicId TOPIC = new TopicId(7, 7);
 
-    private final SimDisk disk = new SimDisk(new Random(1));
+    private SimDisk disk = new SimDisk(new Random(1));
     private final List<SegmentLog> logs = new ArrayList<>();
     private final List<Claim> claims = new ArrayList<>();
     private DataDirectory directory;
     private LogStore store;
     private int replaced;
+    private int syncs;
+    private int syncsUnderLock;
+    private final List<Runnable> tasks = new ArrayList<>();
+    private final List<Throwable> outcomes = new ArrayList<>();
 
-    private void start() throws IOException {
+    private List<OpenedLog> start() throws IOException {
         ForwardingDisk counting = new ForwardingDisk(disk) {
             @Override
             public void replace(Path path, byte[] content) throws IOException {
                 replaced++;
                 super.replace(path, content);
             }
+
+            @Override
+            public void rename(Path from, Path to) throws IOException {
+                synced();
+                super.rename(from, to);
+            }
+
+            @Override
+            public void syncDirectory(Path path) throws IOException {
+                synced();
+                super.syncDirectory(path);
+            }
         };
         directory = DataDirectory.open(counting, ROOT, new MemoryOffsetIndex(), "boot", "run");
         directory.startLoading();
+        List<OpenedLog> opened = new ArrayList<>();
         for (DataDirectory.FoundLog found : directory.logs()) {
-            directory.openLog(found, LogSettings.DEFAULTS);
+            opened.add(directory.openLog(found, LogSettings.DEFAULTS));
         }
         directory.allLogsOpened();
         store = new LogStore(directory, ROOT);
+        return opened;
+    }
+
+    private void synced() {
+        syncs++;
+        syncsUnderLock += directory != null && Thread.holdsLock(directory) ? 1 : 0;
     }
 
     /** Gives each log an entry in three checkpoints and in the evidence, and announces its removal. */
@@ -77,11 +103,19 @@ class ManyRemovalsTest {
         directory.checkpointRecoveryPoints();
         directory.checkpointLogStarts(() -> {});
         replaced = 0;
+        syncs = 0;
+        syncsUnderLock = 0;
         claims.forEach(store::leaves);
     }
 
     private void remove(int n) throws IOException {
-        store.remove(claims.get(n), logs.get(n), Removal.DELETE);
+        store.remove(claims.get(n), logs.get(n), Removal.DELETE, Runnable::run, Assertions::assertNull);
+    }
+
+    private void requestAll(Removal removal) {
+        for (int n = 0; n < claims.size(); n++) {
+            store.remove(claims.get(n), logs.get(n), removal, tasks::add, outcomes::add);
+        }
     }
 
     private String checkpoint() throws IOException {
@@ -102,6 +136,50 @@ class ManyRemovalsTest {
         assertThat(replaced).isEqualTo(4);
         assertThat(checkpoint()).isEqualTo("{}");
         assertThat(disk.list(ROOT)).noneMatch(name -> name.startsWith("t-"));
+    }
+
+    @ParameterizedTest
+    @EnumSource(Removal.class)
+    void thousandLogsShareOneThreadAndOneSync(Removal removal) throws IOException {
+        deleteTopicOf(1_000);
+
+        requestAll(removal);
+        assertThat(tasks).hasSize(1);
+        tasks.remove(0).run();
+
+        assertThat(outcomes).hasSize(1_000).containsOnlyNulls();
+        assertThat(List.of(syncs, syncsUnderLock, replaced)).containsExactly(1, 0, 4);
+        assertThat(checkpoint()).isEqualTo("{}");
+        assertThat(disk.list(ROOT).stream().filter(name -> name.startsWith("t-")))
+                .hasSize(removal == Removal.DELETE ? 0 : 1_000);
+    }
+
+    @ParameterizedTest
+    @EnumSource(Removal.class)
+    void lossOfPowerAtAnyStepLeavesEachLogWholeOrGone(Removal removal) throws IOException {
+        int step = 0;
+        for (boolean crashed = true; crashed; step++) {
+            disk = new SimDisk(new Random(7_919L * step));
+            logs.clear();
+            claims.clear();
+            deleteTopicOf(3);
+            disk.syncDirectory(ROOT);
+            AtomicInteger left = new AtomicInteger(step);
+            disk.faults(SimDisk.Faults.after(left));
+            requestAll(removal);
+            tasks.remove(0).run();
+            crashed = left.get() < 0;
+            disk.faults((operation, path, bytes) -> {});
+            disk.losePower();
+
+            assertThat(start())
+                    .as("after step %d", step)
+                    .hasSizeLessThanOrEqualTo(crashed ? 3 : 0)
+                    .allMatch(opened -> opened.log().logStartOffset() == 1
+                            && opened.highWatermark() == 10
+                            && opened.log().logEndOffset() == 10);
+        }
+        assertThat(step).isGreaterThan(10);
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.tidemark.broker.storage.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.broker.storage.directory.Removal;
 import io.tidemark.broker.storage.log.CrashRig.Crash;
 import io.tidemark.broker.storage.log.LogCourse.Bounds;
 import io.tidemark.model.PartitionId;
@@ -133,7 +134,7 @@ class CrashMatrixTest {
 
     private static void beginAnew(CrashRig rig) throws IOException {
         rig.log().log.abandon();
-        rig.directory.setLogAside(rig.found(), true);
+        rig.directory.removeLogs(Map.of(rig.found(), Removal.DAMAGED), old -> {});
         rig.create(CrashRig.NAME, CrashRig.ID);
     }
 
