@@ -20,6 +20,7 @@ import io.tidemark.broker.net.peer.FollowerFetchers;
 import io.tidemark.broker.net.peer.PeerConnection;
 import io.tidemark.broker.net.peer.PeerSettings;
 import io.tidemark.broker.partition.PartitionPorts;
+import io.tidemark.broker.partition.loop.LogReports;
 import io.tidemark.broker.partition.loop.MetadataPublisher;
 import io.tidemark.broker.partition.loop.PartitionLoop;
 import io.tidemark.broker.partition.loop.Partitions;
@@ -149,6 +150,9 @@ final class LoopWiring implements Part {
                             STORE_MARKS,
                             this::storeHighWatermarks);
         }
+        LogReports reports = new LogReports(broker.id(), broker.epoch(), partitions, quorum.link());
+        registry.jobs()
+                .every(LogReports.SEND_EVERY_MS, "report logs for elections", () -> reports.send(publisher.image()));
         LagTrend trend = health.trend();
         registry.jobs()
                 .every(

@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -456,6 +457,55 @@ class UncleanReturnTest {
                     copy(file, to.resolve(file.getFileName()));
                 }
             }
+        }
+    }
+
+    @Test
+    void replicaThatWasStoppedInOrderLeadsIfTheWholeIsrHasLostRecords(@TempDir Path root) throws Exception {
+        try (BrokerCluster cluster = new BrokerCluster(root, 1, 3, Map.of())) {
+            stopThirdAndShortenTheOthers(cluster);
+            List.of(3, 1, 2).forEach(cluster::start);
+            assertThat(awaitLeader(cluster).leader()).isEqualTo(3);
+            cluster.awaitIsr(TOPIC, 0, 3);
+            write(cluster, 5);
+            assertThat(read(cluster)).isEqualTo(acked);
+            assertThat(cluster.directory(3).resolve("set-aside")).doesNotExist();
+            assertThat(cluster.fatal()).isEmpty();
+        }
+    }
+
+    @Test
+    void replicaThatReturnsAfterAnUncleanElectionSetsItsCommittedRecordsAside(@TempDir Path root) throws Exception {
+        try (BrokerCluster cluster = new BrokerCluster(root, 1, 3, Map.of())) {
+            stopThirdAndShortenTheOthers(cluster);
+            List.of(1, 2).forEach(cluster::start);
+            cluster.awaitIsr(TOPIC, 0, 2);
+            write(cluster, 5);
+            cluster.start(3);
+            cluster.awaitIsr(TOPIC, 0, 3);
+            assertThat(page(cluster, 3, "/problems")).contains("the records of orders-0", "were set aside");
+            try (Stream<Path> files = Files.walk(cluster.directory(3).resolve("set-aside"))) {
+                Path kept = files.filter(Files::isRegularFile).findFirst().orElseThrow();
+                assertThat(recordsIn(kept)).isEqualTo(Map.of(19L, "value-19"));
+            }
+        }
+    }
+
+    /** Broker 3 stops in order with 20 committed records. Brokers 1 and 2, the ISR, then lose the last of them. */
+    private void stopThirdAndShortenTheOthers(BrokerCluster cluster) throws Exception {
+        createTopic(cluster, 3, 2);
+        cluster.awaitIsr(TOPIC, 0, 3);
+        write(cluster, 20);
+        AtomicLong highWatermark = new AtomicLong();
+        Awaitility.await().atMost(BrokerCluster.PATIENCE).until(() -> {
+            cluster.onLoop(3, TOPIC, 0, host -> highWatermark.set(host.highWatermark()));
+            return highWatermark.get() == 20;
+        });
+        cluster.stop(3);
+        cluster.awaitIsr(TOPIC, 0, 2);
+        for (int id = 1; id <= 2; id++) {
+            cluster.killAndAwaitFence(id);
+            shortened(cluster, id);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.tidemark.broker.scenario;
 
+import io.tidemark.broker.storage.log.OpenedLog;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ClusterImage;
@@ -11,6 +12,7 @@ import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumReply;
+import io.tidemark.model.metadata.SeatReport;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -207,6 +209,21 @@ final class QuorumVerbs {
 
     void elect(Command command) {
         decide(new QuorumCommand.ElectLeaders(List.of(partition(command)), command.says(0, "unclean"), CLIENT));
+    }
+
+    void report(Command command) {
+        BrokerProcess process = cluster.process(command.broker(0));
+        Copy copy = process.copy(command.integer("p", 0));
+        SeatReport log = OpenedLog.report(copy.log(), process.id(), partition(command))
+                .asOutsider(copy.replica().knownCommitted());
+        decide(new QuorumCommand.ReportLogs(
+                process.id(),
+                process.brokerEpoch(),
+                List.of(new QuorumCommand.ReportedLog(copy.replica().state().leaderEpoch(), log))));
+    }
+
+    void stopWaiting(Command command) {
+        decide(new QuorumCommand.ElectFromReports(List.of(partition(command))));
     }
 
     void balance(Command command) {

@@ -47,6 +47,8 @@ final class Verbs {
         verb("unregister", 1, 1, quorum::unregister);
         verb("config", 1, 1, quorum::config);
         verb("elect", 0, 1, quorum::elect, "p");
+        verb("report", 1, 1, quorum::report, "p");
+        verb("stop-waiting", 0, 0, quorum::stopWaiting, "p");
         verb("balance", 1, 1, quorum::balance);
         verb("reassign", 1, 1, quorum::reassign, "p");
         verb("metadata", 0, 0, quorum::metadata, "leader", "isr", "elr", "lke", "floor", "recovering", "p");

@@ -212,6 +212,10 @@ final class Checks implements Controllers.Observer {
                 if (effective) {
                     care.applied(imageBefore, after, entry);
                 }
+                if (!entry.cause().kind().equals("ElectLeaders")) {
+                    metadata.changed(imageBefore, after)
+                            .forEach(id -> replicas.bestLogLeads(imageBefore.partition(id), after));
+                }
                 metadata.changed(imageBefore, after).forEach(id -> committed(after.partition(id)));
                 if (entry.cause().reason().contains(" is slow: ")) {
                     metadata.changed(imageBefore, after)

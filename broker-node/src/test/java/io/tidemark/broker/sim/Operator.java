@@ -104,6 +104,8 @@ final class Operator {
     void begin() {
         if (sim.trial() != null) {
             attempt(sim.trial(), 1);
+        } else if (sim.losesWholeIsr()) {
+            stopOneAndCutPower();
         } else if (!kinds.isEmpty()) {
             next();
         }
@@ -170,6 +172,26 @@ final class Operator {
                 }
                 attempt(trial, machine % sim.profile().brokers() + 1);
             }
+        });
+    }
+
+    /** The broker that stops has synced its logs, so it may have the last copy of acknowledged records (R7.73). */
+    private void stopOneAndCutPower() {
+        undo(6_000_000, 9_000_000, () -> {
+            Machine stopping = anyMachine();
+            if (stopping.up()) {
+                faults++;
+                stopping.process()
+                        .atExit(() -> undo(1, 1_000, () -> {
+                            for (int id = 1; id <= sim.profile().brokers(); id++) {
+                                if (id != stopping.id()) {
+                                    crash(sim.machine(id), Machine.Crash.POWER);
+                                }
+                            }
+                        }));
+                stopping.process().stop();
+            }
+            stopOneAndCutPower();
         });
     }
 

@@ -16,6 +16,7 @@ import io.tidemark.broker.disks.DiskKeeper;
 import io.tidemark.broker.net.peer.FollowerFetchers;
 import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.partition.PartitionPorts;
+import io.tidemark.broker.partition.loop.LogReports;
 import io.tidemark.broker.partition.loop.MetadataPublisher;
 import io.tidemark.broker.partition.loop.PartitionLoop;
 import io.tidemark.broker.partition.loop.Partitions;
@@ -86,6 +87,7 @@ public final class Process {
 
     private MetadataPublisher publisher;
     private OutOfServiceReports failures;
+    private LogReports logReports;
     /** Null unless the seed has transactions or mirrors. */
     private SimCoordinators coordinators;
 
@@ -368,6 +370,7 @@ public final class Process {
             partitions.loopOf(partition).recovered(partition, found.get(i).name(), topics, replicas, recovered.get(i));
         }
         publisher = new MetadataPublisher(replicas, topics, partitions);
+        logReports = new LogReports(id(), () -> brokerEpoch, partitions, quorum);
         FollowerFetchers.Settings fetch =
                 new FollowerFetchers.Settings(id(), () -> brokerEpoch, SimCall.LISTENER, 500, 1, 32 << 10, 128 << 10);
         for (PartitionLoop loop : built) {
@@ -610,6 +613,7 @@ public final class Process {
 
     private void beatAnswered(QuorumQuery.HeartbeatAnswer answer, MonoTime sent) {
         failures.controllerAnswered(answer.term());
+        logReports.send(image());
         if (answer.error() == ErrorCode.NONE && (!answer.fenced() || !unfenced)) {
             lease.answered(sent);
         }

@@ -7,8 +7,10 @@ import io.tidemark.broker.storage.log.ProducerState;
 import io.tidemark.model.EpochAndOffset;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.BrokerState;
+import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.TierPointer;
+import io.tidemark.quorum.core.ReportWaits;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -48,6 +50,9 @@ final class ReplicaChecks {
         final LogContent content;
         long exposedTo;
         int ledIn = -1;
+
+        /** The replica's high watermark after its last turn. */
+        long highWatermark;
 
         /** The first dirty offset, the settlement and the partition epoch with which the compacted log was last checked. */
         List<Object> checkedAt = List.of();
@@ -107,6 +112,7 @@ final class ReplicaChecks {
             return;
         }
         Known replicaKnown = content(process, host, replica, history);
+        replicaKnown.highWatermark = replica.highWatermark();
         // Retention counts the batches of this turn too, so they are read first.
         tiered(process, host, history);
         if (state != null && replica.leads()) {
@@ -204,6 +210,9 @@ final class ReplicaChecks {
         }
         if (earlier != null && replica.logEnd() < earlier.content.end()) {
             checks.restores().truncated(process.id(), host);
+            if (earlier.process == process && hasPlainLogs()) {
+                keptAside(process, host, earlier, history);
+            }
         }
         Known one = goesOn ? earlier : anew(process, host, replica, earlier);
         known.put(place, one);
@@ -221,6 +230,75 @@ final class ReplicaChecks {
                     remembered.batches().forEach(batch -> remembered(producer, batch, host, one)));
         }
         return one;
+    }
+
+    /** True if logs have the batches as they were exposed, and nothing but a truncation takes a committed one away. */
+    private boolean hasPlainLogs() {
+        return !sim.compacts()
+                && !sim.decays()
+                && !sim.hasDisks()
+                && !sim.restoresSnapshots()
+                && sim.tier() == null
+                && sim.backups() == null
+                && sim.mirrors() == null
+                && sim.transactions() == null;
+    }
+
+    /** B27: the batches that an unclean election has cut below the replica's high watermark are in a file. */
+    private void keptAside(Process process, PartitionHost host, Known earlier, PartitionHistory history) {
+        for (long offset = host.replica().logEnd(); offset < earlier.highWatermark; offset++) {
+            PartitionHistory.Batch batch = earlier.content.at(offset);
+            if (batch != null
+                    && history.wasGivenUp(batch)
+                    && !new SetAsideFiles(sim, host.name().topic(), host.id()).have(batch)) {
+                throw new Violation("set aside", describe(process, host) + " has not kept " + batch);
+            }
+        }
+    }
+
+    /**
+     * R7.73: the controllers elect no replica uncleanly while a live one has its whole log and further exposed batches,
+     * unless they have waited for that one as long as they do.
+     *
+     * @param before null if the partition is new
+     */
+    void bestLogLeads(PartitionState before, ClusterImage after) {
+        PartitionState state = before == null ? null : after.partition(before.id());
+        if (state == null || before.hasLeader() || !state.hasLeader() || !state.recovering() || !hasPlainLogs()) {
+            return;
+        }
+        PartitionHistory history = checks.history(state.id());
+        Known winner = live(state.leader(), state.id(), after);
+        long waitedMs = (sim.queue().now() - history.decidedAt(before.leaderEpoch())) / 1_000;
+        if (winner == null || before.eligible().contains(state.leader()) || waitedMs >= ReportWaits.LIMIT_MS) {
+            return;
+        }
+        long end = winner.content.end();
+        for (int broker : state.replicas()) {
+            Known other = live(broker, state.id(), after);
+            if (other != null
+                    && common(winner, winner.content.start, history) == end
+                    && other.content.end() > end
+                    && common(other, other.content.start, history) > Math.max(end, other.content.start)) {
+                throw new Violation(
+                        "best log leads",
+                        state + " ends at " + end + ", but broker " + broker + " has more exposed records");
+            }
+        }
+    }
+
+    /** Returns a replica if its registered process runs and is active; else null. */
+    private Known live(int broker, PartitionId id, ClusterImage image) {
+        Known one = known.get(new Place(broker, id));
+        BrokerState registered = image.broker(broker);
+        return one != null
+                        && registered != null
+                        && registered.active()
+                        && one.process == sim.machine(broker).process()
+                        && one.process.brokerEpoch() == registered.epoch()
+                        && hostOf(broker, id) != null
+                ? one
+                : null;
     }
 
     /** True if the files of the log do not continue the batches that were read so far. */

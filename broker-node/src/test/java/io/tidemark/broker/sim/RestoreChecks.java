@@ -189,14 +189,16 @@ final class RestoreChecks {
     }
 
     /**
-     * Called when a broker logs that it has set records aside (B27). Without a loss of data there are two reasons for
-     * that: a leader that gives way keeps what it has acknowledged with acks=1, and a follower cannot tell records that
-     * their writer has truncated from records that it has lost.
+     * Called when a broker logs that it has set records aside (B27). Without a loss of data there are three reasons for
+     * that: a leader that gives way keeps what it has acknowledged with acks=1, a follower cannot tell records that
+     * their writer has truncated from records that it has lost, and an unclean election gives committed records up.
      */
     void setAside(String message) {
         sim.trace().note("set aside", message);
         Matcher writer = WRITER.matcher(message);
         if (!message.contains("this broker led with them")
+                && !(message.contains("an unclean election has given them up")
+                        && sim.checks().uncleanElections() > 0)
                 && !(writer.find() && (writerDiscards(writer) || writerLacksADisk(writer)))
                 && IntStream.rangeClosed(1, sim.profile().brokers())
                         .allMatch(id -> sim.machine(id).powerLostAt() < 0)) {

@@ -71,6 +71,9 @@ final class Simulation {
             long digest,
             List<String> last) {}
 
+    /** From this seed until {@link #LATE_EPOCHS_FROM}, the only fault is that of {@link #losesWholeIsr}. */
+    static final long LOST_ISR_FROM = 800_000_000;
+
     /** From this seed on, all topics are compacted; from {@link #DECAY_FROM} on, those of odd seeds. */
     static final long COMPACTED_FROM = 1_000_000_000;
 
@@ -200,11 +203,12 @@ final class Simulation {
         } else {
             drawn = slows() ? drawn.calmer(seed % 2 == 1) : brief() ? drawn.smaller() : drawn;
         }
+        drawn = losesWholeIsr() ? drawn.quiet() : drawn;
         this.profile = change.apply(plot == null ? drawn : drawn.quiet().withMinIsr(2));
         this.network = new Network(chance.fork());
         this.checks = new Checks(this);
-        this.controllers = new Controllers(
-                queue, trace, chance.fork(), checks, clusterId, copies ? MetadataLevel.BACKUPS : MetadataLevel.DISKS);
+        int level = copies || seed < TRANSACTIONS_FROM ? MetadataLevel.LATEST : MetadataLevel.DISKS;
+        this.controllers = new Controllers(queue, trace, chance.fork(), checks, clusterId, level);
         for (int id = 1; id <= profile.brokers(); id++) {
             machines.add(new Machine(this, id, chance.fork()));
         }
@@ -256,6 +260,11 @@ final class Simulation {
 
     Chance chance() {
         return chance;
+    }
+
+    /** True if one broker after the other stops in order, and all others lose power just when it has stopped. */
+    boolean losesWholeIsr() {
+        return seed >= LOST_ISR_FROM && seed < LATE_EPOCHS_FROM;
     }
 
     Trial trial() {

@@ -42,6 +42,13 @@ class SimulationTest {
         }
     }
 
+    /** R7.73, B27: the checks "best log leads" and "set aside" judge these elections. */
+    @Test
+    void brokerThatWasStoppedInOrderKeepsWhatTheOthersLose() {
+        assertThat(keepsItsPromises(errors, Simulation.LOST_ISR_FROM).uncleanElections())
+                .isPositive();
+    }
+
     @Test
     void sameSeedGivesTheSameRun() {
         Simulation.Outcome one = errors.watch(5_001).run(0);

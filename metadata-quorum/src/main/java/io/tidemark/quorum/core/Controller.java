@@ -103,6 +103,10 @@ public final class Controller {
             return FeatureLevels.decide(pending, raise);
         } else if (command instanceof QuorumCommand.ReportOutOfService report) {
             return ReplicaFailures.decide(pending, report, context);
+        } else if (command instanceof QuorumCommand.ReportLogs report) {
+            return OutsiderReports.decide(pending, report, context.outOfService());
+        } else if (command instanceof QuorumCommand.ElectFromReports elect) {
+            return OutsiderReports.decide(pending, elect, context.outOfService());
         } else if (command instanceof QuorumCommand.ReportDisks disks) {
             return DiskChanges.decide(pending, disks, context, EntryBound.USUAL);
         } else if (command instanceof QuorumCommand.RebuildReplicas rebuild) {

@@ -16,7 +16,8 @@ import java.util.function.IntPredicate;
  * ONLINE      the current leader, if valid; else the first valid replica; else nobody                   (R7.32)
  * BALANCED    as ONLINE; instead of nobody, if the target ISR is empty, the best of the last ISR and ELR
  *             once all of them have reported: records may be lost. If none of them has the log any more,
- *             another acceptable replica                                                                (B1)
+ *             another acceptable replica. A better replica outside them wins if it has reported         (B1)
+ * ALL_HEARD   as BALANCED, but only once every replica has reported                                     (R7.73)
  * AGGRESSIVE  as ONLINE; instead of nobody, the best acceptable replica: records may be lost            (R7.33)
  * PREFERRED   the first replica of the list, if valid; else as ONLINE                                   (R7.34)
  * </pre>
@@ -26,6 +27,7 @@ final class LeaderElection {
     enum Mode {
         ONLINE,
         BALANCED,
+        ALL_HEARD,
         AGGRESSIVE,
         PREFERRED
     }
@@ -67,7 +69,9 @@ final class LeaderElection {
         int any = PartitionState.NO_LEADER;
         if (mode == Mode.AGGRESSIVE) {
             any = UncleanRecovery.aggressive(replicas, seats, acceptable);
-        } else if (mode == Mode.BALANCED && isr.isEmpty()) {
+        } else if (isr.isEmpty()
+                && (mode == Mode.BALANCED
+                        || mode == Mode.ALL_HEARD && seats.reports().size() == replicas.size())) {
             any = UncleanRecovery.balanced(replicas, seats, acceptable);
         }
         return new Outcome(any, any != PartitionState.NO_LEADER);

@@ -3,6 +3,7 @@ package io.tidemark.quorum.core;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ConfigResource;
+import io.tidemark.model.metadata.MetadataLevel;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Predicate;
@@ -13,7 +14,7 @@ import java.util.function.Predicate;
  *
  * <pre>
  *   none         wait for an operator
- *   balanced     the best member of the last ISR and ELR, once all of them have reported: waiting brings nothing better
+ *   balanced     the best log, once the last ISR and ELR and every other live replica have reported ({@link ReportWaits})
  *   aggressive   the best replica that is live now
  * </pre>
  *
@@ -31,6 +32,14 @@ final class RecoveryStrategy {
 
     /** Returns the election mode of that partition (R7.35). */
     static LeaderElection.Mode of(ClusterImage image, PartitionId id) {
+        LeaderElection.Mode mode = configured(image, id);
+        return mode == LeaderElection.Mode.BALANCED && image.level() >= MetadataLevel.REPORTS_OF_ALL_REPLICAS
+                ? LeaderElection.Mode.ALL_HEARD
+                : mode;
+    }
+
+    /** Returns the election mode of a partition that waits for no further reports of outsiders. */
+    static LeaderElection.Mode configured(ClusterImage image, PartitionId id) {
         Map<String, String> cluster = image.configs(ConfigResource.CLUSTER_DEFAULT);
         Map<String, String> topic =
                 image.configs(ConfigResource.topic(image.anyTopic(id.topicId()).name()));

@@ -50,7 +50,7 @@ final class Seats {
 
     /**
      * @param elr in replica order (B2)
-     * @param reports of ELR members that wait for the floor, and of replicas that have lost their seat
+     * @param reports of ELR members that wait for the floor, of replicas that have lost their seat, and of outsiders
      */
     record Beside(List<Integer> elr, List<SeatReport> reports) {
         static final Beside NONE = new Beside(List.of(), List.of());
@@ -65,6 +65,7 @@ final class Seats {
         /** Replicas that have lost their seat because their report does not hold the floor. */
         List<Integer> lost() {
             return reports.stream()
+                    .filter(report -> !report.isOfOutsider())
                     .map(SeatReport::brokerId)
                     .filter(broker -> !elr.contains(broker))
                     .toList();
@@ -81,7 +82,7 @@ final class Seats {
         floor = value;
     }
 
-    /** A new incarnation of the broker has returned with this log. */
+    /** A new incarnation of the broker has returned with this log, or an outsider has reported it. */
     void returned(SeatReport report, boolean logIntact) {
         returned = report;
         intact = logIntact;
@@ -108,6 +109,10 @@ final class Seats {
                 if (seated) {
                     elr.add(replica);
                 }
+            } else if (doubted.isOfOutsider()) {
+                if (isr.isEmpty()) {
+                    reports.add(doubted); // under a leader, its log changes
+                }
             } else if (seated && doubted.holds(floor)) {
                 elr.add(replica);
             } else {
@@ -129,7 +134,10 @@ final class Seats {
         if (returned == null || returned.brokerId() != replica) {
             return known;
         }
+        if (known != null && known.isOfOutsider()) {
+            return returned.asOutsider(known.highWatermark());
+        }
         boolean seated = before.isr().contains(replica) || before.elr().contains(replica);
-        return known != null || (seated && !intact) ? returned : null;
+        return known != null || (seated ? !intact : returned.isOfOutsider()) ? returned : null;
     }
 }

@@ -22,24 +22,23 @@ import java.util.stream.Collectors;
 final class UncleanRecovery {
     private static final int TOLD = 20;
 
-    /** Compares by the epoch of the last record, then by the log end offset. */
-    private static final Comparator<SeatReport> LONGER =
-            Comparator.comparingInt(SeatReport::lastEpoch).thenComparingLong(SeatReport::logEnd);
-
     private UncleanRecovery() {}
 
     /**
-     * Returns the best member of the last ISR and ELR, if all of them have reported: no other replica can return with
-     * more. Returns {@link PartitionState#NO_LEADER} if a report is missing, or if the best member is not live now: the
+     * Returns the replica with the best reported log, if all members of the last ISR and ELR have reported. Returns
+     * {@link PartitionState#NO_LEADER} if the report of a member is missing, or if the best replica is not live now: the
      * partition waits for it.
      *
-     * <p>If all members returned without the log, any other replica has more, however long it was out of sync. The
+     * <p>If no reported replica has the log, any other replica has more, however long it was out of sync. The
      * first live one of these is elected. Until there is one, the partition waits: a leader with no log would truncate
      * the logs of the others to nothing.
      */
     static int balanced(List<Integer> replicas, Seats.Beside seats, IntPredicate acceptable) {
         if (!seats.proven().isEmpty()) {
             return PartitionState.NO_LEADER; // a proven member has more than any report can promise
+        }
+        if (seats.reports().stream().allMatch(SeatReport::isOfOutsider)) {
+            return PartitionState.NO_LEADER; // all members were unregistered, so the operator decides
         }
         int best = best(seats.reports(), broker -> true);
         List<Integer> without = seats.reports().stream()
@@ -52,7 +51,7 @@ final class UncleanRecovery {
                     .findFirst()
                     .orElse(PartitionState.NO_LEADER);
         }
-        return best != PartitionState.NO_LEADER && acceptable.test(best) ? best : PartitionState.NO_LEADER;
+        return acceptable.test(best) ? best : PartitionState.NO_LEADER;
     }
 
     /**
@@ -75,14 +74,10 @@ final class UncleanRecovery {
                 .orElse(PartitionState.NO_LEADER);
     }
 
-    /** Returns the first of the best, in replica order. */
     private static int best(List<SeatReport> reports, IntPredicate acceptable) {
-        SeatReport best = null;
-        for (SeatReport report : reports) {
-            if (acceptable.test(report.brokerId()) && (best == null || LONGER.compare(report, best) > 0)) {
-                best = report;
-            }
-        }
+        SeatReport best = BestLog.of(reports.stream()
+                .filter(report -> acceptable.test(report.brokerId()))
+                .toList());
         return best == null ? PartitionState.NO_LEADER : best.brokerId();
     }
 
@@ -130,6 +125,11 @@ final class UncleanRecovery {
         if (command instanceof QuorumCommand.RegisterBroker register) {
             reports.removeIf(report -> report.brokerId() == register.brokerId());
             register.everyLog().stream()
+                    .filter(report -> report.partition().equals(before.id()))
+                    .forEach(reports::add);
+        } else if (command instanceof QuorumCommand.ReportLogs told) {
+            told.logs().stream()
+                    .map(QuorumCommand.ReportedLog::log)
                     .filter(report -> report.partition().equals(before.id()))
                     .forEach(reports::add);
         }

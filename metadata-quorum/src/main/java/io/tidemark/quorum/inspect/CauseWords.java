@@ -46,9 +46,9 @@ final class CauseWords {
             case "UnfenceBroker" -> "broker " + cause.brokerId() + " is back: unfenced" + by(cause);
             case "ShutDownBroker" -> "broker " + cause.brokerId() + " shuts down (controlled shutdown)";
             case "RegisterBroker" -> register(entry, index);
-            case "RenewReplica", "ReportOutOfService", "ReportDisks" ->
+            case "RenewReplica", "ReportOutOfService", "ReportDisks", "ReportLogs" ->
                 "broker " + cause.brokerId() + " reports: " + cause.reason();
-            case "BalanceLeaders", "RebuildReplicas" -> cause.reason();
+            case "BalanceLeaders", "RebuildReplicas", "ElectFromReports" -> cause.reason();
             case "MoveReplicas" -> "the balancer " + cause.reason();
             case "Unpin" -> client(cause) + " left the placement to the balancer";
             case "RetireBroker" -> client(cause) + retirement(entry);

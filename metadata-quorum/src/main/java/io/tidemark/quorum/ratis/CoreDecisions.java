@@ -22,6 +22,7 @@ import io.tidemark.quorum.core.HeartbeatOutcome;
 import io.tidemark.quorum.core.LeadersMoved;
 import io.tidemark.quorum.core.OutOfService;
 import io.tidemark.quorum.core.ProcessWatch;
+import io.tidemark.quorum.core.ReportWaits;
 import io.tidemark.quorum.core.RivalProcesses;
 import io.tidemark.quorum.core.StatelessChecks;
 import io.tidemark.quorum.core.balance.FullDisks;
@@ -43,6 +44,7 @@ public final class CoreDecisions implements DecisionMaker {
     private final BalanceSchedule balance;
     private final FenceRemainder fences = new FenceRemainder();
     private final ElectionRemainder elections = new ElectionRemainder();
+    private final ReportWaits reports = new ReportWaits();
     private final LeadersMoved moved = new LeadersMoved();
     private final RivalProcesses rivals = new RivalProcesses();
     private OutOfService outOfService = OutOfService.NONE;
@@ -114,6 +116,7 @@ public final class CoreDecisions implements DecisionMaker {
         Decision decision = Controller.decide(pending, command, context);
         synchronized (liveness) {
             elections.decided(command, decision, pending);
+            reports.decided(command, monoNow);
             if (command instanceof QuorumCommand.RegisterBroker register) {
                 rivals.decided(register, decision, pending.broker(register.brokerId()), monoNow);
             }
@@ -174,6 +177,8 @@ public final class CoreDecisions implements DecisionMaker {
             List<QuorumCommand> due = new ArrayList<>(balance.due(applied, outOfService, now));
             fences.due(applied).ifPresent(due::add);
             elections.due(applied, outOfService).ifPresent(due::add);
+            reports.due(applied, outOfService, broker -> sessionAlive(broker, now), now)
+                    .ifPresent(due::add);
             return due;
         }
     }
@@ -238,6 +243,7 @@ public final class CoreDecisions implements DecisionMaker {
             balance.activate(now);
             fences.activate(applied);
             elections.activate();
+            reports.activate();
             rivals.activate();
             outOfService = OutOfService.NONE;
         }

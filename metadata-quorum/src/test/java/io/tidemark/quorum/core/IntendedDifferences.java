@@ -363,7 +363,9 @@ final class IntendedDifferences {
             boolean anybody = forced || c.uncleanAllowed();
             leader = anybody
                     ? best(doubted.stream().filter(report -> report.logEnd() > 0 && acceptable.test(report.brokerId())))
-                    : isr.isEmpty() && seats.isEmpty() ? best(doubted.stream()) : -1;
+                    : isr.isEmpty() && seats.isEmpty() && doubted.size() == all.size()
+                            ? best(doubted.stream()) // every replica must have reported (R7.73)
+                            : -1;
             if (anybody && leader == -1) {
                 // A doubted replica that was not the best one has an empty log.
                 IntPredicate nothing = id -> doubted.stream().anyMatch(report -> report.brokerId() == id);

@@ -64,6 +64,7 @@ class ScenarioTest {
         c.comeBack(1, Return.UNCLEAN, 9, 0, 0);
         assertThat(c.m()).isEqualTo("M{L=-1 LE=2 PE=2 ISR=[] ELR=[2] LKE=[2]}");
         c.comeBack(2, Return.UNCLEAN, 5, 0, 0);
+        c.stopWaiting();
         assertThat(c.m()).isEqualTo("M{L=2 LE=3 PE=4 ISR=[2] ELR=[] LKE=[] RECOVERING}");
         assertThat(c.lastCause.reason())
                 .contains("t-0: unclean election of broker 2 from broker 2 0..5 epoch 0")
@@ -178,7 +179,8 @@ class ScenarioTest {
         c.comeBack(2, Return.UNCLEAN, 100, 0, 0);
         assertThat(c.m()).isEqualTo("M{L=-1 LE=1 PE=4 ISR=[] ELR=[1, 2] LKE=[1] UNPROVEN=[2]}");
         c.register(1, Return.UNCLEAN, 90, 0, 0);
-        assertThat(c.m()).isEqualTo("M{L=2 LE=2 PE=5 ISR=[2] ELR=[] LKE=[] RECOVERING}");
+        c.stopWaiting();
+        assertThat(c.m()).isEqualTo("M{L=2 LE=2 PE=6 ISR=[2] ELR=[] LKE=[] RECOVERING}");
         assertThat(c.lastCause.reason())
                 .endsWith("t-0: unclean election of broker 2 from broker 1 0..90 epoch 0, broker 2 0..100 epoch 0;"
                         + " what was acknowledged above its end 100 may be lost (how far is not known)");
@@ -199,7 +201,8 @@ class ScenarioTest {
         c.comeBack(1, Return.UNCLEAN, 110, 0, 0);
         assertThat(c.m()).isEqualTo("M{L=-1 LE=1 PE=4 ISR=[] ELR=[1, 2] LKE=[1] UNPROVEN=[1]}");
         c.comeBack(2, Return.UNCLEAN, 100, 0, 0);
-        assertThat(c.m()).isEqualTo("M{L=1 LE=2 PE=5 ISR=[1] ELR=[] LKE=[] RECOVERING}");
+        c.stopWaiting();
+        assertThat(c.m()).isEqualTo("M{L=1 LE=2 PE=6 ISR=[1] ELR=[] LKE=[] RECOVERING}");
     }
 
     @Test

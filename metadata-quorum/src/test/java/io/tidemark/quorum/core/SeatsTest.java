@@ -69,10 +69,12 @@ class SeatsTest {
         c.fence(2);
         c.fence(1);
         c.comeBack(1, Return.UNCLEAN, 0);
+        c.stopWaiting();
         assertThat(c.state().hasLeader())
                 .as("it would cut the others to nothing")
                 .isFalse();
         c.comeBack(3, Return.CLEAN);
+        c.stopWaiting();
         assertThat(c.state().leader()).isEqualTo(3);
         assertThat(c.state().recovering()).as("3 was not in sync").isTrue();
     }
@@ -84,6 +86,7 @@ class SeatsTest {
         c.fence(2);
         c.fence(1);
         c.comeBack(1, Return.UNCLEAN, 0, 0, 0);
+        c.stopWaiting();
         assertThat(c.state().leader()).isEqualTo(1);
     }
 
@@ -220,6 +223,7 @@ class SeatsTest {
         c.comeBack(2, Return.UNCLEAN, 3, 0, 0);
         assertThat(c.state().leader()).isEqualTo(-1);
         c.run(new QuorumCommand.UnregisterBroker(1, ""));
+        c.stopWaiting();
         assertThat(c.m()).as("2 is all there can be").contains("L=2").contains("RECOVERING");
     }
 
@@ -256,9 +260,11 @@ class SeatsTest {
         TestCluster c = allDown("balanced");
         c.comeBack(3, Return.CLEAN, 5, 0, 0);
         c.comeBack(2, Return.UNCLEAN, 4, 0, 0);
+        c.stopWaiting();
         assertThat(c.m()).as("1 may come back with all of it").contains("L=-1").contains("ELR=[1] LKE=[1, 2]");
         c.comeBack(1, Return.UNCLEAN, 3, 0, 0);
-        assertThat(c.m()).isEqualTo("M{L=2 LE=2 PE=6 ISR=[2] ELR=[] LKE=[] RECOVERING}");
+        c.stopWaiting();
+        assertThat(c.m()).isEqualTo("M{L=2 LE=2 PE=7 ISR=[2] ELR=[] LKE=[] RECOVERING}");
         assertThat(c.state().floor()).as("2 exposes what it has from here").isEqualTo(Floor.UNKNOWN);
     }
 
@@ -268,8 +274,10 @@ class SeatsTest {
         c.comeBack(2, Return.UNCLEAN, 4, 0, 0);
         c.fence(2);
         c.comeBack(1, Return.UNCLEAN, 3, 0, 0);
+        c.stopWaiting();
         assertThat(c.state().leader()).isEqualTo(-1);
         c.unfence(2);
+        c.stopWaiting();
         assertThat(c.state().leader()).isEqualTo(2);
     }
 
@@ -278,6 +286,7 @@ class SeatsTest {
         TestCluster c = allDown("balanced");
         c.comeBack(2, Return.UNCLEAN, 9, 1, 0);
         c.comeBack(1, Return.UNCLEAN, 3, 2, 0);
+        c.stopWaiting();
         assertThat(c.state().leader()).isEqualTo(1);
     }
 
@@ -358,7 +367,7 @@ class SeatsTest {
         put(own, RecoveryStrategy.KEY, topic);
         put(own, RecoveryStrategy.UNCLEAN_KEY, topicUnclean);
         c.createTopic("t", List.of(List.of(1)), own);
-        assertThat(RecoveryStrategy.of(c.image, new PartitionId(c.topicId("t"), 0)))
+        assertThat(RecoveryStrategy.configured(c.image, new PartitionId(c.topicId("t"), 0)))
                 .isEqualTo(LeaderElection.Mode.valueOf(mode));
     }
 

@@ -277,6 +277,11 @@ final class TestCluster {
         assertThat(run(new QuorumCommand.UnfenceBroker(ref(id)))).isEqualTo(new QuorumReply.Done());
     }
 
+    /** Does what the active controller does when no further replica of "t" is expected to report. */
+    void stopWaiting() {
+        run(new QuorumCommand.ElectFromReports(List.of(partition())));
+    }
+
     void fence(Integer... ids) {
         List<BrokerRef> refs = Arrays.stream(ids).map(this::ref).toList();
         assertThat(run(new QuorumCommand.FenceBrokers(refs, "session ran out"))).isEqualTo(new QuorumReply.Done());

@@ -163,6 +163,7 @@ class RolesTest {
                 new QuorumCommand.AlterPartition(id, 1, List.of()),
                 new QuorumCommand.AllocateProducerIds(id, 1),
                 new QuorumCommand.ReportOutOfService(id, 1, 1, List.of()),
+                new QuorumCommand.ReportLogs(id, 1, List.of()),
                 new QuorumCommand.RenewReplica(id, 1, new PartitionId(new TopicId(1, 2), 0), 9, "damaged"));
         return Stream.concat(
                 commands.map(command -> row(command.toString(), getUnorderedMethod(), here.write(command), allowed)),

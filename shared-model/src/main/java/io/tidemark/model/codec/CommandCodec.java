@@ -168,6 +168,10 @@ public final class CommandCodec {
                     .setId(Protos.of(renew.id()))
                     .setWhole(renew.whole())
                     .setReason(renew.reason()));
+        } else if (command instanceof QuorumCommand.ReportLogs report) {
+            builder.setReportLogs(LogReportCodec.of(report));
+        } else if (command instanceof QuorumCommand.ElectFromReports elect) {
+            builder.setElectFromReports(LogReportCodec.of(elect));
         } else if (command instanceof QuorumCommand.FinalizeLevel raise) {
             builder.setFinalizeLevel(AdminCodec.of(raise));
         } else if (command instanceof QuorumCommand.NoOp) {
@@ -239,6 +243,8 @@ public final class CommandCodec {
                         command.getRenewReplica().getWhole(),
                         command.getRenewReplica().getReason());
             case REPORT_OUT_OF_SERVICE -> reportOutOfService(command.getReportOutOfService());
+            case REPORT_LOGS -> LogReportCodec.reportLogs(command.getReportLogs());
+            case ELECT_FROM_REPORTS -> LogReportCodec.electFromReports(command.getElectFromReports());
             case FINALIZE_LEVEL -> AdminCodec.finalizeLevel(command.getFinalizeLevel());
             case NO_OP -> new QuorumCommand.NoOp();
             case KIND_NOT_SET -> throw new UnreadableException("a command of a kind that this version does not know");

@@ -178,6 +178,9 @@ final class Protos {
         for (EpochAndOffset entry : report.epochs().entries()) {
             builder.addEpochs(EpochStartP.newBuilder().setEpoch(entry.epoch()).setOffset(entry.offset()));
         }
+        if (report.highWatermark() != -1) {
+            builder.setHighWatermark(report.highWatermark());
+        }
         return builder.build();
     }
 
@@ -191,7 +194,8 @@ final class Protos {
                 partitionId(report.getPartition()),
                 report.getLogStart(),
                 report.getLogEnd(),
-                EpochHistory.of(entries));
+                EpochHistory.of(entries),
+                report.hasHighWatermark() ? report.getHighWatermark() : -1);
     }
 
     static IdsP ids(List<Integer> ids) {

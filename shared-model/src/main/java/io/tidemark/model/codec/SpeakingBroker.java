@@ -12,6 +12,7 @@ import io.tidemark.model.codec.proto.QuorumQueryP;
 import io.tidemark.model.codec.proto.RegisterBrokerP;
 import io.tidemark.model.codec.proto.RenewReplicaP;
 import io.tidemark.model.codec.proto.ReportDisksP;
+import io.tidemark.model.codec.proto.ReportLogsP;
 import io.tidemark.model.codec.proto.ReportOutOfServiceP;
 import io.tidemark.model.codec.proto.TierCommandP;
 import java.io.IOException;
@@ -37,6 +38,8 @@ public final class SpeakingBroker {
             List.of(ReportDisksP.BROKER_FIELD_NUMBER, BrokerRefP.BROKER_FIELD_NUMBER),
             QuorumCommandP.RENEW_REPLICA_FIELD_NUMBER,
             List.of(RenewReplicaP.BROKER_FIELD_NUMBER, BrokerRefP.BROKER_FIELD_NUMBER),
+            QuorumCommandP.REPORT_LOGS_FIELD_NUMBER,
+            List.of(ReportLogsP.BROKER_FIELD_NUMBER, BrokerRefP.BROKER_FIELD_NUMBER),
             QuorumCommandP.TIER_FIELD_NUMBER,
             List.of(TierCommandP.BROKER_FIELD_NUMBER, BrokerRefP.BROKER_FIELD_NUMBER),
             QuorumCommandP.ALLOCATE_PRODUCER_IDS_FIELD_NUMBER,

@@ -80,7 +80,8 @@ public record ClientImpact(Kind kind, String why) {
         } else if (!able.isEmpty()) {
             return "its replica on " + list("broker", able, "or") + " out of service: restart the broker";
         }
-        List<Integer> last = absent(Stream.concat(state.elr().stream(), state.lastKnownElr().stream()), absences);
+        Stream<Integer> reported = state.unproven().stream().map(SeatReport::brokerId);
+        List<Integer> last = absent(Stream.concat(reported, state.lastKnownElr().stream()), absences);
         return "no live replica is known to have every acknowledged record"
                 + (last.isEmpty()
                         ? ": unclean.recovery.strategy decides whether another one may lead"

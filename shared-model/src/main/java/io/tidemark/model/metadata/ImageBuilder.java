@@ -497,10 +497,13 @@ public final class ImageBuilder {
         for (SeatReport report : state.unproven()) {
             boolean seated = state.elr().contains(report.brokerId());
             Check.that(
-                    seated
-                            ? state.floor().kind() == Floor.Kind.UNKNOWN
-                            : state.lastKnownElr().contains(report.brokerId()),
-                    "whose log is doubted waits for the floor or has lost its seat (B1): %s, %s",
+                    report.isOfOutsider()
+                            ? !seated && state.isr().isEmpty()
+                            : seated
+                                    ? state.floor().kind() == Floor.Kind.UNKNOWN
+                                    : state.lastKnownElr().contains(report.brokerId()),
+                    "whose log is doubted waits for the floor or has lost its seat (B1), and outsiders report only"
+                            + " while the ISR is empty (R7.73): %s, %s",
                     state,
                     report);
             Check.that(state.underMinIsr(), "nobody is doubted while the ISR reaches its min (B1): %s", state);

@@ -107,6 +107,9 @@ public final class MetadataLevel {
     /** The cold tier: its pointers, and logs whose oldest records are only in the store. */
     public static final int TIER = BACKUPS;
 
+    /** Reports of the replicas outside a lost ISR and ELR, and elections that wait for them (R7.73). */
+    public static final int REPORTS_OF_ALL_REPLICAS = 6;
+
     private MetadataLevel() {}
 
     /** Explains why a cluster of that level can be neither backed up nor restored into; null if it can. */

@@ -20,7 +20,8 @@ import java.util.List;
  *     Both are empty if there is none (R7.60)
  * @param floor see {@link Floor}; NONE exactly when |ISR| >= minIsr
  * @param unproven reports of replicas that had a seat and are not known to hold all exposed records. Those in the ELR
- *     wait for the floor; the others have lost their seat and are in {@code lastKnownElr} (B1)
+ *     wait for the floor; the others have lost their seat and are in {@code lastKnownElr} (B1). While an unclean
+ *     election is due, also the reports of the replicas that had no seat (R7.73)
  * @param minIsr effective min ISR, which the fold derives from the topic's and the cluster's configuration and the
  *     number of target replicas; never stored in records (B3)
  * @param history the newest elections, which the fold derives too; only snapshots store them
@@ -155,6 +156,21 @@ public record PartitionState(
             }
         }
         return null;
+    }
+
+    /**
+     * True if only an unclean election can give the partition a leader: all members of its last ISR and ELR have
+     * reported, and none is known to hold all exposed records.
+     */
+    public boolean dependsOnReports() {
+        return isr.isEmpty()
+                && unproven.stream().anyMatch(report -> !report.isOfOutsider())
+                && eligible().isEmpty();
+    }
+
+    /** True if the controllers want to know what the log of that replica holds, although it had no seat (R7.73). */
+    public boolean wantsReportOf(int broker) {
+        return dependsOnReports() && replicas.contains(broker) && report(broker) == null;
     }
 
     /**

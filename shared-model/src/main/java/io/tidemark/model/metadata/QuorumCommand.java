@@ -495,6 +495,15 @@ public sealed interface QuorumCommand {
     record RenewReplica(int brokerId, long brokerEpoch, PartitionId id, int whole, String reason)
             implements QuorumCommand {}
 
+    /** Describes a broker's logs of the partitions that want its report before an unclean election (R7.73). */
+    record ReportLogs(int brokerId, long brokerEpoch, List<ReportedLog> logs) implements QuorumCommand {}
+
+    /** @param leaderEpoch the epoch without a leader in which the replica was; its log does not change in that epoch */
+    record ReportedLog(int leaderEpoch, SeatReport log) {}
+
+    /** Elects the leaders of these partitions without waiting for further reports (R7.73). */
+    record ElectFromReports(List<PartitionId> partitions) implements QuorumCommand, Duty {}
+
     /**
      * Reports all data directories of a running broker. One that is missing is gone for good, with its logs.
      *

@@ -6,11 +6,28 @@ import io.tidemark.model.PartitionId;
 /**
  * Describes the log of one partition on a broker that has returned, as it was after recovery and before any append,
  * truncation or fetch (B1, rule 5). The controllers decide with it whether the broker keeps its seat, which is the
- * replica's place in the ELR.
+ * replica's place in the ELR. An <em>outsider</em>, a replica that had no seat, describes its log in the same way when
+ * an unclean election is due (R7.73).
  *
  * @param epochs at least the newest epochs in the log; the log is not known to hold records before the first of them
+ * @param highWatermark of an outsider; -1 in the report of a replica that has or had a seat
  */
-public record SeatReport(int brokerId, PartitionId partition, long logStart, long logEnd, EpochHistory epochs) {
+public record SeatReport(
+        int brokerId, PartitionId partition, long logStart, long logEnd, EpochHistory epochs, long highWatermark) {
+
+    /** Describes the log of a replica that has or had a seat. */
+    public SeatReport(int brokerId, PartitionId partition, long logStart, long logEnd, EpochHistory epochs) {
+        this(brokerId, partition, logStart, logEnd, epochs, -1);
+    }
+
+    /** Returns this report as that of an outsider, which knows its records below that offset to be committed. */
+    public SeatReport asOutsider(long committed) {
+        return new SeatReport(brokerId, partition, logStart, logEnd, epochs, Math.min(committed, logEnd));
+    }
+
+    public boolean isOfOutsider() {
+        return highWatermark >= 0;
+    }
 
     /** Reports that the broker has no log of the partition. */
     public static SeatReport nothing(int brokerId, PartitionId partition) {

@@ -330,6 +330,9 @@ final class StateDigest {
                 .putLong(report.logEnd())
                 .putInt(report.epochs().entries().size());
         report.epochs().entries().forEach(entry -> hasher.putInt(entry.epoch()).putLong(entry.offset()));
+        if (report.highWatermark() != -1) {
+            hasher.putLong(report.highWatermark());
+        }
     }
 
     private static Hasher start(char kind) {

@@ -59,11 +59,16 @@ record Divergence(int self, LogView log, PartitionState state) {
     /** Returns the reason why the records from this offset on may be committed; null if they can be discarded (B27). */
     String reasonToKeep(long offset) {
         LeaderHistory history = state.history();
-        if (!hasRecordsFrom(offset) || !history.cleanSince(lastEpoch())) {
+        if (!hasRecordsFrom(offset)) {
             return null;
         }
+        boolean clean = history.cleanSince(lastEpoch());
         if (offset < log.knownCommitted()) {
-            return "they begin below the high watermark " + log.knownCommitted();
+            return (clean ? "" : "an unclean election has given them up, and ") + "they begin below the high watermark "
+                    + log.knownCommitted();
+        }
+        if (!clean) {
+            return null;
         }
         if (history.gaveWaySince(self, lastEpoch())) {
             return "this broker led with them until a replica with a longer log returned";

@@ -259,6 +259,9 @@ public final class Replica {
             newLeaderEpoch(changed, now, effects);
             if (leading != null && before != null) {
                 leading.succeeds(before.leader(), now);
+                if (before.dependsOnReports()) {
+                    keepDeletions(before, effects);
+                }
             }
         } else if (leading != null) {
             leading.metadata(newer, changed.brokers(), changed.index(), now, effects);
@@ -270,6 +273,24 @@ public final class Replica {
         if (leading != null && before != null) {
             tellIsrChange(before.isr(), newer.isr(), effects);
         }
+    }
+
+    /**
+     * R7.73: the winner of an unclean election starts its log no lower than the members of the last ISR and ELR. It may
+     * have been away while they deleted records.
+     */
+    private void keepDeletions(PartitionState leaderless, Effects effects) {
+        long start = leaderless.unproven().stream()
+                .filter(report -> !report.isOfOutsider())
+                .mapToLong(report -> Math.min(report.logStart(), log.end()))
+                .max()
+                .orElse(0);
+        if (start > log.highWatermark()) {
+            // Only committed records are deleted.
+            log.highWatermark(start);
+            effects.add(new Effect.HighWatermarkMoved(start));
+        }
+        leading.deleteBelow(start, effects);
     }
 
     /** R9.10: counts every ISR change, whoever proposed it; the controllers themselves remove a broker that dies. */
@@ -558,6 +579,11 @@ public final class Replica {
 
     public long highWatermark() {
         return log.highWatermark();
+    }
+
+    /** The high watermark, or that of the last run if it was higher (B27). */
+    public long knownCommitted() {
+        return log.knownCommitted();
     }
 
     /** The last stable offset (T3.9). */

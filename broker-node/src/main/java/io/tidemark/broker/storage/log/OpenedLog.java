@@ -16,11 +16,13 @@ public record OpenedLog(SegmentLog log, long highWatermark, boolean cut) {
      */
     private static final int REPORTED_EPOCHS = 100;
 
-    /**
-     * B1, rule 5: reports what the log holds. Call this before anything is appended to the log or cut off it. A compacted
-     * log counts only as far as it is complete (G1.37).
-     */
+    /** B1, rule 5: reports what the log holds. Call this before anything is appended to the log or cut off it. */
     public SeatReport report(int brokerId, PartitionId id) {
+        return report(log, brokerId, id);
+    }
+
+    /** Reports what a log holds now. A compacted log counts only as far as it is complete (G1.37). */
+    public static SeatReport report(SegmentLog log, int brokerId, PartitionId id) {
         return new SeatReport(
                 brokerId,
                 id,

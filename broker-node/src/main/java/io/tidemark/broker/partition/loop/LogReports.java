@@ -1,0 +1,83 @@
+package io.tidemark.broker.partition.loop;
+
+import io.tidemark.broker.controllers.QuorumPort;
+import io.tidemark.broker.partition.PartitionHost;
+import io.tidemark.broker.storage.log.OpenedLog;
+import io.tidemark.model.PartitionId;
+import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.MetadataLevel;
+import io.tidemark.model.metadata.QuorumCommand.ReportLogs;
+import io.tidemark.model.metadata.QuorumCommand.ReportedLog;
+import io.tidemark.model.metadata.SeatReport;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
+
+/**
+ * Tells the controllers what this broker's logs hold, for the partitions that want to know it before an unclean election
+ * (R7.73). The metadata shows which reports are missing, so one that is lost or left out follows with the next
+ * {@link #send}. May be called on any thread.
+ */
+public final class LogReports {
+    /** Time between two calls of {@link #send}, milliseconds. */
+    public static final long SEND_EVERY_MS = 200;
+
+    /** The most logs in one command. */
+    private static final int MOST = 1_000;
+
+    private final int brokerId;
+    private final LongSupplier brokerEpoch;
+    private final Partitions partitions;
+    private final QuorumPort quorum;
+
+    /** The loops whose reports are under way. A loop that hangs in a disk holds up no other. */
+    private final Set<PartitionLoop> reporting = ConcurrentHashMap.newKeySet();
+
+    public LogReports(int brokerId, LongSupplier brokerEpoch, Partitions partitions, QuorumPort quorum) {
+        this.brokerId = brokerId;
+        this.brokerEpoch = brokerEpoch;
+        this.partitions = partitions;
+        this.quorum = quorum;
+    }
+
+    /** Sends the reports that this image, the last published one, wants from this broker. */
+    public void send(ClusterImage image) {
+        if (image.level() < MetadataLevel.REPORTS_OF_ALL_REPLICAS) {
+            return;
+        }
+        for (PartitionId id : image.leaderless()) {
+            PartitionLoop loop = partitions.loopOf(id);
+            if (image.partition(id).wantsReportOf(brokerId) && reporting.add(loop)) {
+                loop.post(() -> sendFrom(loop));
+            }
+        }
+    }
+
+    private void sendFrom(PartitionLoop loop) {
+        List<ReportedLog> logs = new ArrayList<>();
+        for (PartitionHost host : loop.hosts()) {
+            if (logs.size() < MOST && canReport(host)) {
+                SeatReport log = OpenedLog.report(host.log(), brokerId, host.id());
+                logs.add(new ReportedLog(
+                        host.state().leaderEpoch(),
+                        log.asOutsider(host.replica().knownCommitted())));
+            }
+        }
+        if (logs.isEmpty()) {
+            reporting.remove(loop);
+        } else {
+            quorum.submit(new ReportLogs(brokerId, brokerEpoch.getAsLong(), logs))
+                    .whenComplete((answer, failure) -> reporting.remove(loop));
+        }
+    }
+
+    /** The log of a paused partition belongs to another thread. */
+    private boolean canReport(PartitionHost host) {
+        return !host.failed()
+                && !host.paused()
+                && host.state() != null
+                && host.state().wantsReportOf(brokerId);
+    }
+}

@@ -1,0 +1,90 @@
+package io.tidemark.quorum.core;
+
+import io.tidemark.model.PartitionId;
+import io.tidemark.model.metadata.BrokerState;
+import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.ErrorCode;
+import io.tidemark.model.metadata.MetadataEntry.Cause;
+import io.tidemark.model.metadata.MetadataLevel;
+import io.tidemark.model.metadata.MetadataRecord.PartitionChanged;
+import io.tidemark.model.metadata.PartitionState;
+import io.tidemark.model.metadata.QuorumCommand.BrokerRef;
+import io.tidemark.model.metadata.QuorumCommand.ElectFromReports;
+import io.tidemark.model.metadata.QuorumCommand.ReportLogs;
+import io.tidemark.model.metadata.QuorumCommand.ReportedLog;
+import io.tidemark.model.metadata.QuorumReply;
+import io.tidemark.model.metadata.SeatReport;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Lets the replicas outside a lost ISR and ELR take part in the unclean election (R7.73). Such an outsider may have the
+ * last copy of acknowledged records, for example if it was stopped in order just before the others lost power.
+ *
+ * <p>An entry takes as many changes as fit. The rest stays visible in the image, so it is submitted again.
+ */
+final class OutsiderReports {
+    private static final String KIND = "ReportLogs";
+
+    private OutsiderReports() {}
+
+    /** Stores the reports that are still wanted. The last report of a partition leads to its election. */
+    static Decision decide(ClusterImage image, ReportLogs command, OutOfService outOfService) {
+        BrokerRef sender = new BrokerRef(command.brokerId(), command.brokerEpoch());
+        BrokerState broker = image.broker(command.brokerId());
+        if (broker == null || broker.epoch() != command.brokerEpoch()) {
+            String message = Causes.stale(sender, broker);
+            return Decision.refused(ErrorCode.STALE_BROKER_EPOCH, message, Causes.broker(KIND, sender, message));
+        }
+        if (image.level() < MetadataLevel.REPORTS_OF_ALL_REPLICAS) {
+            String message = "reports of logs need metadata level " + MetadataLevel.REPORTS_OF_ALL_REPLICAS;
+            return Decision.refused(ErrorCode.UNSUPPORTED_VERSION, message, Causes.broker(KIND, sender, message));
+        }
+        List<PartitionChanged> changes = new ArrayList<>();
+        Set<PartitionId> seen = new HashSet<>();
+        for (ReportedLog row : command.logs()) {
+            SeatReport log = row.log();
+            PartitionState state = image.partition(log.partition());
+            if (state != null
+                    && state.leaderEpoch() == row.leaderEpoch()
+                    && state.wantsReportOf(broker.id())
+                    && log.brokerId() == broker.id()
+                    && log.isOfOutsider()
+                    && seen.add(state.id())) {
+                new PartitionChange(state, PartitionMoves.acceptable(image, outOfService, state))
+                        .returned(log, false)
+                        .mode(RecoveryStrategy.of(image, state.id()))
+                        .build()
+                        .ifPresent(changes::add);
+            }
+        }
+        Cause cause = Causes.broker(KIND, sender, "its logs of partitions that have lost their ISR and ELR");
+        return Decision.of(EntryBound.USUAL.first(changes), new QuorumReply.Done(), cause);
+    }
+
+    static Decision decide(ClusterImage image, ElectFromReports command, OutOfService outOfService) {
+        List<PartitionChanged> changes = new ArrayList<>();
+        for (PartitionId id : new LinkedHashSet<>(command.partitions())) {
+            election(image, outOfService, id).ifPresent(changes::add);
+        }
+        Cause cause =
+                Causes.controller("ElectFromReports", "the other replicas are not live, or did not report in time");
+        return Decision.of(EntryBound.USUAL.first(changes), new QuorumReply.Done(), cause);
+    }
+
+    /** Returns the election that the reports so far allow; empty if the partition has to wait in any case. */
+    static Optional<PartitionChanged> election(ClusterImage image, OutOfService outOfService, PartitionId id) {
+        PartitionState state = image.partition(id);
+        if (state == null || !state.dependsOnReports()) {
+            return Optional.empty();
+        }
+        return new PartitionChange(state, PartitionMoves.acceptable(image, outOfService, state))
+                .mode(RecoveryStrategy.configured(image, id))
+                .build()
+                .filter(change -> change.leader() != null && change.leader() != PartitionState.NO_LEADER);
+    }
+}
