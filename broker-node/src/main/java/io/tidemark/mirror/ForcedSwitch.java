@@ -29,6 +29,7 @@ public record ForcedSwitch(MirrorStatus before, List<MirrorProgress> after, long
             local.enter(Phase.FORCED, local.step(Kind.FORCE));
         }
         notes.accept("the topics are writable; waiting for their leaders");
+        before.groupWarnings().forEach(line -> notes.accept("warning: " + line));
         Map<TopicPartition, MirrorProgress> after;
         try {
             after = patience.get(local::progress);

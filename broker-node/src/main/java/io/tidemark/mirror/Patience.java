@@ -65,7 +65,7 @@ public record Patience(Host host, long limitMs) {
             } catch (KafkaException e) {
                 long waitedMs = host.nowMs() - beganMs;
                 if (!(e instanceof RetriableException) || waitedMs >= limitMs) {
-                    throw new MirrorException(e.getMessage());
+                    throw new MirrorException(e.getMessage() == null ? e.toString() : e.getMessage());
                 }
                 host.sleep(Math.min(LONGEST_PAUSE_MS, PAUSE_MS + waitedMs / 10));
             }

@@ -68,10 +68,15 @@ public record Rewind(long version, List<MirrorProgress> cuts, List<String> anew)
     }
 
     static void lowerOffsets(MirrorHandle local, ToLongFunction<Site.Reader> limit) throws IOException {
-        local.patience.until(() -> {
-            Map<Site.Reader, Long> ahead =
-                    Maps.filterEntries(local.site.groupOffsets(), at -> at.getValue() > limit.applyAsLong(at.getKey()));
-            local.site.commit(Maps.toMap(ahead.keySet(), limit::applyAsLong));
-        });
+        try {
+            local.patience.until(() -> {
+                Map<Site.Reader, Long> ahead = Maps.filterEntries(
+                        local.site.groupOffsets(), at -> at.getValue() > limit.applyAsLong(at.getKey()));
+                local.site.commit(Maps.toMap(ahead.keySet(), limit::applyAsLong));
+            });
+        } catch (MirrorException e) {
+            throw new MirrorException(
+                    "groups must be set back before records are set aside, and that has failed: " + e.getMessage());
+        }
     }
 }

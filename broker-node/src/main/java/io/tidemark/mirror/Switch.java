@@ -49,6 +49,9 @@ public final class Switch {
     /** The partitions whose source has named a log start offset too lately for the copy to believe it (M13). */
     private List<String> untrimmed = List.of();
 
+    /** The driver's warnings about the group offsets that it has last copied (M36). */
+    private List<String> groupWarnings = List.of();
+
     /** @param steps receives a line before each step */
     public Switch(MirrorHandle local, Site source, Consumer<String> steps) throws IOException {
         this.local = local;
@@ -64,6 +67,7 @@ public final class Switch {
     /** Returns for how many milliseconds this run has kept both clusters from taking writes; nothing if the mirror had switched before. */
     public OptionalLong run() throws IOException {
         if (local.mirror().phase() == Phase.SWITCHED) {
+            warn(patience.get(local::status).groupWarnings());
             return OptionalLong.empty();
         }
         if (local.mirror().phase() == Phase.COPYING) {
@@ -88,7 +92,12 @@ public final class Switch {
                     "note: records that the source has just deleted stay here until retention or 'tidemark kafka delete-records' removes them: "
                             + Patience.some(untrimmed));
         }
+        warn(groupWarnings);
         return OptionalLong.of(host.nowMs() - fencedMs);
+    }
+
+    private void warn(List<String> warnings) {
+        warnings.forEach(line -> steps.accept("warning: " + line));
     }
 
     /** Finds what would make the switch fail, while producers still write. */
@@ -96,7 +105,10 @@ public final class Switch {
         try {
             sync(patience);
             refuseStopped(patience.get(local::progress).values());
-            patience.get(local::status).notes().forEach(note -> steps.accept("warning: " + note));
+            MirrorStatus status = patience.get(local::status);
+            // The warnings about groups come at the end, when their numbers are final.
+            Set<String> later = Set.copyOf(status.groupWarnings());
+            warn(status.notes().stream().filter(note -> !later.contains(note)).toList());
         } catch (MirrorException e) {
             throw new MirrorException("the switch has not begun: " + e.getMessage());
         }
@@ -104,6 +116,7 @@ public final class Switch {
 
     private void sync(Patience limit) throws IOException {
         MirrorStatus.DriverReport driver = local.sync(limit);
+        groupWarnings = driver.groupWarnings();
         refuse(driver.problems());
         refuse(Lists.transform(
                 driver.busyShareGroups(), group -> "the share group " + group + " has members here, which must stop"));

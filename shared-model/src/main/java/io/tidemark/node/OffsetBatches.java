@@ -3,6 +3,7 @@ package io.tidemark.node;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.stream.Stream;
+import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Limits the offsets in a request that sets or deletes those of a group. The coordinator writes each request as one
@@ -14,6 +15,11 @@ public final class OffsetBatches {
     private static final int OFFSET_BYTES = 80;
 
     private OffsetBatches() {}
+
+    /** True for the errors of a request that exceeds a batch. Kafka 4's coordinator reports that as an unknown error. */
+    public static boolean mayBeTooLarge(Errors error) {
+        return error == Errors.INVALID_COMMIT_OFFSET_SIZE || error == Errors.UNKNOWN_SERVER_ERROR;
+    }
 
     /** Returns how many of the group's offsets in these topics fit into one request; at least one. */
     public static int offsetsPerRequest(String group, Stream<String> topics) {

@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntFunction;
 import org.apache.kafka.clients.ApiVersions;
 import org.apache.kafka.clients.BootstrapConfiguration;
 import org.apache.kafka.clients.ClientResponse;
@@ -37,7 +38,7 @@ public final class NetworkBrokers implements Brokers, AutoCloseable {
 
     private record Unsent(AbstractRequest.Builder<?> request, CompletableFuture<AbstractResponse> answer) {}
 
-    private final Admin admin;
+    private final IntFunction<CompletableFuture<Node>> lookUp;
     private final Metrics metrics = new Metrics();
     private final NetworkClient client;
     private final Map<Integer, Deque<Unsent>> unsent = new HashMap<>();
@@ -47,7 +48,12 @@ public final class NetworkBrokers implements Brokers, AutoCloseable {
     private final Map<Integer, CompletableFuture<Node>> addresses = new HashMap<>();
 
     public NetworkBrokers(Admin admin, Map<String, Object> properties) {
-        this.admin = admin;
+        this(broker -> lookUp(admin, broker), properties);
+    }
+
+    /** @param lookUp finds the address of a broker in place of an admin client, or null if it is not running */
+    public NetworkBrokers(IntFunction<CompletableFuture<Node>> lookUp, Map<String, Object> properties) {
+        this.lookUp = lookUp;
         AdminClientConfig config = new AdminClientConfig(properties);
         LogContext log = new LogContext();
         client = new NetworkClient(
@@ -106,7 +112,7 @@ public final class NetworkBrokers implements Brokers, AutoCloseable {
 
     /** Sends as many requests as the connection takes. Returns false if they have failed instead. */
     private boolean dispatch(int broker) {
-        CompletableFuture<Node> address = addresses.computeIfAbsent(broker, this::lookUp);
+        CompletableFuture<Node> address = addresses.computeIfAbsent(broker, lookUp::apply);
         if (!address.isDone()) {
             return true;
         }
@@ -132,7 +138,7 @@ public final class NetworkBrokers implements Brokers, AutoCloseable {
         return true;
     }
 
-    private CompletableFuture<Node> lookUp(int broker) {
+    private static CompletableFuture<Node> lookUp(Admin admin, int broker) {
         return admin.describeCluster()
                 .nodes()
                 .toCompletionStage()

@@ -1,82 +1,55 @@
 package io.tidemark.cli.mirror;
 
-import com.google.common.collect.Maps;
-import com.google.common.collect.Multimaps;
-import io.tidemark.cli.common.Cluster;
 import io.tidemark.mirror.Patience;
 import io.tidemark.mirror.Site;
+import io.tidemark.mirror.groups.GroupReading;
+import io.tidemark.model.metadata.MirrorStatus;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
-import java.util.stream.Collectors;
-import org.apache.kafka.clients.admin.GroupListing;
-import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
-import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
-import org.apache.kafka.clients.admin.RemoveMembersFromConsumerGroupOptions;
-import org.apache.kafka.clients.consumer.OffsetAndMetadata;
-import org.apache.kafka.common.GroupType;
-import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.GroupNotEmptyException;
-import org.apache.kafka.common.errors.UnknownMemberIdException;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.apache.kafka.common.protocol.Errors;
 
-/** Reads and sets the offsets of all kinds of groups in one cluster. Calls block. */
-record GroupOffsets(Cluster cluster) {
-    Map<Site.Reader, Long> read() {
-        Map<Boolean, List<String>> byShare = cluster
-                .await(cluster.admin.listGroups().all())
-                .stream()
-                .collect(Collectors.partitioningBy(
-                        group -> group.type().equals(Optional.of(GroupType.SHARE)),
-                        Collectors.mapping(GroupListing::groupId, Collectors.toList())));
-        Map<Site.Reader, Long> all = new HashMap<>();
-        cluster.await(cluster.admin
-                        .listConsumerGroupOffsets(
-                                Maps.toMap(byShare.get(false), id -> new ListConsumerGroupOffsetsSpec()))
-                        .all())
-                .forEach((group, offsets) -> Maps.filterValues(offsets, Objects::nonNull)
-                        .forEach((partition, at) -> all.put(new Site.Reader(group, false, partition), at.offset())));
-        cluster.await(cluster.admin
-                        .listShareGroupOffsets(Maps.toMap(byShare.get(true), id -> new ListShareGroupOffsetsSpec()))
-                        .all())
-                .forEach((group, offsets) -> Maps.filterValues(offsets, Objects::nonNull)
-                        .forEach(
-                                (partition, at) -> all.put(new Site.Reader(group, true, partition), at.startOffset())));
-        return all;
-    }
-
-    void commit(Map<Site.Reader, Long> offsets) {
-        Multimaps.index(offsets.keySet(), Site.Reader::group).asMap().forEach((group, readers) -> {
-            Map<TopicPartition, Long> own =
-                    readers.stream().collect(Collectors.toMap(Site.Reader::partition, offsets::get));
-            try {
-                cluster.await(
-                        readers.iterator().next().share()
-                                ? cluster.admin
-                                        .alterShareGroupOffsets(group, own)
-                                        .all()
-                                : cluster.admin
-                                        .alterConsumerGroupOffsets(
-                                                group, Maps.transformValues(own, OffsetAndMetadata::new))
-                                        .all());
-            } catch (UnknownMemberIdException | GroupNotEmptyException e) {
-                throw new Patience.NotYet("the offsets of the group " + group + " must be lowered, but it has members"
-                        + removeMembers(group));
+/**
+ * The offsets of all kinds of groups in one cluster, as the commands use them.
+ *
+ * @param drained the offsets of share groups that have no record left to finish in their partition
+ * @param problems a sentence for the groups and brokers that could not be read
+ */
+record GroupOffsets(Map<Site.Reader, Long> offsets, Set<Site.Reader> drained, List<String> problems) {
+    static GroupOffsets of(GroupReading reading) {
+        Map<Site.Reader, Long> offsets = new HashMap<>();
+        Set<Site.Reader> drained = new HashSet<>();
+        Map<String, String> failed = new TreeMap<>();
+        for (GroupReading.Group group : reading.groups()) {
+            for (GroupReading.Offset one : group.offsets()) {
+                Site.Reader reader = new Site.Reader(group.id(), group.share(), one.partition());
+                if (one.error() != Errors.NONE) {
+                    failed.put(group.id(), one.partition() + ": " + one.error().message());
+                    continue;
+                }
+                offsets.put(reader, one.offset());
+                if (one.lag() == 0) {
+                    drained.add(reader);
+                }
             }
-        });
+        }
+        return new GroupOffsets(
+                offsets,
+                drained,
+                Stream.concat(
+                                reading.problems().stream(),
+                                MirrorStatus.ofGroups(failed).stream().map("offsets of "::concat))
+                        .map("cannot read the "::concat)
+                        .toList());
     }
 
-    /** After a disaster, dead members stay for their session timeout. Living ones join again, and read the new offsets. */
-    private String removeMembers(String group) {
-        try {
-            cluster.await(cluster.admin
-                    .removeMembersFromConsumerGroup(group, new RemoveMembersFromConsumerGroupOptions())
-                    .all());
-            return " that keep joining; stop them, and repeat the command";
-        } catch (KafkaException | IllegalArgumentException e) {
-            return "; stop them, and repeat the command when their sessions have ended";
-        }
+    /** Throws RetriableException if a group is missing. */
+    GroupOffsets complete() {
+        Patience.expectNone(problems);
+        return this;
     }
 }

@@ -16,6 +16,7 @@ import io.tidemark.mirror.MirrorException;
 import io.tidemark.mirror.MirrorHandle;
 import io.tidemark.mirror.Patience;
 import io.tidemark.mirror.Site;
+import io.tidemark.mirror.groups.GroupReader;
 import io.tidemark.model.metadata.Acl;
 import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.Mirror;
@@ -62,6 +63,8 @@ final class LiveSite implements Site, AutoCloseable {
 
     final Cluster cluster;
     private final NetworkBrokers brokers;
+    /** Null until a command reads groups. */
+    private GroupReader groupReader;
 
     /** Selects the broker for the next Metadata request, so that a failed one is not asked for ever. */
     private int turn;
@@ -148,14 +151,22 @@ final class LiveSite implements Site, AutoCloseable {
         }
     }
 
+    /** Reads the groups that can be read, and names the others. */
+    GroupOffsets groups() {
+        if (groupReader == null) {
+            groupReader = new GroupReader(cluster.settings(Map.of()));
+        }
+        return GroupOffsets.of(groupReader.read(await(admin().describeCluster().nodes()), false));
+    }
+
     @Override
     public Map<Reader, Long> groupOffsets() {
-        return new GroupOffsets(cluster).read();
+        return groups().complete().offsets();
     }
 
     @Override
     public void commit(Map<Reader, Long> offsets) {
-        new GroupOffsets(cluster).commit(offsets);
+        new OffsetLowering(cluster).commit(offsets);
     }
 
     /** Returns nothing if the cluster has no authorizer. */
@@ -236,6 +247,9 @@ final class LiveSite implements Site, AutoCloseable {
     @Override
     public void close() {
         brokers.close();
+        if (groupReader != null) {
+            groupReader.close();
+        }
         cluster.close();
     }
 }

@@ -2,7 +2,6 @@ package io.tidemark.cli.mirror;
 
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
-import com.google.common.primitives.Longs;
 import io.tidemark.backup.client.Meter;
 import io.tidemark.cli.common.Failure;
 import io.tidemark.cli.common.Progress;
@@ -16,11 +15,14 @@ import io.tidemark.mirror.verify.Comparison;
 import io.tidemark.mirror.verify.LogReader;
 import io.tidemark.mirror.verify.PartitionComparison;
 import io.tidemark.model.metadata.Mirror;
+import io.tidemark.model.metadata.MirrorProgress;
+import io.tidemark.model.metadata.MirrorStatus;
 import io.tidemark.model.metadata.MirrorView;
 import io.tidemark.model.metadata.Protection;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -47,8 +49,13 @@ final class VerifyMirror extends MirrorCommand {
     private Path from;
 
     private final List<String> differences = new ArrayList<>();
+    /** The groups whose offsets are copied as well as the source allows, and yet would not go on as they do there. */
+    private List<String> warnings = List.of();
+
     private Mirror mirror;
     private LiveSite source;
+    /** The clusters whose groups have taken the whole timeout once. */
+    private final Set<LiveSite> failing = new HashSet<>();
 
     @Override
     void run(MirrorHandle local) throws IOException {
@@ -67,9 +74,13 @@ final class VerifyMirror extends MirrorCommand {
         logs.forEach(log -> log.difference().ifPresent(differences::add));
         long records = logs.stream().mapToLong(PartitionComparison::records).sum();
         List<String> lines = new ArrayList<>(differences);
+        warnings.forEach(line -> lines.add("warning: " + line));
         lines.add("compared " + Text.count(records, "record") + " in " + Text.count(logs.size(), "partition") + ": "
                 + (differences.isEmpty()
                         ? "the copy equals the source"
+                                + (warnings.isEmpty()
+                                        ? ""
+                                        : ", except for " + Text.count(warnings.size(), "warning") + " about groups")
                         : Text.count(differences.size(), "difference")));
         print(
                 Table.object(
@@ -80,7 +91,9 @@ final class VerifyMirror extends MirrorCommand {
                         "records",
                         records,
                         "differences",
-                        differences),
+                        differences,
+                        "warnings",
+                        warnings),
                 lines);
         if (!differences.isEmpty()) {
             throw new Failure(Failure.SILENT);
@@ -90,16 +103,23 @@ final class VerifyMirror extends MirrorCommand {
     /** Returns the ranges whose records remain to be compared. */
     private List<PartitionComparison> compareAllButRecords(MirrorHandle local) throws IOException {
         Map<String, Site.Layout> originals = patience.get(source::topics);
-        Map<Site.Reader, Long> groupsBefore = patience.get(source::groupOffsets);
-        List<String> busyGroups = List.of();
+        Map<TopicPartition, Long> firstEnds = patience.get(local::status).partitions().stream()
+                .collect(Collectors.toMap(MirrorHandle::partitionOf, MirrorProgress::highWatermark, Math::min));
+        GroupOffsets groupsBefore = mirror.copiesSettings() ? groups(source, "at the source") : null;
+        MirrorStatus.DriverReport synced = null;
         if (mirror.phase().fetches()) {
             try {
-                busyGroups = local.sync(patience).busyGroups();
+                synced = local.sync(patience);
             } catch (MirrorException e) {
                 differences.add(e.getMessage());
             }
-            differences.addAll(patience.get(local::status).obstacles());
         }
+        MirrorStatus status = patience.get(local::status);
+        if (mirror.phase().fetches()) {
+            differences.addAll(status.obstacles());
+        }
+        MirrorStatus.DriverReport driver = synced == null ? status.driver() : synced;
+        warnings = driver == null ? List.of() : driver.groupWarnings();
         patience.until(local::refresh);
         Map<String, MirrorView.Topic> topics = compareTopics(originals, local.topics());
         List<TopicPartition> partitions = Leaders.partitionsOf(List.copyOf(topics.values())).stream()
@@ -116,7 +136,9 @@ final class VerifyMirror extends MirrorCommand {
         if (mirror.copiesSettings()) {
             theirs.forEach((topic, config) -> compareSettings(topic, config, ours.get(topic)));
             source.aclsMissingAt(site, local).forEach(acl -> differences.add("the copy lacks the ACL " + acl));
-            compareGroups(groupsBefore, Set.copyOf(busyGroups), ourEnds);
+            GroupOffsets copied = groups(site, "here");
+            differences.addAll(new GroupComparison(groupsBefore, copied, groups(source, "at the source"), driver)
+                    .differences(firstEnds, ourEnds));
         }
         List<PartitionComparison> logs = new ArrayList<>();
         for (TopicPartition one : partitions) {
@@ -183,23 +205,21 @@ final class VerifyMirror extends MirrorCommand {
                 .collect(Collectors.toMap(ConfigEntry::name, ConfigEntry::value));
     }
 
-    /** A copied offset lies between the source's earlier and later one, but not beyond the log. */
-    private void compareGroups(Map<Site.Reader, Long> before, Set<String> busy, Map<TopicPartition, Long> ends)
-            throws IOException {
-        Map<Site.Reader, Long> copied = patience.get(site::groupOffsets);
-        patience.get(source::groupOffsets).forEach((reader, later) -> {
-            Long earlier = before.get(reader);
-            Long here = copied.get(reader);
-            if (earlier != null
-                    && ends.containsKey(reader.partition())
-                    && !busy.contains(reader.group())
-                    && (here == null
-                            || here < Longs.min(earlier, later, ends.get(reader.partition()))
-                            || here > Math.max(earlier, later))) {
-                differences.add(reader.partition() + ": the group " + reader.group() + " has "
-                        + (here == null ? "no offset" : "the offset " + here) + ", and " + later + " at the source");
+    /** A group that cannot be read within the timeout is a difference, and the others are compared all the same. */
+    private GroupOffsets groups(LiveSite side, String where) throws IOException {
+        if (!failing.contains(side)) {
+            try {
+                return patience.get(() -> side.groups().complete());
+            } catch (MirrorException e) {
+                failing.add(side);
             }
-        });
+        }
+        GroupOffsets some = patience.get(side::groups);
+        some.problems().stream()
+                .map(line -> where + ", " + line)
+                .filter(line -> !differences.contains(line))
+                .forEach(differences::add);
+        return some;
     }
 
     private static Map<TopicPartition, Long> offsets(LiveSite side, List<TopicPartition> partitions, OffsetSpec which) {

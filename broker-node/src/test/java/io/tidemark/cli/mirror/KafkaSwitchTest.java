@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.backup.restore.LoginCluster;
 import io.tidemark.backup.restore.Shell;
 import io.tidemark.broker.app.BrokerCluster;
+import io.tidemark.broker.coordinator.share.QueueClients;
 import io.tidemark.drill.run.SourceKafka;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -13,12 +14,16 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.consumer.AcknowledgeType;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -81,6 +86,61 @@ class KafkaSwitchTest {
                             .out()
                             .lines())
                     .containsExactly("c", "d", "a record that the copy takes");
+        }
+    }
+
+    /** Kafka stores a start offset that lags behind the last acknowledgements, and tells the rest only as the lag. */
+    @Test
+    void groupsRepeatOnlyWhatTheCommandsHaveNamed() throws Exception {
+        try (var kafka = new SourceKafka("4.4", 1, false, root.resolve("kafka"));
+                var cluster = LoginCluster.start(root.resolve("copy"), 1, LoginCluster.ONE_BROKER)) {
+            kafka.up(settings -> {});
+            Shell source = new Shell(Map.copyOf(kafka.client("admin")));
+            Shell copy = Shell.of(cluster);
+            try (Admin theirs = Admin.create(source.client());
+                    Admin ours = Admin.create(copy.client())) {
+                QueueClients there = new QueueClients(theirs, source.client());
+                for (String queue : List.of("drained", "stuck")) {
+                    source.run(0, "topic create --partitions 1 " + queue);
+                    there.set(ConfigResource.Type.GROUP, queue, "share.auto.offset.reset", "earliest");
+                    there.write(queue, QueueClients.numbers(0, 20));
+                }
+                there.workOff("drained", 20);
+                there.write("drained", QueueClients.numbers(20, 25));
+                there.workOff("drained", 5);
+                try (var member = there.member("stuck", Map.of("share.acknowledgement.mode", "explicit"))) {
+                    for (int finished = 0; finished < 19; ) {
+                        for (var job : QueueClients.take(member, 1)) {
+                            member.acknowledge(
+                                    job, job.offset() == 0 ? AcknowledgeType.RELEASE : AcknowledgeType.ACCEPT);
+                            finished += job.offset() == 0 ? 0 : 1;
+                        }
+                        QueueClients.commit(member);
+                    }
+                }
+                theirs.alterConsumerGroupOffsets(
+                                "late", Map.of(new TopicPartition("stuck", 0), new OffsetAndMetadata(5000)))
+                        .all()
+                        .get();
+
+                copy.run(0, "mirror start old --from", kafka.clientFile("reader"));
+                for (String command : List.of(
+                        "mirror status old --wait 60",
+                        "mirror verify old",
+                        "mirror switch old --admin " + kafka.clientFile("admin"),
+                        "mirror status old",
+                        "mirror verify old")) {
+                    assertThat(copy.run(0, command).out())
+                            .as(command)
+                            .containsOnlyOnce("share group stuck may get up to 19 finished records again")
+                            .containsOnlyOnce("stuck-0 from 5000 to 20")
+                            .doesNotContain("group drained");
+                }
+                assertThat(new QueueClients(ours, copy.client())
+                                .stored("drained")
+                                .startOffset())
+                        .isEqualTo(25);
+            }
         }
     }
 

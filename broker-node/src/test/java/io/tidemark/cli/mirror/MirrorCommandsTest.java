@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.tidemark.backup.restore.Shell;
 import io.tidemark.broker.app.BrokerCluster;
+import io.tidemark.broker.coordinator.share.QueueClients;
 import io.tidemark.model.metadata.CopyState;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -70,11 +71,14 @@ class MirrorCommandsTest {
 
     private static void commit(Shell side, String topic, long offset) {
         try (Admin admin = Admin.create(side.client())) {
-            assertThat(admin.alterConsumerGroupOffsets(
-                                    topic, Map.of(new TopicPartition(topic, 0), new OffsetAndMetadata(offset)))
-                            .all())
-                    .succeedsWithin(BrokerCluster.PATIENCE);
+            commit(admin, topic, new TopicPartition(topic, 0), offset);
         }
+    }
+
+    private static void commit(Admin admin, String group, TopicPartition partition, long offset) {
+        assertThat(admin.alterConsumerGroupOffsets(group, Map.of(partition, new OffsetAndMetadata(offset)))
+                        .all())
+                .succeedsWithin(BrokerCluster.PATIENCE);
     }
 
     private static long committed(Shell side, String topic) throws Exception {
@@ -241,6 +245,49 @@ class MirrorCommandsTest {
         east.run(0, "mirror verify lost");
         assertThat(east.values("lost")).containsExactly("a", "b", "c", "d", "e");
         assertThat(committed(east, "lost")).isEqualTo(1);
+    }
+
+    /** Each offset takes the room of the group's name, so 40 of them exceed a batch. */
+    @Test
+    void offsetsThatExceedABatchAreLowered() throws Exception {
+        String group = "w".repeat(30_000);
+        east.run(0, "topic create wide-many --partitions 40");
+        mirror("wide");
+        try (Admin admin = Admin.create(east.client());
+                var producer = new KafkaProducer<>(east.client(), new StringSerializer(), new StringSerializer())) {
+            for (int partition = 0; partition < 40; partition++) {
+                commit(admin, group, new TopicPartition("wide-many", partition), 0);
+            }
+            west.run(0, "mirror status --wait 30 wide");
+            west.run(0, "mirror switch wide --force --yes");
+            for (int partition = 0; partition < 40; partition++) {
+                producer.send(new ProducerRecord<>("wide-many", partition, "lost", "lost"))
+                        .get();
+                commit(admin, group, new TopicPartition("wide-many", partition), 1);
+            }
+
+            east.run(0, "mirror rejoin wide --after wide --yes --from", westFile);
+
+            assertThat(admin.listConsumerGroupOffsets(group)
+                            .partitionsToOffsetAndMetadata()
+                            .get()
+                            .values())
+                    .hasSize(40)
+                    .allMatch(lowered -> lowered.offset() == 0);
+        }
+    }
+
+    @Test
+    void verifyTellsFinishedRecordsOfAShareGroupFromSkippedOnes() {
+        mirror("queue");
+        try (Admin theirs = Admin.create(east.client());
+                Admin ours = Admin.create(west.client())) {
+            new QueueClients(theirs, east.client()).seek("queue", 1);
+            assertThat(west.run(0, "mirror verify queue").out()).doesNotContain("warning");
+            new QueueClients(ours, west.client()).seek("queue", 2);
+        }
+        assertThat(west.run(1, "mirror verify queue").out())
+                .contains("the group queue has the offset 2, and 1 at the source");
     }
 
     @Test

@@ -63,6 +63,9 @@ public record MirrorStatus(
      * @param busyGroups the groups that keep their own offsets, because they have local members (M25)
      * @param busyShareGroups the share groups among them
      * @param missingUsers the source's SCRAM users that have no password here
+     * @param aheadGroups the groups that have kept a higher offset than the source's (M25)
+     * @param groupWarnings a sentence for each share group that may get finished records again, and for each group with
+     *     offsets that were lowered to the end of a log (M36)
      */
     public record DriverReport(
             String synced,
@@ -74,7 +77,20 @@ public record MirrorStatus(
             List<String> losses,
             List<String> busyGroups,
             List<String> busyShareGroups,
-            List<String> missingUsers) {}
+            List<String> missingUsers,
+            List<String> aheadGroups,
+            List<String> groupWarnings) {
+        /** A broker of 0.4 sends neither of the last two lists. */
+        public DriverReport {
+            aheadGroups = aheadGroups == null ? List.of() : aheadGroups;
+            groupWarnings = groupWarnings == null ? List.of() : groupWarnings;
+        }
+    }
+
+    /** Returns {@link DriverReport#groupWarnings}, which are among the notes too; none if no driver has reported. */
+    public List<String> groupWarnings() {
+        return driver == null ? List.of() : driver.groupWarnings();
+    }
 
     /** @param progress null if the leaders were not asked */
     public static MirrorStatus of(
@@ -199,6 +215,7 @@ public record MirrorStatus(
             notes.add("passwords cannot be copied; add these users here: " + String.join(", ", driver.missingUsers()));
         }
         notes.addAll(driver.notes());
+        notes.addAll(driver.groupWarnings());
         return notes;
     }
 
@@ -211,6 +228,17 @@ public record MirrorStatus(
                         .add(row.topic() + "-" + row.partition()));
         return names.entrySet().stream()
                 .map(line -> some(line.getValue()) + ": " + line.getKey())
+                .toList();
+    }
+
+    /** Takes a reason for each group, and returns one line for each reason: "group a: reason" or "groups b, c: reason". */
+    public static List<String> ofGroups(Map<String, String> reasons) {
+        Map<String, List<String>> groups = new LinkedHashMap<>();
+        reasons.forEach((group, reason) ->
+                groups.computeIfAbsent(reason, first -> new ArrayList<>()).add(group));
+        return groups.entrySet().stream()
+                .map(line -> (line.getValue().size() == 1 ? "group " : "groups ") + some(line.getValue()) + ": "
+                        + line.getKey())
                 .toList();
     }
 

@@ -1,6 +1,8 @@
 package io.tidemark.broker.coordinator.group;
 
 import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.ImmutableMultimap;
+import com.google.common.collect.Lists;
 import com.google.common.collect.Multimap;
 import io.tidemark.broker.core.driver.GroupCommit;
 import io.tidemark.broker.core.driver.GroupCommit.Outcome;
@@ -9,9 +11,11 @@ import io.tidemark.broker.core.driver.GroupCommit.Row;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.TopicState;
+import io.tidemark.node.OffsetBatches;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -36,12 +40,19 @@ import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 /** Passes copied offsets from a mirror's driver to this broker's group coordinator, as an administrator's commit would (M25). */
 public record CommitReceiver(
         Groups groups, Supplier<ClusterImage> image, Function<ApiKeys, AuthorizableRequestContext> self) {
+    /** A group that takes longer fails, so that the others of its question get their results. */
+    public static final long PATIENCE_MS = 4_000;
+
     /** Returns one result for each commit. Does not block. */
     public CompletableFuture<Result[]> receive(GroupCommit[] commits) {
         List<CompletableFuture<Result>> results = Stream.of(commits)
                 .map(commit -> CompletableFuture.completedFuture(commit)
                         .thenCompose(this::apply)
-                        .exceptionally(CommitReceiver::refused))
+                        .exceptionally(CommitReceiver::refused)
+                        .completeOnTimeout(
+                                Result.failed("its coordinator does not answer in time"),
+                                PATIENCE_MS,
+                                TimeUnit.MILLISECONDS))
                 .toList();
         return CompletableFuture.allOf(results.toArray(CompletableFuture[]::new))
                 .thenApply(all -> results.stream().map(CompletableFuture::join).toArray(Result[]::new));
@@ -141,7 +152,19 @@ public record CommitReceiver(
         return coordinator
                 .commitOffsets(self.apply(ApiKeys.OFFSET_COMMIT), request, BufferSupplier.NO_CACHING)
                 .thenAccept(done ->
-                        done.topics().forEach(topic -> topic.partitions().forEach(row -> check(row.errorCode()))));
+                        done.topics().forEach(topic -> topic.partitions().forEach(row -> check(row.errorCode()))))
+                .exceptionallyCompose(
+                        failure -> OffsetBatches.mayBeTooLarge(Errors.forException(failure)) && changes.size() > 1
+                                ? commitInHalves(coordinator, group, changes)
+                                : CompletableFuture.failedFuture(failure));
+    }
+
+    /** The driver divides the offsets for batches of the usual size, but this cluster may allow less. */
+    private CompletableFuture<Void> commitInHalves(
+            GroupCoordinator coordinator, String group, Multimap<String, Row> changes) {
+        var halves = Lists.partition(List.copyOf(changes.entries()), (changes.size() + 1) / 2);
+        return commit(coordinator, group, ImmutableMultimap.copyOf(halves.get(0)))
+                .thenCompose(first -> commit(coordinator, group, ImmutableMultimap.copyOf(halves.get(1))));
     }
 
     /** Each protocol has its own call, which shows no members for a group of another one. */

@@ -98,7 +98,10 @@ final class AccessCopier {
     }
 
     void copyGroupSettings(Round round) {
-        Map<String, Map<String, String>> now = source.groupSettings();
+        Map<String, Map<String, String>> now = new HashMap<>(source.groupSettings());
+        Map<String, String> unread = source.leftOut();
+        // Settings that cannot be read stay as they are.
+        unread.keySet().forEach(id -> now.put(id, groupSettings.getOrDefault(id, Map.of())));
         List<ConfigChange> changes = new ArrayList<>();
         List<String> refused = new ArrayList<>();
         edits(groupSettings, now, id -> round.local().image().configs(group(id)), AccessCopier::edit)
@@ -118,6 +121,8 @@ final class AccessCopier {
             throw new CallFailed(
                     "the settings of these groups are not copied, because they are unknown here or exceed the brokers' limits: "
                             + MirrorStatus.some(refused));
+        } else if (!unread.isEmpty()) {
+            throw new CallFailed(String.join("; ", MirrorStatus.ofGroups(unread)));
         }
     }
 

@@ -54,6 +54,8 @@ public final class Driver {
     private long version;
 
     private String token = "";
+    /** The newest reading; null if the last attempt has failed. */
+    private Reading last;
     /** When the last thorough round began; null if the next one is due at once. */
     private MonoTime thoroughAt;
     /** The failures of that round which hold nothing up. */
@@ -140,16 +142,39 @@ public final class Driver {
                 throw new CallFailed("the addresses in " + name + ".properties lead to the cluster " + found
                         + ", and not to the source " + mirror.settings().sourceClusterId());
             }
-            SourceCluster.Groups groups =
-                    source.groups(mirror.phase() == Mirror.Phase.SWITCHING && !token.equals(synced));
-            Reading reading = new Reading(
-                    token, wallMs, groups, source.topics(topic -> mirror.matches(topic) || round.has(topic)));
+            boolean outdated = last == null || !last.token().equals(token);
+            last = readOffsets(round, wallMs);
+            if (outdated && last.groups().groups().stream().anyMatch(SourceCluster.Group::share)) {
+                // M36: a lag says most between two equal high watermarks, and a tool may act on this very reading.
+                last = readOffsets(round, local.wallMs());
+            }
+            failures.addAll(last.unread());
             contactMs = wallMs;
-            return reading;
+            return last;
         } catch (CallFailed e) {
             failures.add(e.getMessage());
+            last = null;
             return null;
         }
+    }
+
+    /** Reads the groups, and then the topics. The topics do not depend on the groups, so they are read in any case. */
+    private Reading readOffsets(Round round, long wallMs) {
+        Mirror mirror = round.mirror();
+        SourceCluster.Groups groups;
+        try {
+            groups = source.groups(mirror.phase() == Mirror.Phase.SWITCHING && !token.equals(synced));
+        } catch (CallFailed e) {
+            groups = new SourceCluster.Groups(List.of(), List.of(e.getMessage()));
+        }
+        var found = source.topics(topic -> mirror.matches(topic) || round.has(topic));
+        return new Reading(
+                token,
+                wallMs,
+                groups,
+                found,
+                List.copyOf(source.leftOut().values()),
+                last == null ? Map.of() : last.topics());
     }
 
     private void copyTopics(Round round, Reading reading, List<String> failures) {
@@ -241,6 +266,8 @@ public final class Driver {
                         Losses.overtaken(image, mirror),
                         offsets.busyGroups(),
                         offsets.busyShareGroups(),
-                        missingUsers));
+                        missingUsers,
+                        offsets.aheadGroups(),
+                        offsets.warnings()));
     }
 }

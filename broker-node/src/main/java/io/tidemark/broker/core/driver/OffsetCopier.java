@@ -27,6 +27,8 @@ final class OffsetCopier {
     /** The driver's memory of one group in one partition. */
     private static final class Position {
         long atSource = -1;
+        /** Stays NONE unless the group is a share group. */
+        ShareProgress share = ShareProgress.NONE;
         /** See {@link Row#loweredFrom}; it stays until the coordinator has taken the lower offset. */
         long loweredFrom = -1;
         /** The last row that the coordinator has taken; null to send the next one even if it is equal. */
@@ -44,6 +46,8 @@ final class OffsetCopier {
     private final Map<String, Boolean> busy = new TreeMap<>();
     /** The groups that have kept a higher offset than the source's at their last commit. */
     private final Set<String> ahead = new TreeSet<>();
+    /** By group, the sentences of {@link GroupWarnings} for the last committed reading. */
+    private final Map<String, List<String>> warnings = new TreeMap<>();
     /** The token and the time of the last reading whose offsets were all sent, also the unchanged ones. */
     private String token = "";
 
@@ -57,24 +61,11 @@ final class OffsetCopier {
         refreshIfDue(round, reading);
         List<String> missing = new ArrayList<>(reading.groups().problems());
         List<GroupCommit> commits = new ArrayList<>();
+        if (missing.isEmpty()) {
+            warnings.clear();
+        }
         for (SourceCluster.Group group : reading.groups().groups()) {
-            List<Row> rows = new ArrayList<>();
-            for (SourceCluster.Offset offset : group.offsets()) {
-                TopicState copy = round.copyOf(offset.topic(), reading.topics().get(offset.topic()));
-                PartitionState state = copy == null ? null : copy.partition(offset.partition());
-                if (state != null && offset.offset() == SourceCluster.Offset.UNSTABLE) {
-                    missing.add("group " + group.id() + " has offsets in an open transaction");
-                } else if (state != null) {
-                    long limit = limit(round.forks(copy), offset.partition(), progress.get(state.id()));
-                    change(
-                                    position(group.id(), state.id()),
-                                    offset,
-                                    state,
-                                    limit,
-                                    round.mirror().phase().switched())
-                            .ifPresent(rows::add);
-                }
-            }
+            List<Row> rows = changes(round, reading, progress, group, missing);
             if (!rows.isEmpty()) {
                 commits.add(new GroupCommit(group.id(), group.share(), rows));
             }
@@ -85,9 +76,58 @@ final class OffsetCopier {
             confirmed = Set.copyOf(commits);
         }
         Map<String, GroupCommit.Result> results = round.local().commit(commits);
+        Map<String, String> failures = new TreeMap<>();
         busy.clear();
-        commits.forEach(commit -> note(commit, results.get(commit.group()), missing));
+        commits.forEach(commit -> note(commit, results.get(commit.group()), failures));
+        MirrorStatus.ofGroups(failures).forEach(line -> missing.add("cannot commit the offsets of " + line));
         return missing;
+    }
+
+    /** Returns the group's offsets that the coordinator has yet to take, and notes its warnings. */
+    private List<Row> changes(
+            Round round,
+            Reading reading,
+            Map<PartitionId, MirrorProgress> progress,
+            SourceCluster.Group group,
+            List<String> missing) {
+        List<Row> rows = new ArrayList<>();
+        GroupWarnings found = new GroupWarnings(group.id());
+        for (SourceCluster.Offset offset : group.offsets()) {
+            TopicState copy = round.copyOf(offset.topic(), reading.topics().get(offset.topic()));
+            PartitionState state = copy == null ? null : copy.partition(offset.partition());
+            if (state != null && offset.offset() == SourceCluster.Offset.UNSTABLE) {
+                missing.add("group " + group.id() + " has offsets in an open transaction");
+            } else if (state != null && offset.offset() == SourceCluster.Offset.FAILED) {
+                missing.add("the source cannot tell all offsets of group " + group.id() + " in " + offset.topic()
+                        + "; check that topic's leaders there");
+            } else if (state != null) {
+                long limit = limit(round.forks(copy), offset.partition(), progress.get(state.id()));
+                Position position = position(group.id(), state.id());
+                long wanted = offset.offset();
+                if (group.share()) {
+                    long after = reading.endAfter(offset.topic(), offset.partition());
+                    position.share = position.share.next(
+                            offset.offset(),
+                            offset.lag(),
+                            reading.endBefore(offset.topic(), offset.partition()),
+                            after < 0 ? limit : after);
+                    wanted = position.share.resumeAt();
+                }
+                if (limit >= 0) {
+                    found.add(offset, wanted, limit, group.share() ? position.share.repeats() : 0);
+                }
+                change(
+                                position,
+                                offset,
+                                wanted,
+                                state,
+                                limit,
+                                round.mirror().phase().switched())
+                        .ifPresent(rows::add);
+            }
+        }
+        warnings.put(group.id(), found.sentences());
+        return rows;
     }
 
     private void refreshIfDue(Round round, Reading reading) {
@@ -95,11 +135,14 @@ final class OffsetCopier {
         boolean daily = refreshed == null || now.since(refreshed) >= REFRESH_MS;
         if (daily) {
             refreshed = now;
-            positions
-                    .keySet()
-                    .retainAll(reading.groups().groups().stream()
-                            .map(SourceCluster.Group::id)
-                            .collect(Collectors.toSet()));
+            // A group that could not be read still exists.
+            if (reading.groups().problems().isEmpty()) {
+                positions
+                        .keySet()
+                        .retainAll(reading.groups().groups().stream()
+                                .map(SourceCluster.Group::id)
+                                .collect(Collectors.toSet()));
+            }
             Mirrors mirrors = round.local().image().mirrors();
             positions.values().forEach(group -> group.keySet().removeIf(id -> mirrors.topic(id.topicId()) == null));
         }
@@ -123,29 +166,34 @@ final class OffsetCopier {
     }
 
     private static Optional<Row> change(
-            Position position, SourceCluster.Offset offset, PartitionState state, long limit, boolean switched) {
-        if (offset.offset() < position.atSource) {
+            Position position,
+            SourceCluster.Offset offset,
+            long wanted,
+            PartitionState state,
+            long limit,
+            boolean switched) {
+        if (wanted < position.atSource) {
             position.loweredFrom = Math.max(position.loweredFrom, position.atSource);
         }
-        position.atSource = offset.offset();
+        position.atSource = wanted;
         if (position.rewoundEpoch != state.copy().rewoundEpoch()) {
             position.rewoundEpoch = state.copy().rewoundEpoch();
             position.taken = null;
         }
         // A consumer would wait for a leader of a higher epoch (M11). The epoch of a clamped offset is unknown.
-        int epoch = offset.offset() <= limit && offset.leaderEpoch() < state.leaderEpoch() ? offset.leaderEpoch() : -1;
+        int epoch = wanted <= limit && offset.leaderEpoch() < state.leaderEpoch() ? offset.leaderEpoch() : -1;
         Row row = new Row(
                 state.id().topicId().toString(),
                 offset.partition(),
-                Math.min(offset.offset(), limit),
+                Math.min(wanted, limit),
                 epoch,
                 offset.metadata(),
                 Math.min(position.loweredFrom, limit),
-                switched && position.copied == Math.min(offset.offset(), limit));
+                switched && position.copied == Math.min(wanted, limit));
         return limit < 0 || row.equals(position.taken) ? Optional.empty() : Optional.of(row);
     }
 
-    private void note(GroupCommit commit, GroupCommit.Result result, List<String> missing) {
+    private void note(GroupCommit commit, GroupCommit.Result result, Map<String, String> failures) {
         String group = commit.group();
         boolean taken = result.outcome() == Outcome.DONE || result.outcome() == Outcome.AHEAD;
         for (Row row : commit.rows()) {
@@ -162,7 +210,7 @@ final class OffsetCopier {
                 busy.put(group, commit.share());
                 ahead.remove(group);
             }
-            case FAILED -> missing.add("cannot commit the offsets of group " + group + ": " + result.reason());
+            case FAILED -> failures.put(group, result.reason());
         }
     }
 
@@ -176,6 +224,18 @@ final class OffsetCopier {
 
     List<String> busyShareGroups() {
         return busy.keySet().stream().filter(busy::get).toList();
+    }
+
+    List<String> aheadGroups() {
+        return List.copyOf(ahead);
+    }
+
+    /** Leaves out the groups with local members, which do not get the copied offsets. */
+    List<String> warnings() {
+        return warnings.entrySet().stream()
+                .filter(group -> !busy.containsKey(group.getKey()))
+                .flatMap(group -> group.getValue().stream())
+                .toList();
     }
 
     List<String> notes() {

@@ -65,9 +65,10 @@ final class OffsetGate {
     }
 
     private static boolean lacksEnds(Reading reading) {
-        return reading.topics().values().stream()
-                .flatMap(topic -> topic.ends().stream())
-                .anyMatch(end -> end.offset() < 0);
+        return !reading.unread().isEmpty()
+                || reading.topics().values().stream()
+                        .flatMap(topic -> topic.ends().stream())
+                        .anyMatch(end -> end.offset() < 0);
     }
 
     private void watchTransactions(Map<PartitionId, MirrorProgress> progress, MonoTime now) {
@@ -87,6 +88,9 @@ final class OffsetGate {
 
     /** Names the first topic or partition that has not reached the reading; empty if all have. */
     private String obstacle(Round round, Reading reading, Map<PartitionId, MirrorProgress> progress) {
+        if (!reading.unread().isEmpty()) {
+            return reading.unread().get(0);
+        }
         for (var entry : reading.topics().entrySet()) {
             String name = entry.getKey();
             TopicState copy = round.copyOf(name, entry.getValue());

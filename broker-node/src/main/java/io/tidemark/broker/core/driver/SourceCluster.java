@@ -22,9 +22,17 @@ public interface SourceCluster {
      */
     record Settings(Map<String, String> values, Set<String> own) {}
 
-    /** @param offset {@link #UNSTABLE} while a transaction is about to change it */
-    record Offset(String topic, int partition, long offset, int leaderEpoch, String metadata) {
+    /**
+     * @param offset {@link #UNSTABLE} while a transaction is about to change it, and {@link #FAILED} after an error
+     * @param lag the records that a share group has yet to finish; negative if the source does not tell
+     */
+    record Offset(String topic, int partition, long offset, int leaderEpoch, String metadata, long lag) {
         public static final long UNSTABLE = -1;
+        public static final long FAILED = -2;
+
+        public Offset(String topic, int partition, long offset, int leaderEpoch, String metadata) {
+            this(topic, partition, offset, leaderEpoch, metadata, -1);
+        }
     }
 
     /** @param offsets the committed offsets, or the start offsets of a share group */
@@ -38,7 +46,7 @@ public interface SourceCluster {
     /** Returns the wanted topics by name. */
     SortedMap<String, Topic> topics(Predicate<String> wanted);
 
-    /** Leaves out a topic that has been deleted, or whose settings the mirror's user may not read. */
+    /** Leaves out a topic that has been deleted, or whose settings cannot be read. */
     Map<String, Settings> settings(Collection<String> topics);
 
     /** @param markUnstable false to get the last committed offset also where a transaction has a newer one pending */
@@ -46,6 +54,14 @@ public interface SourceCluster {
 
     /** Returns the settings that groups have of their own, by group. */
     Map<String, Map<String, String>> groupSettings();
+
+    /**
+     * Returns a sentence for each topic or group, by its name, that the last call of {@link #topics}, {@link #settings} or
+     * {@link #groupSettings} has left out because of an error.
+     */
+    default Map<String, String> leftOut() {
+        return Map.of();
+    }
 
     /** Returns none if the source has no authorizer. */
     List<Acl> acls();

@@ -86,8 +86,7 @@ final class TopicCopier {
         Map<String, Map<String, String>> copied = new HashMap<>();
         for (String topic : topics) {
             if (!found.containsKey(topic)) {
-                refused.put(
-                        topic, "cannot read its settings at the source; the mirror's user needs DescribeConfigs on it");
+                refused.put(topic, source.leftOut().getOrDefault(topic, "the source does not show its settings"));
                 continue;
             }
             copied.put(topic, new TreeMap<>());

@@ -1,26 +1,30 @@
 package io.tidemark.broker.mirror.driver;
 
+import static org.apache.kafka.clients.admin.AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG;
+import static org.apache.kafka.clients.admin.AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG;
+
+import com.google.common.base.Strings;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
-import com.google.common.collect.Sets;
-import io.tidemark.broker.coordinator.group.Groups;
 import io.tidemark.broker.core.driver.CallFailed;
 import io.tidemark.broker.core.driver.SourceCluster;
-import io.tidemark.broker.core.driver.SourceCluster.Offset;
 import io.tidemark.broker.security.login.Logins;
-import io.tidemark.cli.common.Group;
+import io.tidemark.mirror.groups.GroupReader;
+import io.tidemark.mirror.groups.GroupReading;
 import io.tidemark.model.EpochAndOffset;
+import io.tidemark.model.MonoTime;
 import io.tidemark.model.metadata.Acl;
 import io.tidemark.model.metadata.QuotaEntity;
 import io.tidemark.node.KafkaAcls;
 import io.tidemark.node.KafkaIds;
+import io.tidemark.node.MonoClock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -31,37 +35,39 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AdminClientConfig;
+import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.ConfigEntry.ConfigSource;
+import org.apache.kafka.clients.admin.DescribeClusterResult;
 import org.apache.kafka.clients.admin.ListConfigResourcesOptions;
-import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsOptions;
-import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
-import org.apache.kafka.clients.admin.ListGroupsResult;
 import org.apache.kafka.clients.admin.ListOffsetsResult;
-import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TopicDescription;
-import org.apache.kafka.clients.consumer.OffsetAndMetadata;
-import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.AuthorizationException;
-import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.errors.SecurityDisabledException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
-import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.quota.ClientQuotaFilter;
 
-/** Reads the source of a mirror with Kafka's admin client, and changes nothing there. Used by one thread. */
+/** Reads the source of a mirror with Kafka's admin client and a {@link GroupReader}, and changes nothing there. Used by one thread. */
 final class AdminSource implements SourceCluster, AutoCloseable {
-    private static final String TIMEOUT_MS = "5000";
+    /** Holds unless the file has timeouts. It is shorter than Kafka's, so that a dead broker delays a round only briefly. */
+    private static final int TIMEOUT_MS = 5_000;
+
+    /** While groups cannot be read, the clients are replaced this often, since new ones load renewed key stores. */
+    private static final long RENEW_MS = 60_000;
+
+    private static final String CANNOT_READ = "cannot read the source's ";
 
     /** The settings of thousands of topics would not arrive within the timeout. */
     private static final int SETTINGS_PER_REQUEST = 500;
@@ -69,10 +75,19 @@ final class AdminSource implements SourceCluster, AutoCloseable {
     private final Callable<Map<String, String>> file;
     /** Null before the first call. */
     private Admin admin;
-    /** The properties of {@link #admin}; null after a timeout, since the client may know only brokers that are gone. */
+
+    private GroupReader groupReader;
+    /** The properties of both clients; null while they are closed. */
     private Map<String, String> properties;
-    /** The groups that had offsets, each with true for a share group. No list names a group that has no coordinator. */
-    private final Map<String, Boolean> knownGroups = new TreeMap<>();
+    /** True after a timeout: the admin client may know only brokers that are gone, so the next round connects anew. */
+    private boolean timedOut;
+
+    private boolean groupsFail;
+    private MonoTime connectedAt;
+    /** The running brokers, as the round has found them. */
+    private Collection<Node> brokers = List.of();
+
+    private final Map<String, String> leftOut = new TreeMap<>();
 
     /** @param file reads the mirror's client properties */
     AdminSource(Callable<Map<String, String>> file) {
@@ -84,19 +99,48 @@ final class AdminSource implements SourceCluster, AutoCloseable {
     public String clusterId() {
         try {
             Map<String, String> present = file.call();
-            if (!present.equals(properties)) {
-                close();
-                Map<String, Object> all = new HashMap<>(present);
-                all.put(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, TIMEOUT_MS);
-                all.put(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, TIMEOUT_MS);
-                admin = Admin.create(all);
-                properties = present;
+            if (!present.equals(properties)
+                    || timedOut
+                    || (groupsFail && MonoClock.SYSTEM.now().since(connectedAt) >= RENEW_MS)) {
+                connect(present);
             }
         } catch (Exception e) {
             throw new CallFailed("cannot connect to the source: "
                     + (e instanceof KafkaException refusal ? Logins.inWords(refusal) : e.getMessage()));
         }
-        return await(admin.describeCluster().clusterId(), "cluster id");
+        DescribeClusterResult cluster = admin.describeCluster();
+        brokers = await(cluster.nodes(), "cluster id");
+        return await(cluster.clusterId(), "cluster id");
+    }
+
+    private void connect(Map<String, String> present) {
+        Map<String, Object> all = withTimeouts(present);
+        close();
+        admin = Admin.create(all);
+        GroupReader reader = new GroupReader(all);
+        if (groupReader != null) {
+            reader.takeOver(groupReader);
+        }
+        groupReader = reader;
+        connectedAt = MonoClock.SYSTEM.now();
+        properties = present;
+        timedOut = false;
+    }
+
+    /** Fills in the timeouts that the file lacks. The admin client refuses a request's timeout above that of its call. */
+    static Map<String, Object> withTimeouts(Map<String, String> file) {
+        int callMs = number(
+                file,
+                DEFAULT_API_TIMEOUT_MS_CONFIG,
+                Math.max(TIMEOUT_MS, number(file, REQUEST_TIMEOUT_MS_CONFIG, TIMEOUT_MS)));
+        Map<String, Object> all = new HashMap<>(file);
+        all.put(DEFAULT_API_TIMEOUT_MS_CONFIG, callMs);
+        all.put(REQUEST_TIMEOUT_MS_CONFIG, Math.min(callMs, number(file, REQUEST_TIMEOUT_MS_CONFIG, callMs)));
+        return all;
+    }
+
+    private static int number(Map<String, String> file, String key, int otherwise) {
+        return file.containsKey(key) ? (int) ConfigDef.parseType(key, file.get(key), ConfigDef.Type.INT) : otherwise;
     }
 
     @Override
@@ -104,9 +148,20 @@ final class AdminSource implements SourceCluster, AutoCloseable {
         List<String> names = await(admin.listTopics().names(), "topics").stream()
                 .filter(wanted)
                 .toList();
-        List<TopicDescription> described = admin.describeTopics(names).topicNameValues().values().stream()
-                .flatMap(one -> unless(UnknownTopicOrPartitionException.class, one, "topics").stream())
-                .toList();
+        leftOut.clear();
+        List<TopicDescription> described = new ArrayList<>();
+        admin.describeTopics(names).topicNameValues().forEach((name, answer) -> {
+            try {
+                unless(UnknownTopicOrPartitionException.class, answer, "topic " + name)
+                        .ifPresent(described::add);
+            } catch (CallFailed e) {
+                leftOut.put(name, e.getMessage());
+            }
+        });
+        if (described.isEmpty() && leftOut.size() > 1) {
+            // The source has failed as a whole, which needs only one sentence.
+            throw new CallFailed(leftOut.values().iterator().next());
+        }
         Map<TopicPartition, OffsetSpec> led = new HashMap<>();
         described.forEach(topic -> topic.partitions().stream()
                 .filter(one -> one.leader() != null && !one.leader().isEmpty())
@@ -150,111 +205,97 @@ final class AdminSource implements SourceCluster, AutoCloseable {
                         "group settings")
                 .orElse(List.of());
         Map<String, Settings> found = describe(groups, ConfigSource.DYNAMIC_GROUP_CONFIG);
-        if (found.size() < groups.size()) {
-            throw new CallFailed(
-                    "cannot read the source's group settings: the mirror's user needs DescribeConfigs on the groups");
-        }
         return Maps.transformValues(found, all -> Maps.filterKeys(all.values(), all.own()::contains));
     }
 
     private Map<String, Settings> describe(Collection<ConfigResource> resources, ConfigSource own) {
         Map<String, Settings> found = new TreeMap<>();
+        leftOut.clear();
+        int failedInARow = 0;
         for (List<ConfigResource> some : Iterables.partition(resources, SETTINGS_PER_REQUEST)) {
+            int before = found.size();
             describe(some, own, found);
-            if (properties == null) {
+            failedInARow = found.size() == before ? failedInARow + 1 : 0;
+            if (timedOut && failedInARow > 1) {
+                // Each further request to a source that is gone would take a whole timeout.
                 throw new CallFailed(words("settings", new TimeoutException()));
             }
         }
         return found;
     }
 
+    @Override
+    public Map<String, String> leftOut() {
+        return Collections.unmodifiableMap(leftOut);
+    }
+
+    private Optional<Config> config(String name, KafkaFuture<Config> answer) {
+        try {
+            Optional<Config> config = unless(AuthorizationException.class, answer, "settings");
+            if (config.isEmpty()) {
+                leftOut.put(
+                        name, "cannot read its settings at the source; the mirror's user needs DescribeConfigs on it");
+            }
+            return config;
+        } catch (CallFailed e) {
+            leftOut.put(name, e.getMessage());
+            return Optional.empty();
+        }
+    }
+
     private void describe(List<ConfigResource> resources, ConfigSource own, Map<String, Settings> found) {
         admin.describeConfigs(resources)
                 .values()
-                .forEach((resource, answer) -> unless(ApiException.class, answer, "settings")
-                        .ifPresent(config -> {
-                            List<ConfigEntry> entries = config.entries().stream()
-                                    .filter(entry -> entry.value() != null)
-                                    .toList();
-                            found.put(
-                                    resource.name(),
-                                    new Settings(
-                                            entries.stream()
-                                                    .collect(Collectors.toMap(ConfigEntry::name, ConfigEntry::value)),
-                                            entries.stream()
-                                                    .filter(entry -> entry.source() == own)
-                                                    .map(ConfigEntry::name)
-                                                    .collect(Collectors.toSet())));
-                        }));
+                .forEach((resource, answer) -> config(resource.name(), answer).ifPresent(config -> {
+                    List<ConfigEntry> entries = config.entries().stream()
+                            .filter(entry -> entry.value() != null)
+                            .toList();
+                    found.put(
+                            resource.name(),
+                            new Settings(
+                                    entries.stream().collect(Collectors.toMap(ConfigEntry::name, ConfigEntry::value)),
+                                    entries.stream()
+                                            .filter(entry -> entry.source() == own)
+                                            .map(ConfigEntry::name)
+                                            .collect(Collectors.toSet())));
+                }));
     }
 
     @Override
     public Groups groups(boolean markUnstable) {
-        ListGroupsResult listed = admin.listGroups();
-        List<String> problems = new ArrayList<>();
-        await(listed.errors(), "groups").forEach(error -> problems.add(words("groups", error)));
-        await(listed.valid(), "groups")
-                .forEach(group -> knownGroups.put(group.groupId(), group.type().equals(Optional.of(GroupType.SHARE))));
-        var consumers = Maps.toMap(
-                Maps.filterValues(knownGroups, share -> !share).keySet(), id -> new ListConsumerGroupOffsetsSpec());
-        var committed = admin.listConsumerGroupOffsets(consumers);
-        var stable = markUnstable
-                ? admin.listConsumerGroupOffsets(consumers, new ListConsumerGroupOffsetsOptions().requireStable(true))
-                : committed;
-        var starts = admin.listShareGroupOffsets(Maps.toMap(
-                Maps.filterValues(knownGroups, share -> share).keySet(), id -> new ListShareGroupOffsetsSpec()));
-        List<Group> groups = new ArrayList<>();
-        knownGroups.forEach((id, share) -> {
-            try {
-                groups.add(new Group(
-                        id,
-                        share,
-                        share
-                                ? ofGroup(id, starts.partitionsToOffsetInfo(id)).entrySet().stream()
-                                        .map(row -> new Offset(
-                                                row.getKey().topic(),
-                                                row.getKey().partition(),
-                                                row.getValue().startOffset(),
-                                                -1,
-                                                ""))
-                                        .toList()
-                                : offsets(
-                                        ofGroup(id, committed.partitionsToOffsetAndMetadata(id))
-                                                .keySet(),
-                                        ofGroup(id, stable.partitionsToOffsetAndMetadata(id)))));
-            } catch (CallFailed e) {
-                problems.add(e.getMessage());
-            }
-        });
-        groups.stream()
-                .filter(group -> group.offsets().isEmpty())
-                .map(Group::id)
-                .forEach(knownGroups::remove);
-        return new Groups(groups, problems);
+        GroupReading read;
+        groupsFail = true;
+        try {
+            read = groupReader.read(brokers, markUnstable);
+        } catch (KafkaException e) {
+            throw new CallFailed(words("groups", e));
+        }
+        groupsFail = !read.problems().isEmpty();
+        return new Groups(
+                read.groups().stream()
+                        .map(group -> new Group(
+                                group.id(),
+                                group.share(),
+                                group.offsets().stream()
+                                        .map(AdminSource::offset)
+                                        .toList()))
+                        .toList(),
+                read.problems().stream().map(CANNOT_READ::concat).toList());
     }
 
-    private <T> Map<TopicPartition, T> ofGroup(String id, KafkaFuture<Map<TopicPartition, T>> offsets) {
-        return Maps.filterValues(
-                unless(GroupIdNotFoundException.class, offsets, "offsets of group " + id)
-                        .orElse(Map.of()),
-                Objects::nonNull);
-    }
-
-    /** The admin client leaves an unstable offset out, and reports no error. */
-    private static List<Offset> offsets(Set<TopicPartition> all, Map<TopicPartition, OffsetAndMetadata> stable) {
-        return Sets.union(all, stable.keySet()).stream()
-                .map(partition -> {
-                    OffsetAndMetadata one = stable.get(partition);
-                    return one == null
-                            ? new Offset(partition.topic(), partition.partition(), Offset.UNSTABLE, -1, "")
-                            : new Offset(
-                                    partition.topic(),
-                                    partition.partition(),
-                                    one.offset(),
-                                    one.leaderEpoch().orElse(-1),
-                                    one.metadata());
-                })
-                .toList();
+    private static Offset offset(GroupReading.Offset read) {
+        long offset = switch (read.error()) {
+            case NONE -> read.offset();
+            case UNSTABLE_OFFSET_COMMIT -> Offset.UNSTABLE;
+            default -> Offset.FAILED;
+        };
+        return new Offset(
+                read.partition().topic(),
+                read.partition().partition(),
+                offset,
+                read.leaderEpoch(),
+                read.metadata(),
+                read.lag());
     }
 
     @Override
@@ -300,7 +341,7 @@ final class AdminSource implements SourceCluster, AutoCloseable {
             return Optional.ofNullable(answer.get());
         } catch (ExecutionException e) {
             if (e.getCause() instanceof TimeoutException) {
-                properties = null;
+                timedOut = true;
             }
             if (expected.isInstance(e.getCause())) {
                 return Optional.empty();
@@ -313,19 +354,24 @@ final class AdminSource implements SourceCluster, AutoCloseable {
     }
 
     private static String words(String subject, Throwable error) {
-        return "cannot read the source's " + subject + ": "
+        return CANNOT_READ + subject + ": "
                 + (error instanceof TimeoutException
-                        ? "no answer in time; check its brokers and the network"
+                        ? "no answer in time; check its brokers and the network, or raise default.api.timeout.ms in the mirror's file"
                         : error instanceof AuthorizationException
                                 ? "the mirror's user needs Describe and DescribeConfigs there, on the cluster and on the groups"
-                                : error.getMessage());
+                                : Strings.isNullOrEmpty(error.getMessage())
+                                        ? Errors.forException(error).message()
+                                        : error.getMessage());
     }
 
     @Override
     public void close() {
-        properties = null;
         if (admin != null) {
             admin.close(Duration.ZERO);
         }
+        if (properties != null) {
+            groupReader.close();
+        }
+        properties = null;
     }
 }

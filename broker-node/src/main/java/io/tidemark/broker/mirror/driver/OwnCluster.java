@@ -1,9 +1,11 @@
 package io.tidemark.broker.mirror.driver;
 
 import com.google.common.base.Utf8;
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import io.tidemark.broker.controllers.MetadataWaiter;
 import io.tidemark.broker.controllers.QuorumPort;
+import io.tidemark.broker.coordinator.group.CommitReceiver;
 import io.tidemark.broker.coordinator.group.Groups;
 import io.tidemark.broker.core.driver.CallFailed;
 import io.tidemark.broker.core.driver.GroupCommit;
@@ -26,8 +28,10 @@ import io.tidemark.model.metadata.TopicState;
 import io.tidemark.node.MonoClock;
 import io.tidemark.node.OffsetBatches;
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -58,14 +62,18 @@ public record OwnCluster(
             new Question<>(-22, GroupCommit[].class, Result[].class);
 
     private static final long CONTROLLERS_MS = 30_000;
-    private static final long COORDINATOR_MS = 5_000;
-    private static final int COMMITS_PER_QUESTION = 20;
+    /** Longer than the wait of a {@link CommitReceiver} for one group. */
+    private static final long COORDINATOR_MS = CommitReceiver.PATIENCE_MS + 1_000;
+
+    private static final int COMMITS_PER_QUESTION = 100;
+    /** A question takes no further commit once it has so many offsets. */
+    private static final int ROWS_PER_QUESTION = 5_000;
 
     /** This broker's defaults for the settings of topics, and its check of such settings. */
     public record TopicRules(
             Function<ClusterImage, Map<String, String>> defaults, Predicate<Map<String, String>> legal) {}
 
-    private record Sent(List<GroupCommit> commits, Reply<Result[]> reply) {}
+    private record Sent(int broker, List<GroupCommit> commits, Reply<Result[]> reply) {}
 
     @Override
     public MonoTime now() {
@@ -100,7 +108,7 @@ public record OwnCluster(
     @Override
     public Map<String, Result> commit(List<GroupCommit> commits) {
         Map<String, Result> results = new HashMap<>();
-        Map<Integer, List<GroupCommit>> byBroker = new TreeMap<>();
+        Map<Integer, Deque<GroupCommit>> byBroker = new TreeMap<>();
         for (GroupCommit commit : commits) {
             int broker = groups.partitionOf(commit.group())
                     .map(PartitionState::leader)
@@ -111,22 +119,44 @@ public record OwnCluster(
                         Result.failed(
                                 "it has no coordinator here; __consumer_offsets needs leaders, and as many brokers as offsets.topic.replication.factor"));
             } else {
-                byBroker.computeIfAbsent(broker, first -> new ArrayList<>()).addAll(inBatches(commit));
+                byBroker.computeIfAbsent(broker, first -> new ArrayDeque<>()).addAll(inBatches(commit));
             }
         }
-        List<Sent> sent = new ArrayList<>();
-        byBroker.forEach((broker, all) -> Lists.partition(all, COMMITS_PER_QUESTION)
-                .forEach(some ->
-                        sent.add(new Sent(some, relay.ask(broker, COMMIT, some.toArray(GroupCommit[]::new))))));
-        for (Sent one : sent) {
-            for (int i = 0; i < one.commits().size(); i++) {
-                results.merge(
-                        one.commits().get(i).group(),
-                        result(one.reply(), i),
-                        BinaryOperator.maxBy(Comparator.comparing(Result::outcome)));
-            }
+        // Each broker has one question at a time, or the last of many would time out in the queue, round after round.
+        while (!byBroker.isEmpty()) {
+            List<Sent> sent = new ArrayList<>();
+            byBroker.forEach((broker, waiting) -> sent.add(send(broker, waiting)));
+            sent.forEach(one -> collect(one, byBroker.get(one.broker()), results));
+            byBroker.values().removeIf(Deque::isEmpty);
         }
         return results;
+    }
+
+    private Sent send(int broker, Deque<GroupCommit> waiting) {
+        List<GroupCommit> some = new ArrayList<>();
+        int rows = 0;
+        while (!waiting.isEmpty() && some.size() < COMMITS_PER_QUESTION && rows < ROWS_PER_QUESTION) {
+            rows += waiting.peek().rows().size();
+            some.add(waiting.remove());
+        }
+        return new Sent(broker, some, relay.ask(broker, COMMIT, some.toArray(GroupCommit[]::new)));
+    }
+
+    /** Notes the worst result of each group. A broker that does not answer fails its waiting commits too. */
+    private static void collect(Sent sent, Deque<GroupCommit> waiting, Map<String, Result> results) {
+        try {
+            Result[] answers = sent.reply().await(COORDINATOR_MS);
+            for (int i = 0; i < answers.length; i++) {
+                results.merge(
+                        sent.commits().get(i).group(),
+                        answers[i],
+                        BinaryOperator.maxBy(Comparator.comparing(Result::outcome)));
+            }
+        } catch (IOException e) {
+            Iterables.concat(sent.commits(), waiting)
+                    .forEach(commit -> results.put(commit.group(), Result.failed(e.getMessage())));
+            waiting.clear();
+        }
     }
 
     /** A coordinator writes each commit as one batch of a limited size. */
@@ -145,14 +175,6 @@ public record OwnCluster(
                         .map(TopicState::name));
         return Lists.transform(
                 Lists.partition(commit.rows(), size), rows -> new GroupCommit(commit.group(), commit.share(), rows));
-    }
-
-    private static Result result(Reply<Result[]> reply, int index) {
-        try {
-            return reply.await(COORDINATOR_MS)[index];
-        } catch (IOException e) {
-            return Result.failed(e.getMessage());
-        }
     }
 
     @Override

@@ -101,9 +101,84 @@ class DriverTest {
     void offsetBeyondTheLogIsClampedUntilTheLogReachesIt() {
         assertThat(copied(150)).isEqualTo(100);
         assertThat(copy.committed.get(0).leaderEpoch()).isEqualTo(-1);
-        source.ends("in", 200);
-        copy.ends.put("in", 200L);
+        assertThat(round().notes()).singleElement().asString().contains("group g", "in-0 from 150 to 100");
+        grow(200);
         assertThat(copied(150)).isEqualTo(150);
+        assertThat(round().notes()).isEmpty();
+    }
+
+    private void grow(long end) {
+        source.ends("in", end);
+        copy.ends.put("in", end);
+    }
+
+    @Test
+    void shareGroupWithoutLagStartsAtTheEndUntilItIsSetBack() {
+        source.lag = 0L;
+        assertThat(copied(80)).isEqualTo(100);
+        grow(110);
+        source.lag = 10L;
+        assertThat(copied(80)).isEqualTo(100);
+        assertThat(round().notes()).isEmpty();
+        source.lag = 30L;
+        assertThat(copied(80)).isEqualTo(80);
+    }
+
+    @Test
+    void shareGroupSkipsNoRecordThatCameAfterItsLagWasRead() {
+        source.lag = 0L;
+        grow(110);
+        assertThat(copied(80)).isEqualTo(100);
+    }
+
+    @Test
+    void switchGetsTheExactStartOfAShareGroupInOneRound() {
+        order(new MirrorOrder.BeginSwitch("old", version(), "fence"));
+        grow(110);
+        source.lag = 0L;
+        source.offsets.put("g", 80L);
+        token = "t";
+        assertThat(round().driver().synced()).isEqualTo("t");
+        assertThat(copy.offsets).containsEntry("g", 110L);
+    }
+
+    @Test
+    void shareGroupThatMayRepeatRecordsIsNamedAlsoAfterTheSwitch() {
+        source.lag = 1L;
+        assertThat(copied(0)).isZero();
+        order(new MirrorOrder.BeginSwitch("old", version(), "fence"));
+        complete();
+        assertThat(round().notes()).singleElement().asString().contains("share group g", "99 finished records", "in-0");
+    }
+
+    @Test
+    void groupsThatCannotBeReadBlockNoNewTopic() {
+        source.groupsFail = true;
+        source.ends("other", 0);
+        assertThat(round().topicCount()).isEqualTo(3);
+        assertThat(roundAfter(10_000).obstacles()).containsExactly("no groups");
+    }
+
+    @Test
+    void topicThatCannotBeReadBlocksNoOtherButHoldsTheOffsets() {
+        source.topics.remove("out");
+        source.leftOut = Map.of("out", "cannot read out");
+        source.ends("other", 0);
+        assertThat(copied(5)).isNull();
+        assertThat(round().topicCount()).isEqualTo(3);
+        assertThat(round().obstacles()).containsExactly("cannot read out");
+        source.leftOut = Map.of();
+        source.ends("out", 0);
+        assertThat(copied(5)).isEqualTo(5);
+    }
+
+    @Test
+    void offsetThatTheSourceCannotTellHoldsUpTheSwitchButNoOtherGroup() {
+        source.offsets.put("broken", SourceCluster.Offset.FAILED);
+        token = "t";
+        assertThat(copied(5)).isEqualTo(5);
+        assertThat(round().driver().synced()).isEmpty();
+        assertThat(roundAfter(10_000).obstacles()).singleElement().asString().contains("group broken in in");
     }
 
     /** Strimzi's issue 5533: offsets stopped for good after one broker of the source was away. */

@@ -27,6 +27,11 @@ final class ScriptedSource implements SourceCluster {
 
     Map<QuotaEntity, Map<String, Double>> quotas = Map.of();
     List<String> groupProblems = List.of();
+    /** Null unless the groups are share groups. */
+    Long lag;
+
+    Map<String, String> leftOut = Map.of();
+    boolean groupsFail;
     boolean pending;
     int epoch = 3;
     /** Null while the source does not answer. */
@@ -65,17 +70,21 @@ final class ScriptedSource implements SourceCluster {
 
     @Override
     public Groups groups(boolean markUnstable) {
+        if (groupsFail) {
+            throw new CallFailed("no groups");
+        }
         return new Groups(
                 offsets.entrySet().stream()
                         .map(one -> new Group(
                                 one.getKey(),
-                                false,
+                                lag != null,
                                 List.of(new Offset(
                                         "in",
                                         0,
                                         pending && markUnstable ? Offset.UNSTABLE : one.getValue(),
                                         epoch,
-                                        ""))))
+                                        "",
+                                        lag == null ? -1 : lag))))
                         .toList(),
                 groupProblems);
     }
@@ -83,6 +92,11 @@ final class ScriptedSource implements SourceCluster {
     @Override
     public Map<String, Map<String, String>> groupSettings() {
         return Map.of();
+    }
+
+    @Override
+    public Map<String, String> leftOut() {
+        return leftOut;
     }
 
     @Override
