@@ -3,7 +3,7 @@ name: move-in-3-9
 promise: >
   Kafka 3.9 is copied under load with equal offsets. The switch takes seconds, and an exactly-once loop goes on where it
   has stopped.
-source: {kafka: "3.9", ballast-mb: 100, ballast-partitions: 1000}
+source: {kafka: "3.9", ballast-mb: 100, ballast-partitions: 1000, groups: 500}
 cluster:
   controllers: 1
   topics:

@@ -13,13 +13,15 @@ import java.util.TreeSet;
  * @param kafka the release of a real Kafka with one broker; empty for a Tidemark with the nodes of the drill's cluster
  * @param secure true if the mirror reaches that Kafka with TLS, a login and ACLs
  * @param ballastMb the size of a further topic, which is filled before the load begins; 0 for none
+ * @param groups the number of further groups, which have an offset and no members
  */
-public record SourcePlan(Optional<String> kafka, boolean secure, long ballastMb, int ballastPartitions) {
+public record SourcePlan(Optional<String> kafka, boolean secure, long ballastMb, int ballastPartitions, int groups) {
     /** The full version of each release of Kafka that can be a source. */
     public static final Map<String, String> RELEASES = Map.of("2.8", "2.8.2", "3.9", "3.9.1", "4.4", "4.4.0");
 
     static SourcePlan read(YamlNode node) {
-        Map<String, YamlNode> fields = node.fields(Set.of("kafka", "secure", "ballast-mb", "ballast-partitions"));
+        Map<String, YamlNode> fields =
+                node.fields(Set.of("kafka", "secure", "ballast-mb", "ballast-partitions", "groups"));
         Optional<String> kafka = Optional.ofNullable(fields.get("kafka")).map(YamlNode::text);
         if (kafka.isPresent() && !RELEASES.containsKey(kafka.get())) {
             throw fields.get("kafka")
@@ -35,7 +37,8 @@ public record SourcePlan(Optional<String> kafka, boolean secure, long ballastMb,
                 fields.containsKey("ballast-mb") ? fields.get("ballast-mb").number(1, 100_000) : 0,
                 fields.containsKey("ballast-partitions")
                         ? (int) fields.get("ballast-partitions").number(1, 10_000)
-                        : 1);
+                        : 1,
+                fields.containsKey("groups") ? (int) fields.get("groups").number(0, 100_000) : 0);
     }
 
     /** Returns why the steps of a drill do not fit its source, or the lack of one; empty if they fit. */

@@ -93,7 +93,7 @@ record Sites(Site source, Site copy, Addresses clients, Addresses link) {
         return new Site("old", null, List.of(port), kafka.clientFile("reader"), kafka.clientFile("admin"));
     }
 
-    /** Creates the drill's topics at the source, and fills its ballast. */
+    /** Creates the drill's topics and idle groups at the source, and fills its ballast. */
     void fillSource(Drill drill) {
         SourcePlan plan = drill.source().orElseThrow();
         try (Admins admins = new Admins(clients.bootstrap())) {
@@ -108,6 +108,12 @@ record Sites(Site source, Site copy, Addresses clients, Addresses link) {
         }
         if (plan.ballastMb() > 0) {
             Tending.ballast(clients.bootstrap(), plan.ballastMb(), plan.ballastPartitions());
+        }
+        if (plan.groups() > 0) {
+            Tending.idleGroups(
+                    clients.bootstrap(),
+                    plan.groups(),
+                    drill.cluster().topics().get(0).name());
         }
     }
 }

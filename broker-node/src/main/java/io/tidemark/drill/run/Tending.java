@@ -20,8 +20,10 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
@@ -66,6 +68,19 @@ record Tending(DrillCluster cluster, Admins admins) {
                 cluster.bootstrap(),
                 step.number("mb"),
                 step.arguments().containsKey("partitions") ? (int) step.number("partitions") : BALLAST_PARTITIONS);
+    }
+
+    /** Creates groups without members, each with the offset 0 in the topic's first partition. */
+    static void idleGroups(String bootstrap, int count, String topic) {
+        Map<TopicPartition, OffsetAndMetadata> start = Map.of(new TopicPartition(topic, 0), new OffsetAndMetadata(0));
+        try (Admin admin = Admin.create(ClientSettings.withLogin(Map.of("bootstrap.servers", bootstrap)))) {
+            for (int number = 0; number < count; number++) {
+                Answers.within(
+                        LIMIT_S,
+                        admin.alterConsumerGroupOffsets("drill.idle-" + number, start)
+                                .all());
+            }
+        }
     }
 
     static void ballast(String bootstrap, long megabytes, int partitions) {
