@@ -47,8 +47,16 @@ public final class SourceLogins {
                 if (login == null) {
                     throw new IOException(files.file(mirror) + " has not been read yet");
                 }
-                return PeerConnection.open(
-                        host, endpoint, login.settings(), host.memory().mirrors());
+                return source(mirror)
+                        .queues
+                        .computeIfAbsent(endpoint, first -> new LoginQueue())
+                        .open(
+                                host::execute,
+                                () -> PeerConnection.open(
+                                        host,
+                                        endpoint,
+                                        login.settings(),
+                                        host.memory().mirrors()));
             }
 
             @Override
@@ -74,6 +82,7 @@ public final class SourceLogins {
     private final class Source {
         private final String mirror;
         private final ReplicationQuota quota = new ReplicationQuota();
+        private final Map<Endpoint, LoginQueue> queues = new ConcurrentHashMap<>();
         private final RateLimiter reads = RateLimiter.create(READS_PER_SECOND);
         private final AtomicBoolean reading = new AtomicBoolean();
 

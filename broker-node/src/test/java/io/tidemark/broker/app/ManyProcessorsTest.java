@@ -48,7 +48,6 @@ class ManyProcessorsTest {
     private static final Duration PATIENCE = Duration.ofMinutes(3);
     private static final String TOPIC = "work";
     private static final int PARTITIONS = 128;
-    private static final int RECORDS = 768;
     private static final int MOST_RECORD_BYTES = 900_000;
     private static final int CONTROLLER = 101;
     private static final long HEAP_MB = 256;
@@ -57,6 +56,7 @@ class ManyProcessorsTest {
     private Path folder;
 
     private final List<Cluster> clusters = new ArrayList<>();
+    private int records;
 
     @AfterEach
     void down() throws Exception {
@@ -68,6 +68,8 @@ class ManyProcessorsTest {
     @ParameterizedTest(name = "TLS: {0}")
     @ValueSource(booleans = {false, true})
     void brokersLeadFollowMirrorAndReadTheTierWithinTheirMemory(boolean tls) throws Exception {
+        // The JDK encrypts slowly without the optimizing compiler, which tests turn off.
+        records = (tls ? 3 : 6) * PARTITIONS;
         Cluster east = new Cluster(
                 "east",
                 List.of("", "num.network.threads=16", "num.network.threads=64"),
@@ -206,7 +208,7 @@ class ManyProcessorsTest {
             List<Future<RecordMetadata>> sent = new ArrayList<>();
             long hashes = 0;
             try (KafkaProducer<byte[], byte[]> producer = producer(Map.of("compression.type", "zstd"))) {
-                for (int i = 0; i < RECORDS; i++) {
+                for (int i = 0; i < records; i++) {
                     byte[] value = Arrays.copyOf(noise, random.nextInt(100_000, MOST_RECORD_BYTES));
                     hashes += Arrays.hashCode(value);
                     sent.add(producer.send(new ProducerRecord<>(TOPIC, i % PARTITIONS, null, value)));
@@ -232,7 +234,7 @@ class ManyProcessorsTest {
                             for (ConsumerRecord<byte[], byte[]> record : consumer.poll(Duration.ofMillis(200))) {
                                 hashes.add(Arrays.hashCode(record.value()));
                             }
-                            return hashes.size() >= RECORDS;
+                            return hashes.size() >= records;
                         });
             }
             return hashes.stream().mapToLong(hash -> hash).sum();
@@ -246,7 +248,7 @@ class ManyProcessorsTest {
                 await().atMost(PATIENCE)
                         .pollInterval(Duration.ofSeconds(1))
                         .until(() -> admin.listOffsets(localStarts).all().get().values().stream()
-                                .allMatch(start -> start.offset() == RECORDS / PARTITIONS));
+                                .allMatch(start -> start.offset() == records / PARTITIONS));
             }
         }
 
