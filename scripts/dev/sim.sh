@@ -11,7 +11,8 @@
 #   --seed N      runs this seed; prints its trace if a check fails
 #   --count N     number of seeds (100)
 #   --minutes M   runs seeds for M minutes
-#   --from N      the first seed (1); from 1000000000 on, the topics are compacted; from 2000000000 on, bits flip;
+#   --from N      the first seed (1); from 800000000 to 899999999, one broker stops in order and the others lose power;
+#                 from 1000000000 on, the topics are compacted; from 2000000000 on, bits flip;
 #                 from 3000000000 on, machines become slow instead; from 4000000000 on, clients use transactions in
 #                 short runs; from 5000000000 on, in runs of the usual length beside the usual clients;
 #                 from 6000000000 on, one plot of transactions is the only fault; from 7000000000 on, each seed draws
