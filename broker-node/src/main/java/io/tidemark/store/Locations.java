@@ -1,6 +1,7 @@
 package io.tidemark.store;
 
 import io.tidemark.store.StoreException.Kind;
+import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.Map;
@@ -40,6 +41,18 @@ final class Locations {
             throw malformed();
         }
         return SdkLoader.open(url.group(1), url.group(2), environment, patience);
+    }
+
+    static String place(String location) throws StoreException {
+        if (location.matches("(?is)s3[a-z]?://.*")) {
+            return location.replaceFirst("^[^:]+", "s3").replaceFirst("/*$", "/");
+        }
+        Path path = directory(location).toAbsolutePath();
+        try {
+            return path.toRealPath() + "/";
+        } catch (IOException notOnThisMachine) {
+            return path.normalize() + "/";
+        }
     }
 
     private static Path directory(String location) throws StoreException {

@@ -13,18 +13,22 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.awscore.AwsRequestOverrideConfiguration;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.BucketVersioningStatus;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
+import software.amazon.awssdk.services.s3.model.LifecycleRule;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /**
- * A store in an S3 bucket, below a prefix. It uses only four plain requests, which also weak servers implement: no
+ * A store in an S3 bucket, below a prefix. It needs only four plain requests, which also weak servers implement: no
  * multipart upload, no deletion of several keys, no condition (H2). {@link Patience} bounds and repeats each of them.
  */
 final class S3Store implements Store {
@@ -42,6 +46,13 @@ final class S3Store implements Store {
 
     private final Patience patience;
     private final S3Client client;
+
+    /** The version of each file of {@link #putBriefly}. Deleting a version leaves neither it nor a marker behind. */
+    private final Map<String, String> briefVersions = new ConcurrentHashMap<>();
+    /** True once the server has refused to delete a version, for lack of a right or because of Object Lock. */
+    private volatile boolean keepsVersions;
+    /** True once the answer to a put has named a version. That reveals versioning without any further right. */
+    private volatile boolean sawVersion;
 
     private interface Call<T> {
         T send(AwsRequestOverrideConfiguration deadline) throws StoreException;
@@ -87,18 +98,37 @@ final class S3Store implements Store {
 
     @Override
     public void put(String name, ByteBuffer content) throws StoreException {
+        write(name, content);
+    }
+
+    @Override
+    public void putBriefly(String name) throws StoreException {
+        String version = write(name, ByteBuffer.allocate(0));
+        if (version != null && !keepsVersions) {
+            briefVersions.put(name, version);
+        }
+    }
+
+    /** Returns the new version; null without versioning, or if an earlier attempt may have left another one. */
+    private String write(String name, ByteBuffer content) throws StoreException {
         String key = prefix + Names.file(name);
         String md5 = md5(content);
         RequestBody body = RequestBody.fromContentProvider(
                 () -> new ByteBufferBackedInputStream(content.duplicate()),
                 content.remaining(),
                 "application/octet-stream");
-        call(
-                cannot("write", name),
-                content.remaining(),
-                patience,
-                deadline -> client.putObject(
-                        put -> put.bucket(bucket).key(key).contentMD5(md5).overrideConfiguration(deadline), body));
+        AtomicInteger attempts = new AtomicInteger();
+        String version = call(cannot("write", name), content.remaining(), patience, deadline -> {
+                    attempts.incrementAndGet();
+                    return client.putObject(
+                            put -> put.bucket(bucket).key(key).contentMD5(md5).overrideConfiguration(deadline), body);
+                })
+                .versionId();
+        if (version == null || version.isEmpty() || version.equals("null")) {
+            return null;
+        }
+        sawVersion = true;
+        return attempts.get() == 1 ? version : null;
     }
 
     @SuppressWarnings("deprecation") // S3 prescribes MD5, which only has to detect damage here.
@@ -187,16 +217,76 @@ final class S3Store implements Store {
 
     @Override
     public void delete(String name) throws StoreException {
-        String key = prefix + Names.file(name);
-        call(cannot("delete", name), 0, patience, deadline -> {
+        String version = briefVersions.remove(name);
+        if (version != null) {
             try {
-                return client.deleteObject(
-                        delete -> delete.bucket(bucket).key(key).overrideConfiguration(deadline));
+                delete(name, version, once());
+                return;
+            } catch (StoreException e) {
+                keepsVersions = e.kind() != Kind.UNAVAILABLE;
+            }
+        }
+        delete(name, null, patience);
+    }
+
+    /** @param version null for a plain deletion */
+    private void delete(String name, String version, Patience limits) throws StoreException {
+        String key = prefix + Names.file(name);
+        call(cannot("delete", name), 0, limits, deadline -> {
+            try {
+                return client.deleteObject(delete ->
+                        delete.bucket(bucket).key(key).versionId(version).overrideConfiguration(deadline));
             } catch (NoSuchKeyException e) {
                 // Amazon reports success for a missing key, but not every server does.
                 return null;
             }
         });
+    }
+
+    @Override
+    public Versioning versioning() {
+        if (!sawVersion && !hasVersioning()) {
+            return Versioning.NONE;
+        }
+        try {
+            return S3Versioning.under(call(cannot("read the rules of", ""), 0, once(), this::lifecycleRules), prefix);
+        } catch (StoreException e) {
+            return Versioning.RULES_UNKNOWN;
+        }
+    }
+
+    /** False also if the server does not tell. Suspended versioning still keeps the earlier versions, and adds markers. */
+    private boolean hasVersioning() {
+        try {
+            BucketVersioningStatus status = call(
+                            cannot("read the versioning of", ""),
+                            0,
+                            once(),
+                            deadline -> client.getBucketVersioning(
+                                    get -> get.bucket(bucket).overrideConfiguration(deadline)))
+                    .status();
+            return status == BucketVersioningStatus.ENABLED || status == BucketVersioningStatus.SUSPENDED;
+        } catch (StoreException e) {
+            return false;
+        }
+    }
+
+    private List<LifecycleRule> lifecycleRules(AwsRequestOverrideConfiguration deadline) {
+        try {
+            return client.getBucketLifecycleConfiguration(
+                            get -> get.bucket(bucket).overrideConfiguration(deadline))
+                    .rules();
+        } catch (S3Exception e) {
+            if (S3Failures.code(e).equals("NoSuchLifecycleConfiguration")) {
+                return List.of();
+            }
+            throw e;
+        }
+    }
+
+    /** Returns the limits of a request that the store can do without. */
+    private Patience once() {
+        return new Patience(patience.atFirst().silence(), Duration.ZERO);
     }
 
     private String cannot(String verb, String name) {

@@ -3,6 +3,7 @@ package io.tidemark.store;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.IntFunction;
 
 /**
@@ -16,6 +17,32 @@ import java.util.function.IntFunction;
 public interface Store extends AutoCloseable {
     /** A file in a listing, with its whole name and its size in bytes. */
     record Entry(String name, long size) {}
+
+    /** Tells what becomes of the files that are deleted in a store. */
+    enum Versioning {
+        /** They are gone, as far as the store reveals. */
+        NONE,
+        /** The bucket keeps them as versions, until its rules delete those. */
+        EXPIRING,
+        /** The bucket keeps them as versions, and this user cannot read its rules. */
+        RULES_UNKNOWN,
+        /** The bucket keeps them, or the markers of their deletion, for ever. */
+        ENDLESS;
+
+        /** Returns a warning if the store may grow without end. */
+        public Optional<String> warning(Store store) {
+            String rules = "the lifecycle rules NoncurrentVersionExpiration and ExpiredObjectDeleteMarker";
+            return switch (this) {
+                case NONE, EXPIRING -> Optional.empty();
+                case RULES_UNKNOWN ->
+                    Optional.of(store.location() + " has versioning, so it keeps deleted files; check that it has "
+                            + rules);
+                case ENDLESS ->
+                    Optional.of(store.location()
+                            + " has versioning, so it keeps deleted files and grows without end; give it " + rules);
+            };
+        }
+    }
 
     /** Opens a store that exists. The location is a path, {@code file:///path} or {@code s3://bucket/prefix}. */
     static Store open(String location) throws StoreException {
@@ -35,6 +62,11 @@ public interface Store extends AutoCloseable {
     /** Opens a bucket with these variables {@code AWS_*} in place of those of the process. */
     static Store openBucket(String location, Map<String, String> environment) throws StoreException {
         return Locations.bucket(location, environment, Patience.USUAL);
+    }
+
+    /** Returns one text, with a slash at its end, for the spellings of a location and for this machine's links to it. */
+    static String place(String location) throws StoreException {
+        return Locations.place(location);
     }
 
     /**
@@ -63,6 +95,11 @@ public interface Store extends AutoCloseable {
      */
     void put(String name, ByteBuffer content) throws StoreException;
 
+    /** Writes an empty file that this process will delete soon. That leaves no version behind, if the store allows it. */
+    default void putBriefly(String name) throws StoreException {
+        put(name, ByteBuffer.allocate(0));
+    }
+
     /**
      * Reads {@code length} bytes from {@code position} into a new heap buffer. Returns fewer bytes, or none, only if the
      * file ends before. The length must be positive.
@@ -88,6 +125,11 @@ public interface Store extends AutoCloseable {
 
     /** Deletes a file, if it exists. */
     void delete(String name) throws StoreException;
+
+    /** Asks the server briefly, and never fails. */
+    default Versioning versioning() {
+        return Versioning.NONE;
+    }
 
     /**
      * Frees the room of puts whose process was killed; no listing shows them. A put that runs at the same time may fail,

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Adds what a store promises on every S3 server. A subclass starts the server, and each test has a prefix of its own. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class S3Contract extends StoreContract {
-    private S3Server server;
+    S3Server server;
 
     abstract S3Server start(Path folder) throws Exception;
 
@@ -59,6 +59,11 @@ abstract class S3Contract extends StoreContract {
             store.put(name, bytes(""));
         }
         assertThat(store.list("")).extracting(Entry::name).containsExactlyInAnyOrderElementsOf(names);
+    }
+
+    @Test
+    void plainBucketHasNoVersioning() {
+        assertThat(store.versioning()).isEqualTo(Store.Versioning.NONE);
     }
 
     @Test

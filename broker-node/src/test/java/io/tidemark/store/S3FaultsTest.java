@@ -115,6 +115,59 @@ class S3FaultsTest {
         assertThat(lastHeaders.getFirst("Content-MD5")).isEqualTo("kAFQmDzST7DWlj99KOF/cg==");
     }
 
+    private HttpHandler version(String id) {
+        return exchange -> {
+            exchange.getResponseHeaders().set("x-amz-version-id", id);
+            answer(200, "").handle(exchange);
+        };
+    }
+
+    @Test
+    void briefFileIsDeletedByItsVersionUntilTheServerRefusesThat() throws Exception {
+        List<String> queries = new CopyOnWriteArrayList<>();
+        try (Store store = open(NO_RETRY)) {
+            usual = exchange -> {
+                queries.add(String.valueOf(exchange.getRequestURI().getQuery()));
+                answer(200, "").handle(exchange);
+            };
+            for (List<HttpHandler> first : List.of(
+                    List.of(version("v1")),
+                    List.of(version("v2"), error(403, "AccessDenied")),
+                    List.of(version("v3")))) {
+                answers.addAll(first);
+                store.putBriefly("lock");
+                store.delete("lock");
+            }
+            assertThat(queries).containsExactly("versionId=v1", "null", "null");
+            usual = error(403, "AccessDenied");
+            assertThat(store.versioning()).isEqualTo(Store.Versioning.RULES_UNKNOWN);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "Enabled, <Prefix></Prefix>, '', true, EXPIRING",
+        "Enabled, <Prefix>cold/</Prefix>, '', true, EXPIRING",
+        "Enabled, <Prefix>cold/packs</Prefix>, '', true, ENDLESS",
+        "Enabled, <Tag><Key>a</Key><Value>b</Value></Tag>, '', true, ENDLESS",
+        "Enabled, '', <NewerNoncurrentVersions>1</NewerNoncurrentVersions>, true, ENDLESS",
+        "Enabled, '', '', false, ENDLESS",
+        "Disabled, '', '', true, ENDLESS"
+    })
+    void rulesMustExpireAllVersionsAndMarkersOfTheStore(
+            String status, String filter, String spared, boolean markers, Store.Versioning expected) throws Exception {
+        try (Store store = Locations.bucket("s3://bucket/cold", environment, NO_RETRY)) {
+            answers.add(answer(200, "<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>"));
+            answers.add(answer(
+                    200,
+                    "<LifecycleConfiguration><Rule><Status>" + status + "</Status><Filter>" + filter
+                            + "</Filter><NoncurrentVersionExpiration><NoncurrentDays>7</NoncurrentDays>" + spared
+                            + "</NoncurrentVersionExpiration><Expiration><ExpiredObjectDeleteMarker>" + markers
+                            + "</ExpiredObjectDeleteMarker></Expiration></Rule></LifecycleConfiguration>"));
+            assertThat(store.versioning()).isEqualTo(expected);
+        }
+    }
+
     @Test
     void readSurvivesABrokenBodyAndAnIgnoredRange() throws Exception {
         try (Store store = open(Patience.USUAL)) {

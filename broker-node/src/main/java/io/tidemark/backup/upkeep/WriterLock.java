@@ -6,7 +6,6 @@ import io.tidemark.model.Quantities;
 import io.tidemark.store.Store;
 import io.tidemark.store.StoreException;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -83,7 +82,7 @@ public final class WriterLock implements AutoCloseable {
     private void write() throws IOException {
         file = Listing.lock(host.process(), host.randomName());
         renewedMs = host.nowMs();
-        store.put(file, ByteBuffer.allocate(0));
+        store.putBriefly(file);
     }
 
     private BackupException inUse() {

@@ -7,6 +7,7 @@ import io.tidemark.cli.common.Progress;
 import io.tidemark.cli.common.Table;
 import io.tidemark.cli.common.Text;
 import io.tidemark.model.Quantities;
+import io.tidemark.store.Store;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -36,6 +37,8 @@ final class BackupPrune extends StoreCommand {
         try (Progress progress = Progress.ofLongWork(terminal, () -> "pruning")) {
             result = dryRun ? pruner.preview(fromMs) : pruner.prune(fromMs);
         }
+        Store.Versioning versioning = backups.store().versioning();
+        versioning.warning(backups.store()).ifPresent(line -> terminal.note("warning: " + line));
         print(
                 Table.object(
                         "deleted",
@@ -44,6 +47,8 @@ final class BackupPrune extends StoreCommand {
                         result.kept(),
                         "freedBytes",
                         result.freedBytes(),
+                        "keptAsVersions",
+                        versioning != Store.Versioning.NONE,
                         "dryRun",
                         dryRun),
                 dryRun
@@ -51,11 +56,15 @@ final class BackupPrune extends StoreCommand {
                                         result.deleted().stream().map(id -> "would delete " + id),
                                         Stream.of("would keep " + Text.count(result.kept(), "backup")))
                                 .toList()
-                        : List.of(describe(result)));
+                        : List.of(describe(result, versioning)));
     }
 
-    static String describe(Pruner.Result result) {
-        return "deleted " + Text.count(result.deleted().size(), "backup") + ", freed "
-                + Quantities.bytes(result.freedBytes()) + ", kept " + result.kept();
+    static String describe(Pruner.Result result, Store.Versioning versioning) {
+        String bytes = Quantities.bytes(result.freedBytes());
+        return "deleted " + Text.count(result.deleted().size(), "backup")
+                + (versioning == Store.Versioning.NONE
+                        ? ", freed " + bytes + ", kept " + result.kept()
+                        : ", kept " + result.kept() + "; the bucket holds " + bytes
+                                + " as versions until its rules delete them");
     }
 }

@@ -47,6 +47,7 @@ final class VerifyTier extends TierCommand {
             if (!view.storeId().isEmpty()) {
                 StoredPartition.storeId(store, view.clusterId(), view.storeId());
             }
+            store.versioning().warning(store).ifPresent(line -> progress.note("warning: " + line));
             verdicts = StoreAccess.each(
                     view,
                     row -> new PartitionCheck(store, view.clusterId(), row.id(), !quick, meter::add)
