@@ -64,6 +64,7 @@ class ArchitectureTest {
                     ALL + "schema",
                     ALL + "store",
                     ALL + "mirror",
+                    ALL + "defaults",
                     ALL + "backup");
 
     /** Leaves out the name under which the first release started {@code FormatMain}. */
@@ -434,8 +435,9 @@ class ArchitectureTest {
 
     @Test
     void commandIsOnlyAClientAndTheTestLibraryNeedsOnlyJunit() {
-        usesBelow(ALL, "cli", "config", "model", "node", "tls", "store", "backup", "mirror", "schema")
+        usesBelow(ALL, "cli", "config", "model", "node", "tls", "store", "backup", "mirror", "schema", "defaults")
                 .check(brokerClasses);
+        usesBelow(ALL, "defaults", "model", "node").check(brokerClasses);
         usesBelow(ALL, "mirror", "model", "node", "backup").check(brokerClasses);
         onlyIn(ALL + "cli..", ALL + "cli..").check(brokerClasses);
         onlyIn(ALL + "junit..", ALL + "junit..").check(brokerClasses);

@@ -441,7 +441,10 @@ class ConsoleAccessTest {
         Awaitility.await()
                 .untilAsserted(() -> assertThat(
                                 USERS.get("admin").call("GET", "cluster", "").text())
-                        .contains("\"lastBackup\":{\"timeMs\":1000,", "a backup is overdue"));
+                        .contains(
+                                "\"lastBackup\":{\"timeMs\":1000,",
+                                "\"topics\":2,\"clusterTopics\":3",
+                                "a backup is overdue"));
         assertThat(cluster.addUser("visitor").call("GET", "cluster", "").text())
                 .contains("\"operator\":false")
                 .doesNotContain("timeMs", "overdue");

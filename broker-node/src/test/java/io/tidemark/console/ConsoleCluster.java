@@ -145,7 +145,7 @@ public final class ConsoleCluster implements AutoCloseable {
     }
 
     void noteBackup(long timeMs, long intervalMs) throws Exception {
-        BackupOrder note = new BackupOrder.Note(timeMs, intervalMs, true);
+        BackupOrder note = new BackupOrder.CountedNote(new BackupOrder.Note(timeMs, intervalMs, true), 2, 3);
         new OwnAdmin(admin)
                 .order(OwnResource.BACKUP, note.verb(), new ObjectMapper().writeValueAsString(note))
                 .get();

@@ -28,7 +28,7 @@ class DisksInBrowserTest {
             cluster.brokers.awaitIsr("orders", 0, 2);
             browser.look(390, "light");
             cluster.noteBackup(System.currentTimeMillis() - 3_600_000, 300_000);
-            browser.open("overview").shows("Last backup", "a backup is overdue");
+            browser.open("overview").shows("Last backup", "2 of 3 topics", "a backup is overdue");
             for (List<String> page : List.of(
                     List.of("overview", "1 disk offline"),
                     List.of("brokers/1", "Disks"),

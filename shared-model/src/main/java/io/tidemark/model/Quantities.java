@@ -50,4 +50,9 @@ public final class Quantities {
     public static String count(long number, String noun) {
         return number + " " + noun + (number == 1 ? "" : "s");
     }
+
+    /** {@code 2 of 3 topics}, or {@code 3 topics} if none is lacking. */
+    public static String part(long number, long all, String noun) {
+        return number < all ? number + " of " + count(all, noun) : count(number, noun);
+    }
 }

@@ -126,13 +126,14 @@ public final class BackupRun {
                 cuts++;
             } while (cuts < CUTS && needsAnotherCut(draft));
             ports.meter().begin("writing the catalog", 0);
-            draft.warnings().forEach(line -> ports.notes().accept("warning: " + line));
+            Map<PartitionId, String> losses = lineage.losses(copies, choices.excluded());
+            draft.warnings(losses.keySet()).forEach(line -> ports.notes().accept("warning: " + line));
             fallBack(draft.stale().keySet());
             List<String> names = copies.keySet().stream()
                     .map(id -> image.topic(id.topicId()).name())
                     .distinct()
                     .toList();
-            return write(draft, ports.source().topicDefaults(names));
+            return write(draft, ports.source().topicDefaults(names), losses.values());
         }
     }
 
@@ -209,14 +210,18 @@ public final class BackupRun {
             if (bytes > 0 && ports.host().nowMs() - lastCatalogMs >= partialMs) {
                 partialMs = Math.min(2 * partialMs, choices.sizes().partialMs());
                 packs.flush();
-                write(new Draft(image, copies, Map.of(), null), Map.of());
+                write(new Draft(image, copies, Map.of(), null), Map.of(), List.of());
             }
         }
         return total;
     }
 
-    private Summary write(Draft draft, Map<String, String> topicDefaults) throws IOException {
-        Summary summary = draft.summary(lineage.nextId(), clusterId, packs.writtenBytes());
+    private Summary write(Draft draft, Map<String, String> topicDefaults, Collection<String> losses)
+            throws IOException {
+        int excluded = (int) image.topics().values().stream()
+                .filter(topic -> !Topic.isInternal(topic.name()) && !isWanted(topic))
+                .count();
+        Summary summary = draft.summary(lineage.nextId(), clusterId, packs.writtenBytes(), excluded, losses);
         packs.keepAll();
         lineage.add(summary, draft.contents(topicDefaults, lineage.lastContents()), draft.pieces(), lock);
         lastCatalogMs = ports.host().nowMs();

@@ -12,10 +12,12 @@ import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ConfigResource;
 import io.tidemark.model.metadata.TopicState;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
@@ -31,17 +33,26 @@ import java.util.stream.Stream;
 record Draft(ClusterImage image, Map<PartitionId, PartitionCopy> copies, Map<PartitionId, String> stale, Cut cut) {
     private static final int NAMED_PARTITIONS = 10;
 
-    Summary summary(String id, String clusterId, long newBytes) {
+    /**
+     * @param excludedTopics the number of the image's topics that the user has left out
+     * @param losses a sentence for each partition whose damaged records could not be copied anew
+     */
+    Summary summary(String id, String clusterId, long newBytes, int excludedTopics, Collection<String> losses) {
         boolean partial = cut == null;
         List<String> problems = new ArrayList<>(partial ? List.of() : cut.problems());
         problems.addAll(named(Maps.transformValues(stale, reason -> "not up to date, because " + reason)));
+        problems.addAll(first(losses));
         if (!partial
                 && copies.keySet().stream()
                         .anyMatch(one -> image.topic(one.topicId()).copied())) {
             problems.add(Summary.MIRRORED);
         }
-        boolean complete =
-                !partial && stale.isEmpty() && cut.unreadGroups().partitions().isEmpty();
+        boolean complete = !partial
+                && stale.isEmpty()
+                && losses.isEmpty()
+                && cut.unreadGroups().partitions().isEmpty();
+        int topics = (int)
+                copies.keySet().stream().map(PartitionId::topicId).distinct().count();
         return new Summary(
                 id,
                 clusterId,
@@ -51,10 +62,8 @@ record Draft(ClusterImage image, Map<PartitionId, PartitionCopy> copies, Map<Par
                 complete && problems.isEmpty(),
                 complete,
                 partial ? 0 : cut.heldMs(),
-                (int) copies.keySet().stream()
-                        .map(PartitionId::topicId)
-                        .distinct()
-                        .count(),
+                topics,
+                topics + excludedTopics,
                 copies.size(),
                 copies.values().stream()
                         .mapToLong(copy -> copy.pieces().bytes())
@@ -63,20 +72,25 @@ record Draft(ClusterImage image, Map<PartitionId, PartitionCopy> copies, Map<Par
                 problems);
     }
 
-    /** Names the partitions that retention has overtaken (W6). */
-    List<String> warnings() {
+    /** Names the partitions that retention has overtaken (W6), except those that the summary names for their losses. */
+    List<String> warnings(Set<PartitionId> losses) {
         Map<PartitionId, String> missed = new HashMap<>();
         copies.forEach((id, copy) -> copy.missed().ifPresent(text -> missed.put(id, text)));
+        missed.keySet().removeAll(losses);
         return named(missed);
     }
 
     private List<String> named(Map<PartitionId, String> texts) {
-        Stream<String> first = texts.entrySet().stream()
+        return first(texts.entrySet().stream()
                 .map(text -> image.topic(text.getKey().topicId()).name() + "-"
                         + text.getKey().partition() + ": " + text.getValue())
-                .sorted()
-                .limit(NAMED_PARTITIONS);
-        int more = texts.size() - NAMED_PARTITIONS;
+                .toList());
+    }
+
+    /** Shortens a list with a line for each partition. */
+    private static List<String> first(Collection<String> lines) {
+        Stream<String> first = lines.stream().sorted().limit(NAMED_PARTITIONS);
+        int more = lines.size() - NAMED_PARTITIONS;
         return Stream.concat(
                         first, Stream.ofNullable(more > 0 ? "and " + Quantities.count(more, "more partition") : null))
                 .toList();

@@ -45,6 +45,8 @@ final class Lineage {
     private final NavigableMap<Integer, String> runs = new TreeMap<>();
     /** The newest readable catalog that is not partial; null if there is none. */
     private final Catalog lastBackup;
+    /** The first missing or damaged piece of each partition in {@link #lastBackup}. */
+    private final Map<PartitionId, Piece> brokenInLast;
     /** The newest readable catalog; null if there is none. */
     private Catalog newest;
 
@@ -77,6 +79,7 @@ final class Lineage {
             newest = last;
         }
         lastBackup = last;
+        brokenInLast = last == null ? Map.of() : backups.broken(last, listing);
         int lastPack = listing.lastPack();
         for (Catalog catalog :
                 Stream.of(lastBackup, newest).filter(Objects::nonNull).toList()) {
@@ -171,6 +174,7 @@ final class Lineage {
             catalog.contents()
                     .logs()
                     .forEach((id, log) -> copies.put(id, new PartitionCopy(id, log, catalog.piecesOf(id), sizes)));
+            drop(catalog == lastBackup ? brokenInLast : backups.broken(catalog, backups.files()), copies);
             dropMissing(copies);
         }
         return copies;
@@ -178,14 +182,45 @@ final class Lineage {
 
     /** W8: takes each copy back to its first missing pack, such as one that a bucket's expiry rule has removed. */
     void dropMissing(Map<PartitionId, PartitionCopy> copies) throws IOException {
-        Map<PartitionId, Piece> missing =
-                backups.files().missing(Maps.transformValues(copies, PartitionCopy::pieces), runs);
-        missing.forEach((id, piece) -> copies.get(id).truncate(piece.first()));
-        if (!missing.isEmpty()) {
+        drop(backups.files().missing(Maps.transformValues(copies, PartitionCopy::pieces), runs), copies);
+    }
+
+    private void drop(Map<PartitionId, Piece> broken, Map<PartitionId, PartitionCopy> copies) {
+        Maps.filterKeys(broken, copies::containsKey)
+                .forEach((id, piece) -> copies.get(id).truncate(piece.first()));
+        if (!broken.isEmpty()) {
             notes.accept(
-                    "warning: packs of " + Quantities.count(missing.size(), "partition")
-                            + " are missing or too short, so their records are copied anew; 'tidemark backup verify' names the damaged backups");
+                    "warning: packs of " + Quantities.count(broken.size(), "partition")
+                            + " are missing or damaged, so their records are copied anew; 'tidemark backup verify' names the damaged backups");
         }
+    }
+
+    /**
+     * W8: describes the damaged records of the last backup that these copies lack, because the cluster has deleted them.
+     *
+     * @param excluded tests the name of a topic
+     */
+    Map<PartitionId, String> losses(Map<PartitionId, PartitionCopy> copies, Predicate<String> excluded) {
+        Map<PartitionId, String> losses = new TreeMap<>();
+        for (Contents.Topic topic : lastContents().topics()) {
+            for (int i = 0; i < topic.partitions().size(); i++) {
+                PartitionId id = topic.partition(i);
+                if (!brokenInLast.containsKey(id) || excluded.test(topic.name())) {
+                    continue;
+                }
+                long from = Math.max(
+                        brokenInLast.get(id).first(), topic.partitions().get(i).start());
+                PartitionCopy copy = copies.get(id);
+                if (copy == null || copy.start() > from) {
+                    String deleted = copy == null ? "the topic" : "the records below " + copy.start();
+                    losses.put(
+                            id,
+                            topic.name() + "-" + i + ": earlier backups are damaged from offset " + from
+                                    + " on, and the cluster has deleted " + deleted);
+                }
+            }
+        }
+        return losses;
     }
 
     String nextId() {

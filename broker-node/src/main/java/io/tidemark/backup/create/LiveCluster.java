@@ -7,10 +7,13 @@ import io.tidemark.backup.upkeep.Host;
 import io.tidemark.config.Loopback;
 import io.tidemark.config.QuorumRpc;
 import io.tidemark.config.QuorumVoter;
+import io.tidemark.defaults.DefaultsSurvey;
+import io.tidemark.defaults.TopicTerms;
 import io.tidemark.model.Cut;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.codec.QueryCodec;
 import io.tidemark.model.metadata.BrokerState;
+import io.tidemark.model.metadata.ClusterDefaults;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.QuorumQuery;
@@ -24,6 +27,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.DescribeConfigsOptions;
@@ -31,7 +36,6 @@ import org.apache.kafka.clients.admin.DescribeLogDirsOptions;
 import org.apache.kafka.clients.admin.QuorumInfo;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
@@ -48,11 +52,26 @@ public final class LiveCluster implements Source, AutoCloseable {
     private final Host host;
     private final List<QuorumVoter> named;
     private final long patienceMs;
+    private final DefaultsSurvey survey;
+    private final Consumer<String> disagreements;
     /** The controller that answered last; null if none did. */
     private ControllerClient controller;
 
-    /** @param named the controllers; empty to ask a broker for them */
-    public LiveCluster(Admin admin, Host host, List<QuorumVoter> named, long patienceMs) {
+    private int level;
+
+    /**
+     * @param named the controllers; empty to ask a broker for them
+     * @param disagreements receives a line for each default that differs between the brokers
+     */
+    public LiveCluster(
+            Admin admin,
+            Host host,
+            List<QuorumVoter> named,
+            long patienceMs,
+            DefaultsSurvey survey,
+            Consumer<String> disagreements) {
+        this.survey = survey;
+        this.disagreements = disagreements;
         this.admin = admin;
         this.host = host;
         this.named = named;
@@ -79,7 +98,13 @@ public final class LiveCluster implements Source, AutoCloseable {
             }
             host.sleep(image == null ? RETRY_MS : 0);
         }
+        level = image.level();
         return image;
+    }
+
+    /** Returns the metadata level of the last {@link #image}. */
+    public int level() {
+        return level;
     }
 
     private ClusterImage askEach(long leastIndex, Map<QuorumVoter, String> problems) throws IOException {
@@ -142,10 +167,11 @@ public final class LiveCluster implements Source, AutoCloseable {
                                 .get(topic))
                         .entries()) {
                     entry.synonyms().stream()
-                            .filter(origin -> origin.source() != ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG)
+                            .filter(origin -> origin.source() != ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG
+                                    && origin.source() != ConfigEntry.ConfigSource.DYNAMIC_BROKER_CONFIG)
                             .findFirst()
                             .map(ConfigEntry.ConfigSynonym::value)
-                            .ifPresent(value -> defaults.put(entry.name(), value));
+                            .ifPresent(value -> defaults.put(entry.name(), TopicTerms.legal(entry.name(), value)));
                 }
             } catch (UnknownTopicOrPartitionException | TopicAuthorizationException e) {
                 if (i == topics.size() - 1) {
@@ -154,9 +180,16 @@ public final class LiveCluster implements Source, AutoCloseable {
                 }
             }
         }
-        // Kafka turns log.retention.hours=-1 into -3600000 ms, which a topic cannot have.
-        defaults.computeIfPresent(
-                TopicConfig.RETENTION_MS_CONFIG, (key, value) -> value.strip().startsWith("-") ? "-1" : value);
+        ClusterDefaults all = survey.read(admin);
+        defaults.putAll(all.corrections());
+        for (String key : all.unequal()) {
+            disagreements.accept("the brokers disagree on " + key + ", and the backup has " + defaults.get(key)
+                    + " as the default: "
+                    + all.byBroker(key).entrySet().stream()
+                            .filter(one -> !one.getValue().equals(defaults.get(key)))
+                            .map(one -> "broker " + one.getKey() + " has " + one.getValue())
+                            .collect(Collectors.joining(", ")));
+        }
         return defaults;
     }
 

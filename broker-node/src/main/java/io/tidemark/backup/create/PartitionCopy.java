@@ -315,6 +315,10 @@ final class PartitionCopy {
         return restarts;
     }
 
+    long start() {
+        return start;
+    }
+
     long end() {
         return end;
     }

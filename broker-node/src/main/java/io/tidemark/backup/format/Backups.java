@@ -174,6 +174,37 @@ public final class Backups implements Archive {
     }
 
     /**
+     * Returns the first piece of each partition that is missing or damaged. It reads only the packs that {@code verify} has
+     * marked, so their other pieces stay in use, and so does a pack that the user has put back from a copy.
+     */
+    public Map<PartitionId, Piece> broken(Catalog catalog, Listing files) throws IOException {
+        Map<PartitionId, Piece> broken = files.missing(catalog.pieces(), catalog.runs());
+        if (files.marked().isEmpty()) {
+            return broken;
+        }
+        for (Map.Entry<PartitionId, Pieces> partition : catalog.pieces().entrySet()) {
+            for (Piece piece : partition.getValue()) {
+                if (piece.equals(broken.get(partition.getKey()))
+                        || (files.marked().contains(catalog.pack(piece.pack()))
+                                && isDamaged(catalog, partition.getKey(), piece))) {
+                    broken.put(partition.getKey(), piece);
+                    break;
+                }
+            }
+        }
+        return broken;
+    }
+
+    private boolean isDamaged(Catalog catalog, PartitionId partition, Piece piece) throws IOException {
+        try {
+            check(catalog, partition, piece);
+            return false;
+        } catch (BackupException.Damaged e) {
+            return true;
+        }
+    }
+
+    /**
      * Writes a catalog, which makes its backup exist (W3).
      *
      * @param parent the catalog whose pieces need not be listed again; null to list all

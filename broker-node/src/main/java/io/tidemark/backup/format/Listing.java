@@ -7,9 +7,11 @@ import io.tidemark.model.PartitionId;
 import io.tidemark.store.Store;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -29,6 +31,11 @@ public final class Listing {
     private static final Pattern CATALOG = Pattern.compile(CATALOGS + "(\\d{8}-" + RUN + ")\\.(full|delta)");
     private static final Pattern PACK = Pattern.compile("packs/(\\d{9})-" + RUN + "\\.pack");
 
+    /** Follows the name of a pack in that of the empty file with which {@code verify} marks it as damaged. */
+    private static final String MARK = ".damaged";
+
+    private static final Pattern MARKED = Pattern.compile("(" + PACK.pattern() + ")" + Pattern.quote(MARK));
+
     /** The files that macOS and Windows leave in a folder unasked. */
     private static final Pattern LITTER = Pattern.compile("(.*/)?(\\.DS_Store|Thumbs\\.db|\\._[^/]*)");
 
@@ -36,6 +43,7 @@ public final class Listing {
     private final NavigableMap<String, String> catalogs = new TreeMap<>();
 
     private final Map<String, Long> packSizes = new HashMap<>();
+    private final Set<String> marked = new HashSet<>();
     private final List<String> replaced = new ArrayList<>();
     private final List<String> strangers = new ArrayList<>();
     private int lastPack;
@@ -47,6 +55,8 @@ public final class Listing {
             if (pack.matches()) {
                 packSizes.put(file.name(), file.size());
                 lastPack = Math.max(lastPack, Integer.parseInt(pack.group(1)));
+            } else if (MARKED.matcher(file.name()).matches()) {
+                marked.add(file.name().substring(0, file.name().length() - MARK.length()));
             } else if (!catalog.matches()) {
                 strangers.add(file.name());
             } else if (catalogs.put(catalog.group(1), file.name()) != null) {
@@ -67,6 +77,11 @@ public final class Listing {
 
     public static String pack(int number, String run) {
         return "packs/" + Strings.padStart(Integer.toString(number), 9, '0') + "-" + run + ".pack";
+    }
+
+    /** Returns the file that marks a pack as damaged. */
+    public static String mark(String pack) {
+        return pack + MARK;
     }
 
     public static String catalog(String id, boolean full) {
@@ -90,6 +105,11 @@ public final class Listing {
 
     public Map<String, Long> packSizes() {
         return packSizes;
+    }
+
+    /** Returns the packs in which {@code verify} has found damage. */
+    public Set<String> marked() {
+        return marked;
     }
 
     /** Returns the highest number of a pack; 0 if there is none. */

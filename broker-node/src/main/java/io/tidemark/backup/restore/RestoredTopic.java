@@ -27,9 +27,17 @@ public final class RestoredTopic {
     /** The topic has a record that is at least this old, if it has any. */
     long oldestMs;
 
+    private final Map<String, String> defaults;
     private boolean filled;
 
+    /** Describes a topic for a cluster that has the defaults of the backup. */
     public RestoredTopic(Source source, NewCopy copy, List<GroupOffset> offsets) {
+        this(source, copy, offsets, source.catalog().contents().topicDefaults());
+    }
+
+    /** @param defaults the values that apply where the copy sets none */
+    public RestoredTopic(Source source, NewCopy copy, List<GroupOffset> offsets, Map<String, String> defaults) {
+        this.defaults = defaults;
         this.source = source;
         this.copy = copy;
         this.offsets = offsets;
@@ -74,7 +82,7 @@ public final class RestoredTopic {
     }
 
     private Map<String, String> settings() {
-        Map<String, String> settings = new HashMap<>(source.catalog().contents().topicDefaults());
+        Map<String, String> settings = new HashMap<>(defaults);
         settings.putAll(copy.configs());
         return settings;
     }

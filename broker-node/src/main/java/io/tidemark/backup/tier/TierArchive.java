@@ -200,6 +200,7 @@ public final class TierArchive implements Archive {
                         problems.isEmpty(),
                         0,
                         topics.size(),
+                        0,
                         partitions.size(),
                         bytes,
                         0,

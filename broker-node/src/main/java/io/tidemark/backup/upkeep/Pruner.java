@@ -4,8 +4,10 @@ import com.google.common.collect.Iterables;
 import com.google.common.collect.Streams;
 import io.tidemark.backup.format.BackupException;
 import io.tidemark.backup.format.Backups;
+import io.tidemark.backup.format.Catalog;
 import io.tidemark.backup.format.Head;
 import io.tidemark.backup.format.Listing;
+import io.tidemark.backup.format.Piece;
 import io.tidemark.backup.format.Summary;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -124,11 +126,23 @@ public final class Pruner {
             // The packs of killed runs go first, since a full store needs room for the next step.
             long freed = damage.isEmpty() ? sweep(lock) : 0;
             if (!doomed.isEmpty()) {
-                backups.files().requirePacks(backups.load(best(all).id()), partition -> true);
+                requireWhole(backups.load(best(all).id()));
                 deleteCatalogs(files, doomed, lock);
                 freed += sweep(lock);
             }
             return new Result(expired, kept.size(), freed);
+        }
+    }
+
+    /** An older backup may be the only one with the records that the best one has lost. */
+    private void requireWhole(Catalog best) throws IOException {
+        Listing files = backups.files();
+        files.requirePacks(best, partition -> true);
+        Piece damaged = Iterables.getFirst(backups.broken(best, files).values(), null);
+        if (damaged != null) {
+            throw new BackupException.Damaged(
+                    best.pack(damaged.pack()),
+                    "is damaged, and the last complete backup needs it; older ones stay until 'tidemark backup create' has made a complete one");
         }
     }
 
@@ -146,7 +160,7 @@ public final class Pruner {
         delete(doomed.descendingMap().values(), lock);
     }
 
-    /** Deletes the packs that no catalog names, and returns their size. */
+    /** Deletes the packs that no catalog names, with their marks, and returns their size. */
     private long sweep(WriterLock lock) throws IOException {
         Listing files = backups.files();
         Map<String, Long> unused = new TreeMap<>(files.packSizes());
@@ -156,6 +170,13 @@ public final class Pruner {
         }
         delete(files.replaced(), lock);
         delete(unused.keySet(), lock);
+        delete(
+                files.marked().stream()
+                        .filter(pack ->
+                                unused.containsKey(pack) || !files.packSizes().containsKey(pack))
+                        .map(Listing::mark)
+                        .toList(),
+                lock);
         return unused.values().stream().mapToLong(Long::longValue).sum();
     }
 

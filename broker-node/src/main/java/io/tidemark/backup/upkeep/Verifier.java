@@ -11,6 +11,7 @@ import io.tidemark.backup.format.Pieces;
 import io.tidemark.backup.format.Summary;
 import io.tidemark.model.PartitionId;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -38,6 +39,8 @@ public final class Verifier {
     private final Host host;
     private final Meter meter;
     private final Map<Piece, String> damaged = new ConcurrentHashMap<>();
+    /** The files in which a check has failed. */
+    private final Set<String> damagedPacks = ConcurrentHashMap.newKeySet();
     /** The last backup whose pieces were checked; null before the first. */
     private Catalog checked;
 
@@ -72,6 +75,19 @@ public final class Verifier {
             verdict.ifPresent(verdicts::add);
         }
         return verdicts;
+    }
+
+    /** Marks the damaged packs in the store, so that the next backup does not build on their damage. It needs no lock. */
+    public void markDamage() throws IOException {
+        if (damagedPacks.isEmpty()) {
+            return;
+        }
+        Listing files = backups.files();
+        for (String pack : new TreeSet<>(damagedPacks)) {
+            if (files.packSizes().containsKey(pack) && !files.marked().contains(pack)) {
+                backups.store().put(Listing.mark(pack), ByteBuffer.allocate(0));
+            }
+        }
     }
 
     /** Returns nothing for a partial catalog. */
@@ -127,6 +143,7 @@ public final class Verifier {
                     damaged.remove(piece);
                 } catch (BackupException.Damaged e) {
                     damaged.put(piece, e.getMessage());
+                    damagedPacks.add(catalog.pack(piece.pack()));
                 }
                 meter.add(piece.length());
             }

@@ -2,8 +2,10 @@ package io.tidemark.broker.app;
 
 import io.tidemark.broker.api.admin.AdminApis;
 import io.tidemark.broker.api.admin.BackupHandler;
+import io.tidemark.broker.api.admin.DefaultsHandler;
 import io.tidemark.broker.api.admin.DeletedTopicsHandler;
 import io.tidemark.broker.api.admin.MirrorHandler;
+import io.tidemark.broker.api.admin.TopicConfigs;
 import io.tidemark.broker.controllers.QuorumPort;
 import io.tidemark.broker.controllers.link.QuorumLink;
 import io.tidemark.config.BrokerConfig;
@@ -45,6 +47,8 @@ record AdminWiring(
         registry.resources().register(OwnResource.DELETED, new DeletedTopicsHandler(broker.image(), offsetsMs));
         boolean hasStore = broker.config().tier().url().isPresent();
         registry.resources().register(OwnResource.BACKUP, new BackupHandler(broker.image(), offsetsMs, hasStore));
+        TopicConfigs topics = new TopicConfigs(broker.id(), config.shown().given());
+        registry.resources().register(OwnResource.DEFAULTS, new DefaultsHandler(broker.image(), topics));
         registry.resources().register(OwnResource.MIRROR, new MirrorHandler(broker.image(), hasStore));
     }
 }

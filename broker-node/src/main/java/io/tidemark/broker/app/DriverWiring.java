@@ -41,7 +41,7 @@ final class DriverWiring implements Part {
                 mirrors.survey(),
                 groups,
                 network.relay("mirror-offsets", loops.partitions()),
-                new OwnCluster.TopicRules(topics::defaults, settings -> TopicConfigs.problem(settings) == null),
+                new OwnCluster.TopicRules(topics::ofCluster, settings -> TopicConfigs.problem(settings) == null),
                 config.security().authorizer().isPresent());
         this.drivers = new Drivers(
                 broker.id(),

@@ -7,8 +7,10 @@ import io.tidemark.broker.controllers.link.QuorumLink;
 import io.tidemark.broker.core.replica.LeaderLease;
 import io.tidemark.broker.storage.directory.Removal;
 import io.tidemark.config.BrokerConfig;
+import io.tidemark.defaults.TopicTerms;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.Endpoint;
+import io.tidemark.model.metadata.FileDefaults;
 import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.node.MonoClock;
@@ -89,19 +91,23 @@ final class QuorumWiring implements Part {
         // A new cluster reports level 1 until it has its first entry. The same incarnation only amends (R7.2).
         QuorumCommand.RegisterBroker complete =
                 registration.at(broker.image().get().level());
-        if (!complete.endpoints().equals(registration.at(level).endpoints())) {
+        QuorumCommand.RegisterBroker sent = registration.at(level);
+        if (!complete.endpoints().equals(sent.endpoints())
+                || !complete.fileDefaults().equals(sent.fileDefaults())) {
             BrokerRegistration.register(link, complete, broker.stopping());
         }
     }
 
     private QuorumCommand.RegisterBroker registration() {
         return QuorumCommand.RegisterBroker.of(
-                broker.node().clusterId(),
-                broker.id(),
-                Uuids.random(),
-                member.endpoints(),
-                broker.config().rack().orElse(""),
-                storage.found());
+                        broker.node().clusterId(),
+                        broker.id(),
+                        Uuids.random(),
+                        member.endpoints(),
+                        broker.config().rack().orElse(""),
+                        storage.found())
+                .with(new FileDefaults(
+                        true, TopicTerms.of(broker.config().shown().given())));
     }
 
     /** Returns the metadata level, and throws IOException if that is too low for the broker's directories. */

@@ -19,13 +19,16 @@ import io.tidemark.cli.common.OwnCalls;
 import io.tidemark.cli.common.Progress;
 import io.tidemark.cli.common.Text;
 import io.tidemark.config.QuorumVoter;
+import io.tidemark.defaults.DefaultsSurvey;
 import io.tidemark.model.Quantities;
 import io.tidemark.model.metadata.BackupOrder;
+import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.MirrorStatus;
 import io.tidemark.store.Store;
 import io.tidemark.store.StoreException;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -77,7 +80,10 @@ final class BackupCreate extends ClientCommand {
 
     private long bytesPerSecond = Long.MAX_VALUE;
     private List<QuorumVoter> voters = List.of();
+    private final DefaultsSurvey survey = new DefaultsSurvey();
     private boolean madeOne;
+    /** The metadata level during the last backup. */
+    private int level;
 
     @Override
     protected void checkUsage() {
@@ -144,14 +150,22 @@ final class BackupCreate extends ClientCommand {
             }
             backup = create(cluster, backups, host);
         }
-        report(backup, host.nowMs() - beganMs);
+        long tookMs = host.nowMs() - beganMs;
+        if (!madeOne) {
+            backups.store().versioning().warning(backups.store()).ifPresent(line -> terminal.note("warning: " + line));
+        }
+        report(backup, tookMs);
         if (backup.problems().contains(Summary.MIRRORED)) {
             warnOfLateCopies(cluster);
         }
+        BackupOrder.Note note =
+                new BackupOrder.Note(backup.timeMs(), every == null ? 0 : every.toMillis(), backup.successful());
         try {
             new OwnCalls(cluster)
-                    .order(new BackupOrder.Note(
-                            backup.timeMs(), every == null ? 0 : every.toMillis(), backup.successful()));
+                    .order(
+                            level < MetadataLevel.BACKUP_TOPICS
+                                    ? note
+                                    : new BackupOrder.CountedNote(note, backup.topics(), backup.clusterTopics()));
         } catch (KafkaException e) {
             terminal.note("warning: the cluster's health will not show this backup: " + Failure.describe(e));
         }
@@ -159,7 +173,7 @@ final class BackupCreate extends ClientCommand {
         prune(backups, host, Math.min(backup.timeMs(), System.currentTimeMillis()));
         if (!backup.successful()) {
             throw new Failure("the backup " + backup.id() + " is " + BackupList.state(backup)
-                    + ", so a restore may tear transactions; repeat it when the cause is mended");
+                    + ", so a restore may lack records or tear transactions; repeat it when the cause is mended");
         }
     }
 
@@ -169,12 +183,18 @@ final class BackupCreate extends ClientCommand {
         if (!madeOne && !excluded.patterns.isEmpty()) {
             excluded.warnings(cluster.topicNames(true)).forEach(line -> terminal.note("warning: " + line));
         }
-        try (LiveCluster source = new LiveCluster(cluster.admin, host, voters, patienceMs);
+        List<String> disagreements = new ArrayList<>();
+        try (LiveCluster source = new LiveCluster(cluster.admin, host, voters, patienceMs, survey, disagreements::add);
                 NetworkBrokers brokers = new NetworkBrokers(cluster.admin, cluster.settings(Map.of()));
                 Progress progress = Progress.ofLongWork(terminal, meter::text)) {
-            return BackupRun.create(
+            Summary backup = BackupRun.create(
                     new BackupRun.Ports(backups, source, brokers, host, meter, progress::note),
                     new BackupRun.Choices(excluded.names(), bytesPerSecond, Sizes.standard(patienceMs)));
+            level = source.level();
+            if (!madeOne) {
+                disagreements.forEach(line -> progress.note("warning: " + line));
+            }
+            return backup;
         }
     }
 
@@ -184,7 +204,8 @@ final class BackupCreate extends ClientCommand {
         print(
                 fields,
                 List.of("backup " + backup.id() + " of " + BackupList.time(backup) + " is " + BackupList.state(backup)
-                        + ": " + Text.count(backup.topics(), "topic") + ", " + Quantities.bytes(backup.bytes())
+                        + ": " + Quantities.part(backup.topics(), backup.clusterTopics(), "topic") + ", "
+                        + Quantities.bytes(backup.bytes())
                         + "; copied " + Quantities.bytes(backup.newBytes()) + " in "
                         + Quantities.millis((double) tookMs)));
         terminal.out().flush();
@@ -232,7 +253,7 @@ final class BackupCreate extends ClientCommand {
         Pruner.Result result = new Pruner(backups, host, terminal::note).prune(nowMs - keep.toMillis());
         boolean deleted = result.freedBytes() > 0 || !result.deleted().isEmpty();
         if (deleted) {
-            terminal.note(BackupPrune.describe(result));
+            terminal.note(BackupPrune.describe(result, backups.store().versioning()));
         }
         return deleted;
     }

@@ -34,7 +34,10 @@ final class BackupList extends StoreCommand {
                 backup.partitions(),
                 Quantities.bytes(backup.bytes()),
                 Quantities.bytes(backup.newBytes()),
-                state(backup)));
+                state(backup)
+                        + (backup.leavesOutTopics()
+                                ? ", with " + Quantities.part(backup.topics(), backup.clusterTopics(), "topic")
+                                : "")));
         print(all.stream().map(BackupList::asJson).toList(), table.lines());
         if (!damage.isEmpty()) {
             throw new Failure(Failure.SILENT);
@@ -59,6 +62,8 @@ final class BackupList extends StoreCommand {
                 backup.heldMs(),
                 "topics",
                 backup.topics(),
+                "clusterTopics",
+                backup.clusterTopics() < backup.topics() ? null : backup.clusterTopics(),
                 "partitions",
                 backup.partitions(),
                 "bytes",

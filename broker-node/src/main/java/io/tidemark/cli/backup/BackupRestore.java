@@ -13,10 +13,12 @@ import io.tidemark.backup.format.Catalog;
 import io.tidemark.backup.format.Contents;
 import io.tidemark.backup.format.Summary;
 import io.tidemark.backup.restore.Destination;
+import io.tidemark.backup.restore.FormerDefaults;
 import io.tidemark.backup.restore.Restore;
 import io.tidemark.backup.restore.RestoredTopic;
 import io.tidemark.backup.restore.Source;
 import io.tidemark.backup.tier.TierArchive;
+import io.tidemark.backup.tier.TierOverlap;
 import io.tidemark.cli.common.ClientCommand;
 import io.tidemark.cli.common.Cluster;
 import io.tidemark.cli.common.Confirmation;
@@ -27,6 +29,7 @@ import io.tidemark.cli.common.Text;
 import io.tidemark.model.Quantities;
 import io.tidemark.model.metadata.BackupOrder;
 import io.tidemark.model.metadata.BackupOrder.Target;
+import io.tidemark.model.metadata.Tiering;
 import io.tidemark.node.MonoClock;
 import io.tidemark.node.Threads;
 import io.tidemark.store.Store;
@@ -258,6 +261,10 @@ final class BackupRestore extends ClientCommand {
         RestoredSettings settings = new RestoredSettings(cluster);
         settings.check(
                 contents.settings(), !replaced.isEmpty() || !sources.keySet().containsAll(existing), differing::add);
+        Summary backup = catalog.summary();
+        Map<String, String> formerDefaults = backup.hasUnsureDefaults()
+                ? FormerDefaults.corrected(catalog.contents(), settings.topicDefaults(), warnings::add)
+                : catalog.contents().topicDefaults();
         List<RestoredTopic> topics = new ArrayList<>();
         sources.forEach((name, source) -> topics.add(new RestoredTopic(
                 source,
@@ -265,11 +272,21 @@ final class BackupRestore extends ClientCommand {
                         name,
                         Objects.requireNonNullElse(
                                 replicationFactor, source.topic().replicationFactor()),
-                        settings.ofTopic(
-                                catalog.contents().topicDefaults(),
-                                source.topic().settings(),
-                                configs)),
-                name.equals(source.topic().name()) ? source.topic().offsets() : List.of())));
+                        settings.ofTopic(name, formerDefaults, source.topic().settings(), tier.isPresent(), configs)),
+                name.equals(source.topic().name()) ? source.topic().offsets() : List.of(),
+                settings.topicDefaults())));
+        if (backup.hasUnsureDefaults() && tier.isEmpty()) {
+            warnings.addAll(settings.added().doubts());
+        }
+        if (backup.leavesOutTopics() && chosen.isEmpty()) {
+            warnings.add("the backup has " + Quantities.part(backup.topics(), backup.clusterTopics(), "topic")
+                    + " of its cluster; --exclude left the others out");
+        }
+        if (tier.isPresent()
+                && begun.isEmpty()
+                && topics.stream().anyMatch(topic -> Tiering.isIn(topic.copy.configs()))) {
+            TierOverlap.check(backups.store(), backup.clusterId(), calls.tier(), warnings::add);
+        }
         RestoredAccess access = new RestoredAccess(cluster, contents, !noAcls, differing::add);
         access.check();
         // The room of a topic that is begun was checked then, and is partly used now.
@@ -394,6 +411,7 @@ final class BackupRestore extends ClientCommand {
         lines.add((dryRun ? "would restore " : "restored ") + Text.count(topics.size(), "topic") + " with "
                 + Quantities.bytes(bytes) + ", the offsets of " + Text.count(plan.groups.count(), "group") + ", "
                 + Text.count(users, "user") + ", " + Text.count(acls, "ACL") + " and " + Text.count(quotas, "quota"));
+        lines.addAll(plan.settings.added().lines(dryRun));
         lines.addAll(differing);
         if (!expiring.isEmpty()) {
             lines.add("retention rests for 24 hours, and then deletes records of " + String.join(", ", expiring)
@@ -421,6 +439,8 @@ final class BackupRestore extends ClientCommand {
                         quotas,
                         "replaced",
                         List.copyOf(plan.replaced),
+                        "addedSettings",
+                        plan.settings.added().json(),
                         "differing",
                         List.copyOf(differing),
                         "expiring",
@@ -432,14 +452,18 @@ final class BackupRestore extends ClientCommand {
                 lines);
     }
 
-    /** Names the first few topics. */
     private static String some(Collection<String> topics) {
-        if (topics.isEmpty()) {
-            return "no topic";
+        return some("topic", topics);
+    }
+
+    /** Names the first few topics, groups or the like. */
+    static String some(String noun, Collection<String> names) {
+        if (names.isEmpty()) {
+            return "no " + noun;
         }
-        return (topics.size() == 1 ? "the topic " : "the topics ")
-                + String.join(", ", Iterables.limit(topics, NAMES_SHOWN))
-                + (topics.size() > NAMES_SHOWN ? " and " + (topics.size() - NAMES_SHOWN) + " more" : "");
+        return "the " + noun + (names.size() == 1 ? " " : "s ")
+                + Text.printable(String.join(", ", Iterables.limit(names, NAMES_SHOWN)))
+                + (names.size() > NAMES_SHOWN ? " and " + (names.size() - NAMES_SHOWN) + " more" : "");
     }
 
     private static long nowMs() {

@@ -9,6 +9,7 @@ import io.tidemark.cli.common.Failure;
 import io.tidemark.cli.common.Progress;
 import io.tidemark.cli.common.Table;
 import io.tidemark.cli.common.Text;
+import io.tidemark.store.StoreException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,8 +49,14 @@ final class BackupVerify extends StoreCommand {
                         .toList(),
                 lines);
         if (!damaged.isEmpty()) {
+            try {
+                verifier.markDamage();
+            } catch (StoreException e) {
+                throw new Failure("the damage cannot be marked, so new backups will build on it: " + e.getMessage()
+                        + " Repeat this command with the right to write there, or move the damaged packs away");
+            }
             throw new Failure(
-                    "new backups build on old packs; if a damaged pack has no other copy, move it away, and the next backup copies its records anew");
+                    "put the damaged files back from a copy, or run 'tidemark backup create', which copies their records anew if the cluster still has them");
         }
     }
 }

@@ -10,6 +10,8 @@ import io.tidemark.cli.common.OwnCalls;
 import io.tidemark.model.Quantities;
 import io.tidemark.model.metadata.BackupOrder;
 import io.tidemark.model.metadata.BackupOrder.Target;
+import io.tidemark.model.metadata.OwnResource;
+import io.tidemark.model.metadata.TierView;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
@@ -29,6 +31,13 @@ record RestoreCalls(Cluster cluster, Brokers brokers) implements Destination.Ord
     @Override
     public List<Target> targets() throws IOException {
         return new OwnCalls(cluster).restoreTargets();
+    }
+
+    /** Returns the place and the id of the cluster's store. The empty name of a topic selects no partition. */
+    TierView tier() throws IOException {
+        return new OwnCalls(cluster)
+                .read(OwnResource.TIER + "?leaders=false&topic=", TierView.class)
+                .orElseThrow();
     }
 
     /** Ends the restore of a topic: erases it if it is hidden, and otherwise leaves it as an ordinary topic. */

@@ -1,8 +1,12 @@
 package io.tidemark.cli.backup;
 
+import com.google.common.collect.Maps;
 import io.tidemark.backup.format.Contents;
 import io.tidemark.cli.common.Cluster;
+import io.tidemark.defaults.DefaultsSurvey;
+import io.tidemark.defaults.TopicTerms;
 import io.tidemark.model.metadata.BrokerDefaults;
+import io.tidemark.model.metadata.ClusterDefaults;
 import io.tidemark.model.metadata.Protection;
 import io.tidemark.model.metadata.ThrottledReplicas;
 import java.util.ArrayList;
@@ -25,7 +29,7 @@ import org.apache.kafka.common.config.ConfigResource;
 
 /**
  * Compares the settings of a backup with those of the cluster (W10). It adds the dynamic settings that the cluster
- * lacks, and gives each topic its former values where the defaults differ here.
+ * lacks, and gives each topic its former values where the default of any broker differs here.
  */
 final class RestoredSettings {
     private static final Set<ConfigEntry.ConfigSource> DEFAULTS =
@@ -35,6 +39,13 @@ final class RestoredSettings {
     private final Map<ConfigResource, Collection<AlterConfigOp>> missing = new HashMap<>();
     /** The cluster's default of each topic setting, once {@link #add} has run. */
     private final Map<String, String> topicDefaults = new HashMap<>();
+
+    /** The defaults for topics that {@link #add} sets for the whole cluster. */
+    private final Map<String, String> addedDefaults = new HashMap<>();
+
+    private final AddedSettings added = new AddedSettings();
+    /** The keys of which some broker applies another value than {@link #topicDefaults} has. */
+    private Set<String> unequal = Set.of();
 
     RestoredSettings(Cluster cluster) {
         this.cluster = cluster;
@@ -48,11 +59,16 @@ final class RestoredSettings {
      */
     void check(List<Contents.Settings> all, boolean otherTopics, Consumer<String> differing) {
         NewTopic probe = new NewTopic("restore-" + UUID.randomUUID(), 1, (short) 1);
-        cluster.await(cluster.admin
+        cluster
+                .await(cluster.admin
                         .createTopics(List.of(probe), new CreateTopicsOptions().validateOnly(true))
                         .config(probe.name()))
                 .entries()
-                .forEach(entry -> topicDefaults.put(entry.name(), entry.value()));
+                .stream()
+                .filter(entry -> entry.value() != null)
+                .forEach(entry -> topicDefaults.put(entry.name(), TopicTerms.legal(entry.name(), entry.value())));
+        ClusterDefaults ofBrokers = new DefaultsSurvey().read(cluster.admin);
+        topicDefaults.putAll(ofBrokers.corrections());
         for (Contents.Settings settings : all) {
             ConfigResource resource = new ConfigResource(ConfigResource.Type.valueOf(settings.type()), settings.name());
             if (resource.type() == ConfigResource.Type.BROKER && !resource.isDefault()) {
@@ -62,6 +78,10 @@ final class RestoredSettings {
                 compare(resource, settings.values(), otherTopics, differing);
             }
         }
+        ClusterDefaults afterwards = ofBrokers.withShared(addedDefaults);
+        topicDefaults.putAll(addedDefaults);
+        topicDefaults.putAll(afterwards.corrections());
+        unequal = Set.copyOf(afterwards.unequal());
         alter(true);
     }
 
@@ -83,8 +103,9 @@ final class RestoredSettings {
             }
             missing.computeIfAbsent(resource, any -> new ArrayList<>())
                     .add(new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET));
+            added.add(resource, key, value);
             if (topicKey != null) {
-                topicDefaults.put(topicKey, value);
+                addedDefaults.put(topicKey, value);
             }
         });
     }
@@ -100,18 +121,42 @@ final class RestoredSettings {
                 .all()));
     }
 
-    /** Returns the settings with which a topic is created. Those that the user has {@code chosen} take precedence. */
+    /** Returns the cluster's default of each topic setting, as it is once {@link #add} has run. */
+    Map<String, String> topicDefaults() {
+        return topicDefaults;
+    }
+
+    /** Returns the settings that {@link #check} and {@link #ofTopic} have decided to add. */
+    AddedSettings added() {
+        return added;
+    }
+
+    /**
+     * Returns the settings with which a topic is created. Those that the user has {@code chosen} take precedence.
+     *
+     * @param merged true if {@code own} includes the former defaults, as in a cold tier
+     */
     Map<String, String> ofTopic(
-            Map<String, String> formerDefaults, Map<String, String> own, Map<String, String> chosen) {
+            String name,
+            Map<String, String> formerDefaults,
+            Map<String, String> own,
+            boolean merged,
+            Map<String, String> chosen) {
+        ConfigResource topic = new ConfigResource(ConfigResource.Type.TOPIC, name);
         Map<String, String> settings = new TreeMap<>(own);
         // These name the brokers of a move that was running.
         settings.remove(ThrottledReplicas.LEADER_KEY);
         settings.remove(ThrottledReplicas.FOLLOWER_KEY);
+        if (merged) {
+            Maps.filterKeys(settings, key -> !chosen.containsKey(key))
+                    .forEach((key, value) -> added.add(topic, key, value));
+        }
         settings.putAll(chosen);
         formerDefaults.forEach((key, value) -> {
             boolean pinned = Protection.isIn(settings) && Protection.PINNED.contains(key);
-            if (pinned || !value.equals(topicDefaults.getOrDefault(key, value))) {
-                settings.putIfAbsent(key, value);
+            boolean differs = unequal.contains(key) || !value.equals(topicDefaults.getOrDefault(key, value));
+            if ((pinned || differs) && settings.putIfAbsent(key, value) == null) {
+                added.add(topic, key, value);
             }
         });
         return settings;

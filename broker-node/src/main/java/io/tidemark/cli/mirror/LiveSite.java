@@ -8,6 +8,7 @@ import io.tidemark.backup.client.NetworkBrokers;
 import io.tidemark.cli.common.Cluster;
 import io.tidemark.cli.common.Failure;
 import io.tidemark.cli.common.OwnCalls;
+import io.tidemark.defaults.DefaultsSurvey;
 import io.tidemark.drill.judge.Promises.Reader;
 import io.tidemark.drill.plan.Layout;
 import io.tidemark.mirror.Fence;
@@ -199,6 +200,10 @@ final class LiveSite implements Site, AutoCloseable {
                                 .toList())
                         .all())
                 .forEach((topic, config) -> all.put(topic.name(), config));
+        Map<String, String> corrections = all.isEmpty()
+                ? Map.of()
+                : Map.copyOf(new DefaultsSurvey().read(admin()).corrections());
+        all.replaceAll((topic, config) -> DefaultsSurvey.corrected(config, corrections));
         return all;
     }
 

@@ -8,6 +8,7 @@ import com.google.common.collect.Iterables;
 import io.tidemark.backup.format.Contents;
 import io.tidemark.backup.format.Listing;
 import io.tidemark.backup.format.Summary;
+import io.tidemark.backup.upkeep.Pruner;
 import io.tidemark.broker.core.replica.CompactedTo;
 import io.tidemark.model.Cut;
 import io.tidemark.model.Settlement;
@@ -116,6 +117,86 @@ class BackupRunTest {
             };
             backUpAndCompare();
         }
+    }
+
+    /** Damages the first pack of a new backup, and lets {@code verify} find that. */
+    private Summary rottenBackup() throws IOException {
+        Summary backup = backUpAndCompare();
+        cluster.store.flipBit(cluster.files("packs/").get(0), 100);
+        assertThat(cluster.damaged()).containsExactly(backup.id());
+        return backup;
+    }
+
+    @Test
+    void damageThatVerifyHasFoundIsCopiedAnewOnce() throws IOException {
+        Summary rotten = rottenBackup();
+        backUpAndCompare();
+        assertThat(cluster.notes).singleElement().asString().contains("copied anew");
+        backUpAndCompare();
+        assertThat(cluster.fetchedBytes).isZero();
+        assertThat(cluster.damaged()).containsExactly(rotten.id());
+
+        new Pruner(cluster.backups(), cluster, cluster.notes::add).prune(Long.MAX_VALUE);
+        assertThat(cluster.files("")).noneMatch(name -> name.endsWith(".damaged"));
+    }
+
+    @Test
+    void packThatWasPutBackIsNotCopiedAnew() throws IOException {
+        rottenBackup();
+        cluster.store.flipBit(cluster.files("packs/").get(0), 100);
+        backUpAndCompare();
+        assertThat(cluster.fetchedBytes).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void backupIsIncompleteOnceIfTheClusterLacksTheDamagedRecords(boolean topicDeleted) throws IOException {
+        Summary rotten = rottenBackup();
+        if (topicDeleted) {
+            cluster.apply(new MetadataRecord.TopicDeleted(log.id.topicId()));
+        } else {
+            log.deleteBelow(3);
+        }
+        Summary next = cluster.backUp();
+        assertThat(next.complete()).isFalse();
+        assertThat(next.problems()).singleElement().asString().contains("orders-0", "damaged from offset 0");
+        assertThat(cluster.damaged()).containsExactly(rotten.id());
+        assertThat(cluster.backUp().successful()).isTrue();
+    }
+
+    @Test
+    void killedRunDoesNotHideThatDamagedRecordsAreLost() throws IOException {
+        rottenBackup();
+        log.deleteBelow(3).append(10);
+        cluster.sizes = new Sizes(200, 400, 400, 1_000, 1_000, 4, 1, 2_000);
+        cluster.beforeCuts = () -> cluster.killAfter(0);
+        assertThatThrownBy(cluster::backUp).hasMessage("killed");
+        cluster.beforeCuts = () -> {};
+        cluster.revive();
+        assertThat(cluster.files("catalogs/")).hasSizeGreaterThan(1);
+        assertThat(cluster.backUp().complete()).isFalse();
+    }
+
+    @Test
+    void olderBackupsStayWhileTheLastCompleteOneIsDamaged() throws IOException {
+        backUpAndCompare();
+        log.append(1);
+        Summary second = backUpAndCompare();
+        cluster.store.flipBit(Iterables.getLast(cluster.files("packs/")), 100);
+        assertThat(cluster.damaged()).containsExactly(second.id());
+        assertThatThrownBy(() -> new Pruner(cluster.backups(), cluster, cluster.notes::add).prune(Long.MAX_VALUE))
+                .hasMessageContaining("is damaged");
+        assertThat(cluster.files("catalogs/")).hasSize(2);
+    }
+
+    @Test
+    void summaryCountsTheExcludedTopicsButNoInternalOnes() throws IOException {
+        cluster.topic("logs");
+        cluster.topic("__consumer_offsets");
+        cluster.excluded = List.of("logs");
+        assertThat(backUpAndCompare())
+                .extracting(Summary::topics, Summary::clusterTopics)
+                .containsExactly(1, 2);
     }
 
     @Test

@@ -89,7 +89,7 @@ class MonthsOfBackupsTest {
     @Test
     void clusterThatReturnsToSnapshotsIsNotMixedWithItsLostRecords() throws IOException {
         long notedMs = cluster.backUp().timeMs();
-        cluster.apply(new MetadataRecord.BackupNoted(new LastBackup(notedMs, 0, true, notedMs)));
+        cluster.apply(new MetadataRecord.BackupNoted(new LastBackup(notedMs, 0, true, notedMs, 1, 1)));
         cluster.sleep(DAY_MS);
         byte[] lost = log.append(1).bytes();
         Summary forgotten = cluster.backUp();

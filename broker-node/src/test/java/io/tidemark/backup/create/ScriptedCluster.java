@@ -160,6 +160,7 @@ public final class ScriptedCluster implements Source, Brokers, Host {
     String clusterId = "cluster";
     List<Cut.GroupOffsets> offsets = List.of();
     Cut.UnreadGroups unreadGroups = Cut.UnreadGroups.NONE;
+    List<String> excluded = List.of();
     int cuts;
     long fetchedBytes;
 
@@ -199,7 +200,7 @@ public final class ScriptedCluster implements Source, Brokers, Host {
         nowMs += 1_000;
         return BackupRun.create(
                 new BackupRun.Ports(backups(), this, this, this, new Meter(this::nowMs), notes::add),
-                new BackupRun.Choices(name -> false, bytesPerSecond, sizes));
+                new BackupRun.Choices(excluded::contains, bytesPerSecond, sizes));
     }
 
     /** Returns the batches that a backup has of a log. */
@@ -216,11 +217,13 @@ public final class ScriptedCluster implements Source, Brokers, Host {
 
     /** Returns the ids of the backups that do not pass {@code verify}. */
     public List<String> damaged() throws IOException {
-        return new Verifier(backups(), this, new Meter(this::nowMs))
-                .verifyAll().stream()
-                        .filter(verdict -> !verdict.damage().isEmpty())
-                        .map(Verifier.Verdict::id)
-                        .toList();
+        Verifier verifier = new Verifier(backups(), this, new Meter(this::nowMs));
+        List<Verifier.Verdict> verdicts = verifier.verifyAll();
+        verifier.markDamage();
+        return verdicts.stream()
+                .filter(verdict -> !verdict.damage().isEmpty())
+                .map(Verifier.Verdict::id)
+                .toList();
     }
 
     public List<String> files(String folder) throws IOException {

@@ -21,6 +21,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -180,6 +181,11 @@ record DriverPorts(
     @Override
     public Map<String, String> topicDefaults() {
         return Map.of();
+    }
+
+    @Override
+    public Set<String> unequalDefaults() {
+        return Set.of();
     }
 
     @Override

@@ -119,9 +119,23 @@ class BackupCommandsTest {
         String pack = Store.open(folder.toString()).list("packs/").get(0).name();
         Files.writeString(folder.resolve(pack), "rot", StandardOpenOption.WRITE);
         assertThat(run(1, "verify")).contains(pack, "wrong checksum");
-        Files.delete(folder.resolve(pack));
         assertThat(run(0, "create --keep 0s")).contains("copied anew", "deleted 1 backup");
         assertThat(json("verify").at("/0/whole").asBoolean()).isTrue();
+    }
+
+    @Test
+    void backupThatLeavesTopicsOutSaysHowMany() throws IOException {
+        cluster.createTopic("left-out");
+        cluster.createTopic("kept");
+        String part = run(0, "create --exclude left-out").replaceFirst("(?s).*?(\\d+ of \\d+ topics).*", "$1");
+        int kept = newest().topics().size();
+        assertThat(part).isEqualTo(kept + " of " + (kept + 1) + " topics");
+        assertThat(run(0, "list")).contains(part);
+        assertThat(json("list").at("/0/clusterTopics").asInt()).isEqualTo(kept + 1);
+        assertThat(run(0, "restore -t kept --as kept-again --dry-run")).doesNotContain(part);
+        assertThat(run(0, "restore --replace --dry-run")).contains(part);
+        run(0, "create");
+        assertThat(run(0, "list").lines()).last().asString().endsWith(" complete");
     }
 
     @Test
@@ -185,7 +199,7 @@ class BackupCommandsTest {
             cluster.createTopic(topic);
         }
         produce("rotten", 1);
-        String create = "create --exclude n*,tmp.*,moving";
+        String create = "create --exclude n*,tmp.*,moving,left-out,kept";
         run(0, create);
         String pack = Store.open(folder.toString()).list("packs/").get(0).name();
         produce("sound", 1);

@@ -6,6 +6,7 @@ import io.tidemark.backup.restore.Shell;
 import io.tidemark.broker.app.BrokerCluster;
 import io.tidemark.broker.app.Scrape;
 import io.tidemark.broker.app.TieredCluster;
+import io.tidemark.store.Store;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -115,6 +116,32 @@ class TierDisastersTest {
                     .contains("is missing", "--id tier");
             shell.run(0, "backup restore -t orders --as rest --id tier -c remote.storage.enable=false", store);
             assertThat(shell.records("rest")).hasSizeBetween(1, 35).isSubsetOf(records);
+        }
+    }
+
+    @Test
+    void restoreRefusesToUploadIntoTheFolderThatItReads() throws Exception {
+        try (TieredCluster cluster = new TieredCluster(root.resolve("own"), 1, ONE_BROKER)) {
+            TopicPartition orders = cluster.create("orders", Map.of(), 1);
+            cluster.awaitCold(orders, cluster.produce(orders, 40));
+            Shell shell = Shell.of(cluster.brokers());
+            String restore = "backup restore -t orders --as again";
+            Path link = Files.createSymbolicLink(root.resolve("link"), cluster.store());
+            for (Path location : List.of(cluster.store(), link)) {
+                assertThat(shell.run(1, restore, location).err()).contains("the folder that this restore reads");
+            }
+            assertThat(cluster.brokers().image().hiddenTopics()).isEmpty();
+            shell.run(0, restore + " -c remote.storage.enable=false", cluster.store());
+
+            try (Store from = Store.open(cluster.store().toString());
+                    Store copy = Store.openOrCreate(root.resolve("copy").toString())) {
+                for (String file : cluster.files()) {
+                    if (!file.contains("/store-id/")) {
+                        copy.put(file, from.get(file));
+                    }
+                }
+            }
+            shell.run(0, restore + "-cold", root.resolve("copy"));
         }
     }
 

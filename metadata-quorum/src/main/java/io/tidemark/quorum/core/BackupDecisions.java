@@ -75,7 +75,7 @@ final class BackupDecisions {
         if (image.level() < MetadataLevel.BACKUPS) {
             return new Problem(ErrorCode.UNSUPPORTED_VERSION, MetadataLevel.backupProblem(image.level()));
         } else if (command instanceof QuorumCommand.NoteBackup note) {
-            return note(note.order());
+            return note(note.order(), note.topics(), note.clusterTopics());
         } else if (command instanceof QuorumCommand.BeginRestore begin) {
             return begin(begin.order());
         } else if (command instanceof QuorumCommand.NameTopics name) {
@@ -92,16 +92,24 @@ final class BackupDecisions {
         return null;
     }
 
-    private Problem note(BackupOrder.Note note) {
+    private Problem note(BackupOrder.Note note, int topics, int clusterTopics) {
         if (note.timeMs() <= 0 || note.intervalMs() < 0) {
             return invalid("a backup has a time above 0, and an interval of 0 or more");
+        } else if (topics < 0 || topics > clusterTopics) {
+            return invalid("a backup has between 0 and all topics of its cluster");
         }
+        boolean counted = image.level() >= MetadataLevel.BACKUP_TOPICS;
         // A tool whose clock is ahead must not make an old backup look new.
         long timeMs = Math.min(note.timeMs(), context.now().ms());
         LastBackup last = image.backups().last();
         long earlierCompleteMs = last == null ? 0 : last.lastCompleteMs();
         records.add(new MetadataRecord.BackupNoted(new LastBackup(
-                timeMs, note.intervalMs(), note.complete(), note.complete() ? timeMs : earlierCompleteMs)));
+                timeMs,
+                note.intervalMs(),
+                note.complete(),
+                note.complete() ? timeMs : earlierCompleteMs,
+                counted ? topics : 0,
+                counted ? clusterTopics : 0)));
         return null;
     }
 

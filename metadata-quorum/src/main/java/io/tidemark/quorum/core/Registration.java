@@ -5,6 +5,7 @@ import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.DiskReport;
 import io.tidemark.model.metadata.ErrorCode;
+import io.tidemark.model.metadata.FileDefaults;
 import io.tidemark.model.metadata.MetadataEntry.Cause;
 import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.MetadataRecord;
@@ -64,7 +65,9 @@ final class Registration {
                             + command.maxLevel(),
                     command);
         }
-        if (same) {
+        if (command.fileDefaults().known() && image.level() < MetadataLevel.FILE_DEFAULTS) {
+            return decide(image, command.with(FileDefaults.UNKNOWN), context, most);
+        } else if (same) {
             return amended(old, command);
         } else if (command.disks().disks().isEmpty() && image.disks().of(command.brokerId()) == null) {
             ReturnedLogs logs = new ReturnedLogs(image, old, command);
@@ -157,7 +160,8 @@ final class Registration {
                 command.bootEvidence(),
                 command.minLevel(),
                 command.maxLevel(),
-                fenced);
+                fenced,
+                command.fileDefaults());
     }
 
     private static BrokerRegistered asRecord(BrokerState broker) {
@@ -171,7 +175,8 @@ final class Registration {
                 broker.bootEvidence(),
                 broker.minLevel(),
                 broker.maxLevel(),
-                broker.fenced());
+                broker.fenced(),
+                broker.fileDefaults());
     }
 
     private static Decision refused(ErrorCode error, String message, RegisterBroker command) {

@@ -1,6 +1,5 @@
 package io.tidemark.quorum.inspect;
 
-import com.google.common.collect.ImmutableMap;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.Endpoint;
 import io.tidemark.model.metadata.LastBackup;
@@ -102,17 +101,19 @@ final class RecordFields {
 
     /** Returns the fields of the note; null without one. */
     static Map<String, Object> backup(LastBackup note) {
-        return note == null
-                ? null
-                : ImmutableMap.of(
-                        "timeMs",
-                        note.timeMs(),
-                        "intervalMs",
-                        note.intervalMs(),
-                        "complete",
-                        note.complete(),
-                        "lastCompleteMs",
-                        note.lastCompleteMs());
+        if (note == null) {
+            return null;
+        }
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("timeMs", note.timeMs());
+        fields.put("intervalMs", note.intervalMs());
+        fields.put("complete", note.complete());
+        fields.put("lastCompleteMs", note.lastCompleteMs());
+        if (note.clusterTopics() > 0) {
+            fields.put("topics", note.topics());
+            fields.put("clusterTopics", note.clusterTopics());
+        }
+        return fields;
     }
 
     private static void partition(Map<String, Object> fields, PartitionId id, TopicNames names) {
@@ -141,6 +142,9 @@ final class RecordFields {
         fields.put("minLevel", record.minLevel());
         fields.put("maxLevel", record.maxLevel());
         fields.put("fenced", record.fenced());
+        if (!record.fileDefaults().values().isEmpty()) {
+            fields.put("fileDefaults", record.fileDefaults().values());
+        }
     }
 
     static String of(Endpoint endpoint) {

@@ -18,10 +18,13 @@ import java.util.stream.Stream;
  * @param nowMs the time on the wall clock
  */
 public record BackupStatus(ClusterImage image, long nowMs) {
-    /** Returns the age of the last backup, and a line about the topics that a restore still hides. */
+    /** Returns the age of the last backup with its share of the topics, and a line about the topics that a restore still hides. */
     List<String> lines() {
         List<String> lines = new ArrayList<>();
-        last().ifPresent(last -> lines.add("last backup: " + ago(last.timeMs())));
+        last().ifPresent(last -> lines.add("last backup: " + ago(last.timeMs())
+                + (last.topics() < last.clusterTopics()
+                        ? ", with " + Quantities.part(last.topics(), last.clusterTopics(), "topic")
+                        : "")));
         List<Deletion> hidden = image.undo().deletions().stream()
                 .filter(topic -> topic.fromBackup() && image.hiddenTopics().containsKey(topic.topicId()))
                 .toList();
@@ -59,6 +62,10 @@ public record BackupStatus(ClusterImage image, long nowMs) {
             row.put("overdue", last.isOverdue(nowMs));
             row.put("complete", last.complete());
             row.put("lastCompleteMs", last.lastCompleteMs());
+            if (last.clusterTopics() > 0) {
+                row.put("topics", last.topics());
+                row.put("clusterTopics", last.clusterTopics());
+            }
             return row;
         });
     }

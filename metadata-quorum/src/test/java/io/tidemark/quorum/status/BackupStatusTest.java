@@ -18,8 +18,11 @@ class BackupStatusTest {
     private static final long THEN = 1_000 * MINUTE;
 
     private static ClusterImage noted(long intervalMs, long lastCompleteMs) {
-        MetadataRecord note = new MetadataRecord.BackupNoted(
-                new LastBackup(THEN, intervalMs, lastCompleteMs == THEN, lastCompleteMs));
+        return noted(new LastBackup(THEN, intervalMs, lastCompleteMs == THEN, lastCompleteMs, 0, 0));
+    }
+
+    private static ClusterImage noted(LastBackup last) {
+        MetadataRecord note = new MetadataRecord.BackupNoted(last);
         return ClusterImage.EMPTY.apply(
                 1,
                 new MetadataEntry(
@@ -28,6 +31,15 @@ class BackupStatusTest {
 
     private static ClusterStatus status(ClusterImage image) {
         return new ClusterStatus(List.of(), 101, image, List.of(), List.of());
+    }
+
+    @Test
+    void backupThatLeftTopicsOutSaysHowMany() {
+        BackupStatus part = new BackupStatus(noted(new LastBackup(THEN, 0, true, THEN, 2, 3)), THEN);
+        assertThat(part.lines()).singleElement().asString().endsWith(", with 2 of 3 topics");
+        assertThat(part.json().orElseThrow()).containsEntry("topics", 2).containsEntry("clusterTopics", 3);
+        BackupStatus whole = new BackupStatus(noted(new LastBackup(THEN, 0, true, THEN, 3, 3)), THEN);
+        assertThat(whole.lines()).singleElement().asString().endsWith(" ago");
     }
 
     @Test

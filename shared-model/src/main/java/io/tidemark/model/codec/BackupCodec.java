@@ -33,11 +33,19 @@ final class BackupCodec {
                 .setIntervalMs(note.intervalMs())
                 .setComplete(note.complete())
                 .setLastCompleteMs(note.lastCompleteMs())
+                .setTopics(note.topics())
+                .setClusterTopics(note.clusterTopics())
                 .build();
     }
 
     static LastBackup last(LastBackupP note) {
-        return new LastBackup(note.getTimeMs(), note.getIntervalMs(), note.getComplete(), note.getLastCompleteMs());
+        return new LastBackup(
+                note.getTimeMs(),
+                note.getIntervalMs(),
+                note.getComplete(),
+                note.getLastCompleteMs(),
+                note.getTopics(),
+                note.getClusterTopics());
     }
 
     static RestoreRecordP of(MetadataRecord.OfRestore record) {
@@ -77,6 +85,8 @@ final class BackupCodec {
                     .setTimeMs(note.order().timeMs())
                     .setIntervalMs(note.order().intervalMs())
                     .setComplete(note.order().complete())
+                    .setTopics(note.topics())
+                    .setClusterTopics(note.clusterTopics())
                     .setClient(note.client()));
         } else if (command instanceof QuorumCommand.BeginRestore begin) {
             builder.setBeginRestore(BeginRestoreP.newBuilder()
@@ -119,7 +129,10 @@ final class BackupCodec {
 
     static QuorumCommand command(NoteBackupP note) {
         return new QuorumCommand.NoteBackup(
-                new BackupOrder.Note(note.getTimeMs(), note.getIntervalMs(), note.getComplete()), note.getClient());
+                new BackupOrder.Note(note.getTimeMs(), note.getIntervalMs(), note.getComplete()),
+                note.getTopics(),
+                note.getClusterTopics(),
+                note.getClient());
     }
 
     static QuorumCommand command(BeginRestoreP begin) {

@@ -265,7 +265,8 @@ public final class CommandCodec {
                         register.minLevel(),
                         register.maxLevel(),
                         true,
-                        -1)))
+                        -1,
+                        register.fileDefaults())))
                 .setPreviousBrokerEpoch(register.previousBrokerEpoch())
                 .setNothingCut(register.nothingCut());
         register.reports().forEach(report -> builder.addReports(Protos.of(report)));
@@ -295,7 +296,8 @@ public final class CommandCodec {
                 broker.maxLevel(),
                 reports,
                 register.hasDirectory() ? DiskCodec.doubts(register.getDirectory()) : DirectoryState.UNKNOWN,
-                new DiskReport.All(DiskCodec.reports(register.getDisksList()), !register.getDisksMissing()));
+                new DiskReport.All(DiskCodec.reports(register.getDisksList()), !register.getDisksMissing()),
+                broker.fileDefaults());
     }
 
     private static CreateTopicsP of(QuorumCommand.CreateTopics create) {

@@ -5,6 +5,7 @@ import io.tidemark.model.codec.proto.BrokerStateP;
 import io.tidemark.model.codec.proto.CauseP;
 import io.tidemark.model.codec.proto.ConfigSetP;
 import io.tidemark.model.codec.proto.FeatureLevelP;
+import io.tidemark.model.codec.proto.FileDefaultsP;
 import io.tidemark.model.codec.proto.MetadataEntryP;
 import io.tidemark.model.codec.proto.MetadataRecordP;
 import io.tidemark.model.codec.proto.PartitionChangedP;
@@ -17,6 +18,7 @@ import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ConfigResource;
 import io.tidemark.model.metadata.CopyState;
 import io.tidemark.model.metadata.Endpoint;
+import io.tidemark.model.metadata.FileDefaults;
 import io.tidemark.model.metadata.LeaderHistory;
 import io.tidemark.model.metadata.MetadataEntry;
 import io.tidemark.model.metadata.MetadataLevel;
@@ -239,7 +241,8 @@ public final class RecordCodec {
                 record.minLevel(),
                 record.maxLevel(),
                 record.fenced(),
-                -1));
+                -1,
+                record.fileDefaults()));
     }
 
     private static MetadataRecord.BrokerRegistered registered(BrokerStateP broker) {
@@ -254,7 +257,8 @@ public final class RecordCodec {
                 state.bootEvidence(),
                 state.minLevel(),
                 state.maxLevel(),
-                state.fenced());
+                state.fenced(),
+                state.fileDefaults());
     }
 
     static BrokerStateP of(BrokerState broker) {
@@ -270,6 +274,10 @@ public final class RecordCodec {
                 .setFenced(broker.fenced())
                 .setShutdownIndex(broker.shutdownIndex());
         broker.endpoints().forEach(endpoint -> builder.addEndpoints(Protos.of(endpoint)));
+        if (broker.fileDefaults().known()) {
+            builder.setFileDefaults(FileDefaultsP.newBuilder()
+                    .putAllValues(broker.fileDefaults().values()));
+        }
         return builder.build();
     }
 
@@ -287,7 +295,9 @@ public final class RecordCodec {
                 broker.getMinLevel(),
                 broker.getMaxLevel(),
                 broker.getFenced(),
-                broker.getShutdownIndex());
+                broker.getShutdownIndex(),
+                new FileDefaults(
+                        broker.hasFileDefaults(), broker.getFileDefaults().getValuesMap()));
     }
 
     static PartitionStateP of(PartitionState state) {

@@ -28,6 +28,9 @@ public sealed interface BackupOrder {
     /** Tells the cluster of a backup; see {@link LastBackup}. */
     record Note(long timeMs, long intervalMs, boolean complete) implements BackupOrder {}
 
+    /** Is a {@link Note} with the numbers of topics. Brokers know it from {@link MetadataLevel#BACKUP_TOPICS} on. */
+    record CountedNote(Note note, int topics, int clusterTopics) implements BackupOrder {}
+
     /**
      * Creates topics hidden and copied, after it has checked all of them. Skips those that the restore has already.
      *

@@ -26,11 +26,40 @@ public record BrokerState(
         int minLevel,
         int maxLevel,
         boolean fenced,
-        long shutdownIndex) {
+        long shutdownIndex,
+        FileDefaults fileDefaults) {
 
     public BrokerState {
         directoryIds = List.copyOf(directoryIds);
         endpoints = List.copyOf(endpoints);
+    }
+
+    /** Describes a broker whose file is unknown. */
+    public BrokerState(
+            int id,
+            long epoch,
+            String incarnationId,
+            List<String> directoryIds,
+            List<Endpoint> endpoints,
+            String rack,
+            String bootEvidence,
+            int minLevel,
+            int maxLevel,
+            boolean fenced,
+            long shutdownIndex) {
+        this(
+                id,
+                epoch,
+                incarnationId,
+                directoryIds,
+                endpoints,
+                rack,
+                bootEvidence,
+                minLevel,
+                maxLevel,
+                fenced,
+                shutdownIndex,
+                FileDefaults.UNKNOWN);
     }
 
     public boolean shuttingDown() {
@@ -71,7 +100,8 @@ public record BrokerState(
                 minLevel,
                 maxLevel,
                 value,
-                shutdownIndex);
+                shutdownIndex,
+                fileDefaults);
     }
 
     BrokerState withShutdownIndex(long index) {
@@ -86,6 +116,7 @@ public record BrokerState(
                 minLevel,
                 maxLevel,
                 fenced,
-                index);
+                index,
+                fileDefaults);
     }
 }

@@ -379,7 +379,8 @@ public final class ImageBuilder {
                 record.minLevel(),
                 record.maxLevel(),
                 record.fenced(),
-                newIncarnation || old == null ? -1 : old.shutdownIndex()));
+                newIncarnation || old == null ? -1 : old.shutdownIndex(),
+                record.fileDefaults()));
     }
 
     private void unregister(BrokerState broker) {

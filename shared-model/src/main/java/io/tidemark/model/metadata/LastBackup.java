@@ -8,8 +8,11 @@ package io.tidemark.model.metadata;
  * @param intervalMs the time after which the tool makes the next backup; 0 if it makes only one
  * @param complete true if the last backup is atomic, and has the present state of every partition
  * @param lastCompleteMs the moment of the last complete backup; 0 if there was none
+ * @param topics the number of topics in the last backup
+ * @param clusterTopics includes the topics that the backup has left out; both numbers are 0 if they are unknown
  */
-public record LastBackup(long timeMs, long intervalMs, boolean complete, long lastCompleteMs) {
+public record LastBackup(
+        long timeMs, long intervalMs, boolean complete, long lastCompleteMs, int topics, int clusterTopics) {
     /** Allows for a restart of the tool, and for clocks that differ. */
     private static final long GRACE_MS = 60_000;
 

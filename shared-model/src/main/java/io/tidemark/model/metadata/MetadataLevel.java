@@ -110,6 +110,12 @@ public final class MetadataLevel {
     /** Reports of the replicas outside a lost ISR and ELR, and elections that wait for them (R7.73). */
     public static final int REPORTS_OF_ALL_REPLICAS = 6;
 
+    /** Registrations with {@link FileDefaults}. */
+    public static final int FILE_DEFAULTS = 6;
+
+    /** Notes of backups with their numbers of topics. */
+    public static final int BACKUP_TOPICS = 6;
+
     private MetadataLevel() {}
 
     /** Explains why a cluster of that level can be neither backed up nor restored into; null if it can. */

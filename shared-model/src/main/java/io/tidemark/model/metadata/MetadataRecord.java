@@ -42,13 +42,40 @@ public sealed interface MetadataRecord {
             String bootEvidence,
             int minLevel,
             int maxLevel,
-            boolean fenced)
+            boolean fenced,
+            FileDefaults fileDefaults)
             implements MetadataRecord {
         public static final long THIS_INDEX = -1;
 
         public BrokerRegistered {
             directoryIds = List.copyOf(directoryIds);
             endpoints = List.copyOf(endpoints);
+        }
+
+        /** Registers a broker whose file is unknown. */
+        public BrokerRegistered(
+                int brokerId,
+                long epoch,
+                String incarnationId,
+                List<String> directoryIds,
+                List<Endpoint> endpoints,
+                String rack,
+                String bootEvidence,
+                int minLevel,
+                int maxLevel,
+                boolean fenced) {
+            this(
+                    brokerId,
+                    epoch,
+                    incarnationId,
+                    directoryIds,
+                    endpoints,
+                    rack,
+                    bootEvidence,
+                    minLevel,
+                    maxLevel,
+                    fenced,
+                    FileDefaults.UNKNOWN);
         }
     }
 

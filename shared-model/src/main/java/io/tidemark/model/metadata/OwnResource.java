@@ -26,6 +26,9 @@ public final class OwnResource {
     /** Takes a {@link BackupOrder}, and describes as a list of {@link BackupOrder.Target}. */
     public static final String BACKUP = "~backup";
 
+    /** Describes as {@link ClusterDefaults}. */
+    public static final String DEFAULTS = "~defaults";
+
     /** Takes a {@link MirrorOrder}, and describes as a {@link MirrorView}. */
     public static final String MIRROR = "~mirror";
 

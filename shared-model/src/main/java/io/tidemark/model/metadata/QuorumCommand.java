@@ -68,7 +68,8 @@ public sealed interface QuorumCommand {
             int maxLevel,
             List<SeatReport> reports,
             DirectoryState directory,
-            DiskReport.All disks)
+            DiskReport.All disks,
+            FileDefaults fileDefaults)
             implements QuorumCommand {
         /** Prefix of the boot evidence of a broker that acknowledges only synced records (B16). */
         public static final String SYNCED = "synced";
@@ -134,7 +135,8 @@ public sealed interface QuorumCommand {
                     maxLevel,
                     reports,
                     directory,
-                    DiskReport.All.NONE);
+                    DiskReport.All.NONE,
+                    FileDefaults.UNKNOWN);
         }
 
         /** Registers a broker of this version. A single directory gets the form that every level reads. */
@@ -163,7 +165,27 @@ public sealed interface QuorumCommand {
                     MetadataLevel.LATEST,
                     only.logs(),
                     only.doubts(),
-                    single ? DiskReport.All.NONE : all);
+                    single ? DiskReport.All.NONE : all,
+                    FileDefaults.UNKNOWN);
+        }
+
+        public RegisterBroker with(FileDefaults defaults) {
+            return new RegisterBroker(
+                    clusterId,
+                    brokerId,
+                    incarnationId,
+                    directoryIds,
+                    endpoints,
+                    rack,
+                    previousBrokerEpoch,
+                    bootEvidence,
+                    nothingCut,
+                    minLevel,
+                    maxLevel,
+                    reports,
+                    directory,
+                    disks,
+                    defaults);
         }
 
         /** The readable directories, in whichever form they were told. */
@@ -205,7 +227,8 @@ public sealed interface QuorumCommand {
                     maxLevel,
                     reports,
                     perLog ? directory : DirectoryState.UNKNOWN,
-                    disks);
+                    disks,
+                    level >= MetadataLevel.FILE_DEFAULTS ? fileDefaults : FileDefaults.UNKNOWN);
         }
     }
 
@@ -289,7 +312,12 @@ public sealed interface QuorumCommand {
         String client();
     }
 
-    record NoteBackup(BackupOrder.Note order, String client) implements OfBackup {}
+    record NoteBackup(BackupOrder.Note order, int topics, int clusterTopics, String client) implements OfBackup {
+        /** Notes a backup whose numbers of topics are unknown. */
+        public NoteBackup(BackupOrder.Note order, String client) {
+            this(order, 0, 0, client);
+        }
+    }
 
     record BeginRestore(BackupOrder.Begin order, String client) implements OfBackup {}
 

@@ -37,6 +37,13 @@ final class StateDigest {
         });
         put(hasher, broker.rack());
         put(hasher, broker.bootEvidence());
+        if (broker.fileDefaults().known()) {
+            hasher.putBoolean(true);
+            broker.fileDefaults().values().forEach((key, value) -> {
+                put(hasher, key);
+                put(hasher, value);
+            });
+        }
         return hasher.hash().asLong();
     }
 
@@ -252,13 +259,15 @@ final class StateDigest {
     }
 
     static long of(LastBackup note) {
-        return start('N')
+        Hasher hasher = start('N')
                 .putLong(note.timeMs())
                 .putLong(note.intervalMs())
                 .putBoolean(note.complete())
-                .putLong(note.lastCompleteMs())
-                .hash()
-                .asLong();
+                .putLong(note.lastCompleteMs());
+        if (note.clusterTopics() > 0) {
+            hasher.putInt(note.topics()).putInt(note.clusterTopics());
+        }
+        return hasher.hash().asLong();
     }
 
     static long ofRestore(TopicId topic, String key) {

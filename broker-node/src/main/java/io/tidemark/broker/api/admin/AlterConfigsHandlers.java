@@ -188,8 +188,9 @@ final class AlterConfigsHandlers {
             } else if (problem != null) {
                 refuse(change, wish, Errors.INVALID_CONFIG, problem);
             } else {
-                topicConfigs
-                        .toPin(whole(wish, Map.of()), ClusterImage.EMPTY)
+                TopicConfigs.toPin(
+                                whole(wish, Map.of()),
+                                () -> topicConfigs.ofCluster(image.get()).ofFiles())
                         .forEach((key, value) -> wish.edits()
                                 .add(new ConfigEdit(ConfigEdit.Kind.SET, Protection.DEFAULT_OF + key, value)));
                 submit(change, wish, topic);

@@ -80,6 +80,10 @@ public record BackupHandler(Supplier<ClusterImage> images, long offsetsMs, boole
     public QuorumCommand command(BackupOrder order, String client) {
         if (order instanceof BackupOrder.Note note) {
             return new QuorumCommand.NoteBackup(note, client);
+        } else if (order instanceof BackupOrder.CountedNote counted) {
+            return images.get().level() < MetadataLevel.BACKUP_TOPICS
+                    ? new QuorumCommand.NoteBackup(counted.note(), client)
+                    : new QuorumCommand.NoteBackup(counted.note(), counted.topics(), counted.clusterTopics(), client);
         } else if (order instanceof BackupOrder.Begin begin) {
             checkRows(begin.topics().size());
             begin.topics().forEach(topic -> topic.configs().values().forEach(BackupHandler::checkText));

@@ -76,7 +76,8 @@ final class CreateTopicsHandler implements ApiHandler {
                 change.refuse(topic.name(), TopicId.ZERO, refusal.error(), refusal.message());
             } else {
                 partitions += partitions(topic);
-                topicConfigs.toPin(own, image.get()).forEach(own::putIfAbsent);
+                TopicConfigs.toPin(own, () -> topicConfigs.ofCluster(image.get()))
+                        .forEach(own::putIfAbsent);
                 change.ask(topic.name(), TopicId.ZERO, newTopic(topic, own));
             }
         }

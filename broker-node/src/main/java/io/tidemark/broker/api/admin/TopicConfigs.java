@@ -4,7 +4,10 @@ import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Maps;
 import io.tidemark.config.TierConfig;
 import io.tidemark.config.TopicKeys;
+import io.tidemark.defaults.TopicTerms;
 import io.tidemark.model.metadata.BrokerDefaults;
+import io.tidemark.model.metadata.BrokerState;
+import io.tidemark.model.metadata.ClusterDefaults;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ConfigResource;
 import io.tidemark.model.metadata.Deletion;
@@ -16,7 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
+import java.util.function.Supplier;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.config.TopicConfig;
@@ -45,11 +48,13 @@ public final class TopicConfigs {
 
     private final int brokerId;
     private final Map<String, String> brokerConfig;
+    private final Map<String, String> ofFile;
 
     /** {@code brokerConfig} uses the keys of brokers, such as log.retention.hours for retention.ms. */
     public TopicConfigs(int brokerId, Map<String, String> brokerConfig) {
         this.brokerId = brokerId;
         this.brokerConfig = brokerConfig;
+        this.ofFile = TopicTerms.of(brokerConfig);
     }
 
     /** A value, the key under which it was set, and its source. */
@@ -156,24 +161,30 @@ public final class TopicConfigs {
         return values;
     }
 
-    /** Returns this broker's defaults of the keys that a protected topic pins; none unless these settings protect one. */
-    Map<String, String> toPin(Map<String, String> settings, ClusterImage image) {
-        return Protection.isIn(settings) ? Maps.filterKeys(defaults(image), Protection.PINNED::contains) : Map.of();
+    /** Returns those defaults that a protected topic pins; none unless these settings protect one. */
+    static Map<String, String> toPin(Map<String, String> settings, Supplier<ClusterDefaults> defaults) {
+        return Protection.isIn(settings)
+                ? Maps.filterKeys(defaults.get().values(), Protection.PINNED::contains)
+                : Map.of();
     }
 
-    /** Returns the values of a topic that has no settings of its own. */
+    /** Returns the cluster's values for a topic that has no settings of its own. */
     public Map<String, String> defaults(ClusterImage image) {
-        return effective(Map.of(), image).stream()
-                .filter(value -> value.effective() != null)
-                .collect(Collectors.toMap(Value::key, TopicConfigs::asTopicValue));
+        return ofCluster(image).values();
     }
 
-    /** Kafka turns log.retention.hours=-1 into -3600000 ms, which a topic cannot have. */
-    private static String asTopicValue(Value value) {
-        return Protection.PINNED.contains(value.key())
-                        && value.effective().trim().startsWith("-")
-                ? "-1"
-                : value.effective();
+    /** Returns the defaults of all registered brokers. This broker knows its own file at any metadata level. */
+    public ClusterDefaults ofCluster(ClusterImage image) {
+        Map<Integer, Map<String, String>> files = new HashMap<>(Map.of(brokerId, ofFile));
+        Map<Integer, Map<String, String>> own = new HashMap<>();
+        for (BrokerState broker : image.brokers().values()) {
+            own.put(broker.id(), TopicTerms.of(image.configs(ConfigResource.broker(broker.id()))));
+            if (broker.fileDefaults().known()) {
+                files.put(broker.id(), broker.fileDefaults().values());
+            }
+        }
+        return new ClusterDefaults(
+                TopicTerms.STANDARD, TopicTerms.of(image.configs(ConfigResource.CLUSTER_DEFAULT)), files, own);
     }
 
     private static void addBroker(

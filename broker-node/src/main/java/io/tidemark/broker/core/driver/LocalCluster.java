@@ -8,6 +8,7 @@ import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumReply;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** The cluster that holds a mirror, as the {@link Driver} reads and changes it. Calls may block, and throw {@link CallFailed}. */
 public interface LocalCluster {
@@ -28,6 +29,9 @@ public interface LocalCluster {
 
     /** Returns the values of a topic that has no settings of its own. */
     Map<String, String> topicDefaults();
+
+    /** Returns the keys of which some broker applies another value than {@link #topicDefaults} has. */
+    Set<String> unequalDefaults();
 
     /** True if a topic or a group may have these settings. */
     boolean accepts(ConfigResource.Type type, Map<String, String> settings);

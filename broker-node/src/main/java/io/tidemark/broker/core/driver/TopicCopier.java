@@ -82,6 +82,7 @@ final class TopicCopier {
     private Map<String, Map<String, String>> readSettings(Round round, Set<String> topics) {
         Map<String, SourceCluster.Settings> found = source.settings(topics);
         Map<String, String> defaults = round.local().topicDefaults();
+        Set<String> unequal = Set.copyOf(round.local().unequalDefaults());
         Map<String, Boolean> accepted = new HashMap<>();
         Map<String, Map<String, String>> copied = new HashMap<>();
         for (String topic : topics) {
@@ -90,27 +91,31 @@ final class TopicCopier {
                 continue;
             }
             copied.put(topic, new TreeMap<>());
-            wanted(found.get(topic), defaults, round.mirror().settings()).forEach((key, value) -> {
-                String setting = key + "=" + value;
-                if (accepted.computeIfAbsent(
-                        setting, first -> round.local().accepts(ConfigResource.Type.TOPIC, Map.of(key, value)))) {
-                    copied.get(topic).put(key, value);
-                } else {
-                    skipped.computeIfAbsent(setting, first -> new TreeSet<>()).add(topic);
-                }
-            });
+            wanted(found.get(topic), defaults, unequal, round.mirror().settings())
+                    .forEach((key, value) -> {
+                        String setting = key + "=" + value;
+                        if (accepted.computeIfAbsent(
+                                setting,
+                                first -> round.local().accepts(ConfigResource.Type.TOPIC, Map.of(key, value)))) {
+                            copied.get(topic).put(key, value);
+                        } else {
+                            skipped.computeIfAbsent(setting, first -> new TreeSet<>())
+                                    .add(topic);
+                        }
+                    });
         }
         return copied;
     }
 
-    /** Selects the topic's own settings, and those for which the local default differs. */
+    /** Selects the topic's own settings, and those for which the default of a local broker differs. */
     private static Map<String, String> wanted(
-            SourceCluster.Settings topic, Map<String, String> defaults, Mirror.Settings mirror) {
+            SourceCluster.Settings topic, Map<String, String> defaults, Set<String> unequal, Mirror.Settings mirror) {
         Map<String, String> values = new TreeMap<>(topic.values());
         // Kafka shows log.retention.hours=-1 as -3600000 ms, which a topic cannot have.
         values.computeIfPresent(RETENTION, (key, value) -> value.startsWith("-") ? "-1" : value);
         values.entrySet()
                 .removeIf(one -> !topic.own().contains(one.getKey())
+                        && !unequal.contains(one.getKey())
                         && one.getValue().equals(defaults.getOrDefault(one.getKey(), one.getValue())));
         values.keySet().removeIf(key -> mirror.isLocal(key, Map.of()) && !key.equals(Protection.KEY));
         return values;

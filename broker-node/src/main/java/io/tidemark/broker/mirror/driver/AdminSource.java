@@ -9,6 +9,7 @@ import com.google.common.collect.Maps;
 import io.tidemark.broker.core.driver.CallFailed;
 import io.tidemark.broker.core.driver.SourceCluster;
 import io.tidemark.broker.security.login.Logins;
+import io.tidemark.defaults.DefaultsSurvey;
 import io.tidemark.mirror.groups.GroupReader;
 import io.tidemark.mirror.groups.GroupReading;
 import io.tidemark.model.EpochAndOffset;
@@ -88,6 +89,8 @@ final class AdminSource implements SourceCluster, AutoCloseable {
     private Collection<Node> brokers = List.of();
 
     private final Map<String, String> leftOut = new TreeMap<>();
+
+    private final DefaultsSurvey survey = new DefaultsSurvey();
 
     /** @param file reads the mirror's client properties */
     AdminSource(Callable<Map<String, String>> file) {
@@ -189,11 +192,27 @@ final class AdminSource implements SourceCluster, AutoCloseable {
 
     @Override
     public Map<String, Settings> settings(Collection<String> topics) {
-        return describe(
+        Map<String, Settings> found = describe(
                 topics.stream()
                         .map(name -> new ConfigResource(ConfigResource.Type.TOPIC, name))
                         .toList(),
                 ConfigSource.DYNAMIC_TOPIC_CONFIG);
+        // The survey comes second, so that it includes the broker that has described the topics.
+        Map<String, String> corrections = found.isEmpty() ? Map.of() : corrections();
+        found.replaceAll((name, topic) -> {
+            Map<String, String> values = new HashMap<>(topic.values());
+            values.putAll(Maps.filterKeys(corrections, key -> !topic.own().contains(key)));
+            return new Settings(values, topic.own());
+        });
+        return found;
+    }
+
+    private Map<String, String> corrections() {
+        try {
+            return Map.copyOf(survey.read(admin).corrections());
+        } catch (KafkaException e) {
+            throw new CallFailed(words("settings", e));
+        }
     }
 
     @Override
@@ -248,7 +267,7 @@ final class AdminSource implements SourceCluster, AutoCloseable {
                 .values()
                 .forEach((resource, answer) -> config(resource.name(), answer).ifPresent(config -> {
                     List<ConfigEntry> entries = config.entries().stream()
-                            .filter(entry -> entry.value() != null)
+                            .filter(entry -> entry.value() != null && entry.source() != ConfigSource.DYNAMIC_BROKER_CONFIG)
                             .toList();
                     found.put(
                             resource.name(),

@@ -17,6 +17,7 @@ import io.tidemark.broker.net.relay.Relay;
 import io.tidemark.broker.net.relay.Reply;
 import io.tidemark.model.MonoTime;
 import io.tidemark.model.TopicId;
+import io.tidemark.model.metadata.ClusterDefaults;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ConfigResource;
 import io.tidemark.model.metadata.ErrorCode;
@@ -36,6 +37,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -69,9 +71,8 @@ public record OwnCluster(
     /** A question takes no further commit once it has so many offsets. */
     private static final int ROWS_PER_QUESTION = 5_000;
 
-    /** This broker's defaults for the settings of topics, and its check of such settings. */
-    public record TopicRules(
-            Function<ClusterImage, Map<String, String>> defaults, Predicate<Map<String, String>> legal) {}
+    /** The cluster's defaults for the settings of topics, and this broker's check of such settings. */
+    public record TopicRules(Function<ClusterImage, ClusterDefaults> defaults, Predicate<Map<String, String>> legal) {}
 
     private record Sent(int broker, List<GroupCommit> commits, Reply<Result[]> reply) {}
 
@@ -179,7 +180,12 @@ public record OwnCluster(
 
     @Override
     public Map<String, String> topicDefaults() {
-        return topics.defaults().apply(image());
+        return topics.defaults().apply(image()).values();
+    }
+
+    @Override
+    public Set<String> unequalDefaults() {
+        return topics.defaults().apply(image()).unequal();
     }
 
     @Override

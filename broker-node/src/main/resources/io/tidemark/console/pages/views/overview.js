@@ -25,7 +25,12 @@ function oldestUnread(group, complete) {
 }
 
 function backupFigures(last) {
-  return last ? [["Last backup", ago(last.timeMs), last.complete ? `at ${time(last.timeMs)}` : "incomplete"]] : [];
+  if (!last) {
+    return [];
+  }
+  const state = last.complete ? `at ${time(last.timeMs)}` : "incomplete";
+  const part = last.topics < last.clusterTopics ? `, ${last.topics} of ${count(last.clusterTopics, "topic")}` : "";
+  return [["Last backup", ago(last.timeMs), state + part]];
 }
 
 function headline(operator, warnings) {

@@ -155,6 +155,11 @@ final class ScriptedCopy implements LocalCluster {
     }
 
     @Override
+    public Set<String> unequalDefaults() {
+        return Set.of();
+    }
+
+    @Override
     public boolean accepts(ConfigResource.Type type, Map<String, String> settings) {
         return !settings.containsKey("vendor.key");
     }

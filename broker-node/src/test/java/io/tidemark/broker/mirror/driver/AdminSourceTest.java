@@ -8,6 +8,7 @@ import io.tidemark.broker.core.driver.SourceCluster;
 import io.tidemark.broker.core.driver.SourceCluster.Offset;
 import io.tidemark.drill.run.SourceKafka;
 import io.tidemark.model.EpochAndOffset;
+import io.tidemark.node.OwnAdmin;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -20,6 +21,7 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
@@ -62,6 +64,26 @@ class AdminSourceTest {
                         .hasSize(1)
                         .allSatisfy(
                                 (name, settings) -> assertThat(settings.own()).containsExactly("retention.ms"));
+                new OwnAdmin(admin)
+                        .setForCluster("log.retention.bytes", 9_000_000)
+                        .get();
+                int broker =
+                        admin.describeCluster().nodes().get().iterator().next().id();
+                new OwnAdmin(admin)
+                        .setForBroker(broker, "log.retention.bytes", 5_000)
+                        .get();
+                ConfigResource orders = new ConfigResource(ConfigResource.Type.TOPIC, "orders");
+                await().atMost(BrokerCluster.PATIENCE)
+                        .until(() -> admin.describeConfigs(List.of(orders))
+                                .all()
+                                .get()
+                                .get(orders)
+                                .get("retention.bytes")
+                                .value()
+                                .equals("5000"));
+                assertThat(source.settings(List.of("orders")).get("orders").values())
+                        .as("W13")
+                        .containsEntry("retention.bytes", "9000000");
                 assertThat(source.acls()).anyMatch(acl -> acl.principal().equals("User:reader"));
                 assertThat(source.users()).contains("app");
                 assertThat(source.quotas()).isEmpty();

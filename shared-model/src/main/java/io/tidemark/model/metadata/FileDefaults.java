@@ -1,0 +1,19 @@
+package io.tidemark.model.metadata;
+
+import com.google.common.collect.ImmutableSortedMap;
+import java.util.Map;
+
+/**
+ * The defaults for topics that a broker's file sets. The broker registers them, so that {@link ClusterDefaults} does not
+ * depend on which brokers run.
+ *
+ * @param known false if the broker has registered below {@link MetadataLevel#FILE_DEFAULTS}
+ * @param values by the keys of topics
+ */
+public record FileDefaults(boolean known, Map<String, String> values) {
+    public static final FileDefaults UNKNOWN = new FileDefaults(false, Map.of());
+
+    public FileDefaults {
+        values = known ? ImmutableSortedMap.copyOf(values) : Map.of();
+    }
+}
