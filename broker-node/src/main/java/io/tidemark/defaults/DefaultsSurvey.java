@@ -25,9 +25,8 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.InterruptException;
-import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.TimeoutException;
 
 /**
@@ -110,8 +109,8 @@ public final class DefaultsSurvey {
                         .filter(origin -> origin.value() != null)
                         .forEach(origin -> settings.put(origin.source(), origin.name(), origin.value()));
                 answers.put(Integer.valueOf(broker.name()), new Answer(settings, nowMs));
-            } catch (RetriableException | AuthorizationException e) {
-                // The other brokers decide, together with an earlier answer of this one.
+            } catch (ApiException e) {
+                // It is down or refuses, as hosted brokers may. The others decide, with an earlier answer of this one.
             }
         });
     }

@@ -44,10 +44,11 @@ final class Locations {
     }
 
     static String place(String location) throws StoreException {
-        if (location.matches("(?is)s3[a-z]?://.*")) {
-            return location.replaceFirst("^[^:]+", "s3").replaceFirst("/*$", "/");
+        String canonical = canonical(location);
+        if (canonical.startsWith("s3:")) {
+            return canonical + "/";
         }
-        Path path = directory(location).toAbsolutePath();
+        Path path = directory(canonical).toAbsolutePath();
         try {
             return path.toRealPath() + "/";
         } catch (IOException notOnThisMachine) {

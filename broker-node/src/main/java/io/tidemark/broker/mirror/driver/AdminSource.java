@@ -267,7 +267,8 @@ final class AdminSource implements SourceCluster, AutoCloseable {
                 .values()
                 .forEach((resource, answer) -> config(resource.name(), answer).ifPresent(config -> {
                     List<ConfigEntry> entries = config.entries().stream()
-                            .filter(entry -> entry.value() != null && entry.source() != ConfigSource.DYNAMIC_BROKER_CONFIG)
+                            .filter(entry ->
+                                    entry.value() != null && entry.source() != ConfigSource.DYNAMIC_BROKER_CONFIG)
                             .toList();
                     found.put(
                             resource.name(),
