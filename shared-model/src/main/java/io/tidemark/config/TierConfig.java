@@ -34,6 +34,7 @@ public record TierConfig(
     public static final String DELETERS = "remote.log.manager.expiration.thread.pool.size";
     public static final String READERS = "remote.log.reader.threads";
     public static final String COPY_RATE = "remote.log.manager.copy.max.bytes.per.second";
+    public static final String CACHE_BYTES = "remote.log.cache.bytes";
     public static final String FETCH_RATE = "remote.log.manager.fetch.max.bytes.per.second";
     public static final String LIST_OFFSETS_TIMEOUT = "remote.list.offsets.request.timeout.ms";
 
@@ -46,7 +47,7 @@ public record TierConfig(
                 text(URL, null)
                         .says("Store of the cold tier, the same for all brokers: file:///path or s3://bucket/prefix."),
                 KeyRow.flag(SYSTEM, false).says("Whether this broker has a store; " + URL + " turns it on."),
-                number("remote.log.cache.bytes", 256 << 20, 1 << 20, MAX_LONG)
+                number(CACHE_BYTES, 256 << 20, 1 << 20, MAX_LONG)
                         .says("Most bytes of memory for records that were read from the store."),
                 number("remote.log.manager.task.interval.ms", 30_000, 1, MAX_LONG)
                         .says("Milliseconds between two searches for records to upload or to remove from the store."),
@@ -87,7 +88,7 @@ public record TierConfig(
     static TierConfig read(ConfigReader reader) {
         return new TierConfig(
                 url(reader),
-                reader.number("remote.log.cache.bytes"),
+                reader.number(CACHE_BYTES),
                 reader.number("remote.log.manager.task.interval.ms"),
                 reader.number("remote.log.sweep.interval.ms"),
                 reader.integer(COPIERS),

@@ -39,8 +39,12 @@ final class PooledStore implements RemoteStore, AutoCloseable {
     private final long patienceMs;
     private final long memoryBytes;
     private final AtomicLong writingBytes = new AtomicLong();
+    private final AtomicLong begun = new AtomicLong();
+    private final AtomicLong ended = new AtomicLong();
     private final Map<Lane, ThreadPoolExecutor> pools = new EnumMap<>(Lane.class);
     private final AtomicReference<Store> opened = new AtomicReference<>();
+    private long endedAtLastLook;
+    private boolean waitedAtLastLook;
 
     /**
      * @param patienceMs the deadline of a small call, including its wait for a thread
@@ -54,6 +58,7 @@ final class PooledStore implements RemoteStore, AutoCloseable {
         pools.put(Lane.UPLOAD, pool(threadPrefix + "upload", config.copierThreads(), Integer.MAX_VALUE));
         pools.put(Lane.DELETE, pool(threadPrefix + "delete", config.expirationThreads(), Integer.MAX_VALUE));
         pools.put(Lane.READ, pool(threadPrefix + "read", config.readerThreads(), config.readerMaxPendingTasks()));
+        pools.put(Lane.PROBE, pool(threadPrefix + "probe", 1, 1));
     }
 
     private static ThreadPoolExecutor pool(String name, int threads, int waiting) {
@@ -76,6 +81,15 @@ final class PooledStore implements RemoteStore, AutoCloseable {
             pool.setCorePoolSize(threads);
             pool.setMaximumPoolSize(threads);
         }
+    }
+
+    /** True if calls were under way at the previous look, and none has ended since. Only one thread may look. */
+    boolean isSilent() {
+        long endedBefore = endedAtLastLook;
+        boolean waitedBefore = waitedAtLastLook;
+        endedAtLastLook = ended.get();
+        waitedAtLastLook = begun.get() > endedAtLastLook;
+        return waitedBefore && endedAtLastLook == endedBefore;
     }
 
     @Override
@@ -103,7 +117,7 @@ final class PooledStore implements RemoteStore, AutoCloseable {
                 return store.get(name, position, length, buffers);
             } catch (StoreException e) {
                 // Readers do not check the store's id, so an empty mount point looks like a lost file to them.
-                throw lane == Lane.READ && e.kind() == StoreException.Kind.NO_FILE
+                throw lane != Lane.UPLOAD && e.kind() == StoreException.Kind.NO_FILE
                         ? new StoreException(
                                 e.kind(),
                                 e.getMessage()
@@ -147,7 +161,9 @@ final class PooledStore implements RemoteStore, AutoCloseable {
             return CompletableFuture.failedFuture(unavailable(what, "too many calls wait for it", e));
         }
         CompletableFuture<T> answer = new CompletableFuture<>();
+        begun.incrementAndGet();
         result.orTimeout(deadlineMs, TimeUnit.MILLISECONDS).whenComplete((value, failure) -> {
+            ended.incrementAndGet();
             if (failure == null) {
                 answer.complete(value);
             } else if (failure instanceof TimeoutException) {

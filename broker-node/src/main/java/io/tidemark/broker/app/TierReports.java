@@ -38,11 +38,21 @@ record TierReports(BrokerContext broker, Partitions partitions, NetworkWiring ne
             return;
         }
         TierWatch watch = new TierWatch(
-                partitions, tier.get()::figures, partitions.loop(0).cache()::figures);
+                partitions,
+                tier.get()::figures,
+                partitions.loop(0).cache()::figures,
+                tier.get().probe());
         registry.health().add(watch);
         registry.health().warnsOf(watch::warnings);
         registry.health().problems(watch::problems);
-        registry.questions().answer(TierSurvey.QUESTION, any -> CompletableFuture.completedFuture(watch.answer()));
+        registry.questions()
+                .answer(
+                        TierSurvey.QUESTION,
+                        any -> watch.probe()
+                                .check()
+                                .thenApplyAsync(
+                                        checked -> watch.answer(),
+                                        network.server().workers()));
     }
 
     private List<String> missingStore() {

@@ -5,21 +5,26 @@ import io.tidemark.broker.controllers.QuorumPort;
 import io.tidemark.broker.core.tier.TierFigures;
 import io.tidemark.broker.core.tier.TierLimits;
 import io.tidemark.broker.health.ClockWatch;
+import io.tidemark.broker.health.tier.StoreProbe;
 import io.tidemark.broker.partition.loop.Partitions;
 import io.tidemark.broker.partition.remote.ReadLimits;
 import io.tidemark.broker.partition.remote.RemoteCache;
 import io.tidemark.broker.partition.tier.Tier;
 import io.tidemark.broker.storage.directory.Removal;
 import io.tidemark.broker.storage.log.SegmentLog;
+import io.tidemark.broker.storage.remote.RemoteFolder;
 import io.tidemark.broker.storage.remote.RemoteSizes;
 import io.tidemark.broker.storage.remote.RemoteStore.Lane;
 import io.tidemark.config.TierConfig;
 import io.tidemark.model.metadata.BrokerKeys;
 import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.Tiering;
 import io.tidemark.node.MonoClock;
 import io.tidemark.node.Threads;
 import io.tidemark.store.Store;
+import java.nio.ByteBuffer;
 import java.security.SecureRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -41,6 +46,8 @@ final class TierWiring implements Part {
     private final TierLimits limits;
     private final Tier tier;
     private final RemoteCache cache;
+    private final StoreProbe probe =
+            new StoreProbe(this::readStoreId, () -> MonoClock.SYSTEM.now().ms());
 
     TierWiring(BrokerContext broker, String url, Partitions partitions, QuorumPort quorum, ClockWatch clocks) {
         this.broker = broker;
@@ -98,6 +105,29 @@ final class TierWiring implements Part {
     public void start() {
         home.scheduleWithFixedDelay(tier::tick, 0, limits.tickMs(), TimeUnit.MILLISECONDS);
         home.scheduleWithFixedDelay(cache::expire, TICK_MS, TICK_MS, TimeUnit.MILLISECONDS);
+        home.scheduleWithFixedDelay(this::watchStore, TICK_MS, TICK_MS, TimeUnit.MILLISECONDS);
+    }
+
+    private void watchStore() {
+        if (store.isSilent()) {
+            probe.check();
+        }
+        probe.tick();
+    }
+
+    /** Reads the file that identifies the cluster's store (H5). A cluster that needs no store gets no call. */
+    private CompletableFuture<?> readStoreId() {
+        ClusterImage image = broker.image().get();
+        String id = image.tier().storeId();
+        if (id.isEmpty() || image.topics().values().stream().noneMatch(topic -> Tiering.covers(image, topic.name()))) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return store.get(
+                Lane.PROBE, RemoteFolder.storeIdPath(broker.node().clusterId(), id), 0, 1, ByteBuffer::allocate);
+    }
+
+    StoreProbe probe() {
+        return probe;
     }
 
     @Override

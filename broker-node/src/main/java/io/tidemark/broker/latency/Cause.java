@@ -19,7 +19,7 @@ public enum Cause {
     SYNC,
     /** Records far from the end of a log were loaded and verified. */
     COLD_READ,
-    /** Records were loaded from the store of the cold tier. */
+    /** Records were loaded from the store of the cold tier, or waited for the broker's cache or quota first. */
     STORE,
     /** The high watermark waited for a follower. */
     FOLLOWER,

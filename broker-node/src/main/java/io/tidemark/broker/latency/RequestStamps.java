@@ -45,6 +45,9 @@ public class RequestStamps extends Stamps {
     String quota = "";
     boolean socketWasFull;
 
+    /** The key of the setting that has delayed cold records for longer than the store has; else empty. */
+    String coldLimit = "";
+
     /** The error codes of the response; null if it has only {@link #successes}. */
     Map<Errors, Integer> errors;
 
@@ -62,6 +65,11 @@ public class RequestStamps extends Stamps {
         fromFollower = body instanceof FetchRequest fetch && fetch.isFromFollower();
         client = header.clientId();
         bytes = size;
+    }
+
+    @Override
+    public final void coldLimit(String key) {
+        coldLimit = key;
     }
 
     /** Marks the start of a handler that had to wait for a worker or for an earlier request. */

@@ -42,6 +42,7 @@ final class SlowRequest {
     private final Stamps stamps = new Stamps();
     private final long throttleNanos;
     private final String quota;
+    private final String coldLimit;
     private final boolean socketWasFull;
 
     /** Copies the facts, since the stamps of a request keep its connection in memory. */
@@ -54,6 +55,7 @@ final class SlowRequest {
         this.socketWasFull = request.socketWasFull;
         this.throttleNanos = request.throttleMs * 1_000_000L;
         this.quota = request.quota;
+        this.coldLimit = request.coldLimit;
         stamps.decidedBy(request);
         stamps.workCause = request.workCause;
     }
@@ -132,6 +134,7 @@ final class SlowRequest {
         return switch (cause) {
             case FOLLOWER -> new Culprit(cause, stamps.lastFollower, "");
             case SYNC, COLD_READ -> new Culprit(cause, stamps.directory.toString());
+            case STORE -> new Culprit(cause, coldLimit);
             default -> new Culprit(cause, cause == Cause.CLIENT ? client : "");
         };
     }
@@ -168,7 +171,7 @@ final class SlowRequest {
                 switch (culpritOf(stage).cause()) {
                     case FOLLOWER -> stamps.lastFollower < 0 ? "followers" : "broker " + stamps.lastFollower;
                     case SYNC -> "sync";
-                    case STORE -> "store";
+                    case STORE -> coldLimit.isEmpty() ? "store" : coldLimit;
                     case COORDINATOR -> "coordinator";
                     default -> kind == Explained.FETCH || kind == Explained.SHARE_FETCH ? "read" : "write";
                 };

@@ -78,6 +78,9 @@ public class Stamps {
         waitCause = then;
     }
 
+    /** Names the setting that has delayed a fetch of cold records. Only the stamps of a whole request keep it. */
+    public void coldLimit(String key) {}
+
     /** Takes over the stamps of one batch of this request. */
     public final void decidedBy(Stamps batch) {
         started = batch.started;

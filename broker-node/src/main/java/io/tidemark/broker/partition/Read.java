@@ -215,7 +215,7 @@ final class Read extends Work {
                             offset, allowed.limit(), maxBytes, atLeastOneBatch, !forRepair(), sink.isFetch()),
                     partition.coldEnd());
         } catch (NotLoaded missing) {
-            remote.await(missing, offset, sink.awaitsStore());
+            remote.await(missing, offset, sink.awaitsStore(missing.limit));
             if (missing.error == ErrorCode.NONE) {
                 nothing(allowed);
             } else {

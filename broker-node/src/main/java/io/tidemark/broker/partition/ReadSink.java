@@ -18,8 +18,10 @@ public interface ReadSink {
     /**
      * Called before an empty result or an error if the records are in the store and not in memory (H16). The returned task
      * runs on the partition loop when the read is worth repeating.
+     *
+     * @param limit the key of the broker's setting that keeps the records from being loaded; empty if the store is slow
      */
-    default Runnable awaitsStore() {
+    default Runnable awaitsStore(String limit) {
         return () -> {};
     }
 

@@ -16,8 +16,11 @@ import java.util.function.Supplier;
  * cold read on. Called on the partition loop only.
  */
 final class RemoteReads {
-    /** A failure is reported for this long after the last read that met it. */
-    private static final long REPORTED_MS = 60_000;
+    /** Damage is reported for this long after the last read that met it, because it ends its reader. */
+    private static final long DAMAGE_REPORTED_MS = 60_000;
+
+    /** The same for other failures, whose readers retry every second. */
+    private static final long REPORTED_MS = 5_000;
 
     final RemoteLog log;
     private final Supplier<LogName> name;
@@ -44,7 +47,7 @@ final class RemoteReads {
         // All partitions choose the same moments, so that a fetch of many looks at them once.
         timer.noLaterThan(nowMs + missing.retryMs - Math.floorMod(nowMs, missing.retryMs));
         if (missing.error != ErrorCode.NONE) {
-            if (trouble() == null) {
+            if (trouble == null || nowMs - troubleMs >= DAMAGE_REPORTED_MS) {
                 loop.log(name.get(), () -> "cannot read offset " + offset + " from the store: " + missing.getMessage());
             }
             trouble = new PartitionReads.StoreTrouble(offset, missing.error, missing.getMessage());
@@ -57,7 +60,8 @@ final class RemoteReads {
     }
 
     PartitionReads.StoreTrouble trouble() {
-        return loop.now().ms() - troubleMs < REPORTED_MS ? trouble : null;
+        boolean damaged = trouble != null && trouble.error() == ErrorCode.CORRUPT_MESSAGE;
+        return loop.now().ms() - troubleMs < (damaged ? DAMAGE_REPORTED_MS : REPORTED_MS) ? trouble : null;
     }
 
     private void wake() {

@@ -63,6 +63,18 @@ class PooledStoreTest {
     }
 
     @Test
+    void storeIsSilentFromTheSecondLookAtAHangingCallUntilAnyCallEnds() throws Exception {
+        hang(MemoryStore.Call.PUT);
+        try (PooledStore store = new PooledStore("test-", ONE_THREAD, 60_000, 10, () -> files)) {
+            assertThat(List.of(store.isSilent(), store.isSilent())).containsOnly(false);
+            store.put("hung", ByteBuffer.allocate(1));
+            assertThat(List.of(store.isSilent(), store.isSilent())).containsExactly(false, true);
+            store.list(Lane.PROBE, "").get();
+            assertThat(List.of(store.isSilent(), store.isSilent())).containsExactly(false, true);
+        }
+    }
+
+    @Test
     void uploadsThatHangCannotFillTheHeap() {
         hang(MemoryStore.Call.PUT);
         TierConfig twoThreads = new TierConfig(Optional.empty(), 1, 1, 1, 2, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1);

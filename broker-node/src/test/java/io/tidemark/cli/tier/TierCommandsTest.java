@@ -24,9 +24,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
@@ -152,6 +156,49 @@ class TierCommandsTest {
         cluster.awaitCold(partition, 100);
         cluster.assertReads(partition, 0, 100);
         soon(() -> shell.run(0, "tier status"));
+    }
+
+    @Test
+    void statusNoticesAFailedStoreThatNoBrokerIsUsing(@TempDir Path elsewhere) throws Exception {
+        try (TieredCluster idle = new TieredCluster(elsewhere, 1, Map.of())) {
+            TopicPartition partition = idle.create("idle", Map.of(), 1);
+            idle.awaitCold(partition, idle.produce(partition, 50));
+            Shell operator = Shell.of(idle.brokers());
+            operator.run(0, "tier status");
+
+            idle.storeDown();
+
+            assertThat(operator.run(1, "tier status").out()).contains("the store of the cold tier has failed");
+        }
+    }
+
+    @Test
+    void statusForgetsTheFailedReadsOfAFormerLeader() throws Exception {
+        TopicPartition partition = cold("left");
+        cluster.storeDown();
+        try (KafkaConsumer<byte[], byte[]> consumer = cluster.consumer(partition, 0, Map.of())) {
+            soon(() -> {
+                consumer.poll(Duration.ofSeconds(1));
+                assertThat(page("/warnings")).contains("left-0: offset 0 cannot be read from the store");
+            });
+        }
+        cluster.storeUp();
+        cluster.brokers().awaitSameMetadata();
+        cluster.admin()
+                .alterPartitionReassignments(
+                        Map.of(partition, Optional.of(new NewPartitionReassignment(List.of(2, 1)))))
+                .all()
+                .get();
+        soon(() -> {
+            cluster.admin()
+                    .electLeaders(ElectionType.PREFERRED, Set.of(partition))
+                    .partitions()
+                    .get();
+            assertThat(cluster.brokers().partition("left", 0).leader()).isEqualTo(2);
+        });
+
+        // Damage is reported for a minute, but a failure that has ended is not.
+        Awaitility.await().atMost(Duration.ofSeconds(40)).untilAsserted(() -> shell.run(0, "tier status"));
     }
 
     @Test

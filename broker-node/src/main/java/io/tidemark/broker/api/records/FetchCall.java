@@ -72,6 +72,8 @@ final class FetchCall {
 
     /** True if a partition of the last look waits for the store. */
     private boolean awaitsStore;
+    /** Null until a partition has lacked cold records. */
+    private ColdWait coldWait;
 
     private PartitionLoop.Timer timer;
     private long deadlineMs;
@@ -185,6 +187,9 @@ final class FetchCall {
         }
         lookAgain = false;
         awaitsStore = false;
+        if (coldWait != null) {
+            stamps().coldLimit(coldWait.ends(System.nanoTime()));
+        }
         if (stamps().isAwaitingRecords()) {
             stamps().resumes(Cause.BUSY, System.nanoTime());
         }
@@ -236,7 +241,9 @@ final class FetchCall {
         } else if (lookAgain) {
             look();
         } else if (lacksColdRecords()) {
-            stamps().resumes(Cause.STORE, System.nanoTime());
+            long now = System.nanoTime();
+            stamps().resumes(Cause.STORE, now);
+            coldWait.begins(now);
             arm();
         } else {
             stamps().awaitsRecords(System.nanoTime());
@@ -294,7 +301,9 @@ final class FetchCall {
     }
 
     /** Called before {@link #found} if the partition's records must be loaded from the store. */
-    void awaitsStore(LogName name) {
+    void awaitsStore(LogName name, String limit) {
+        coldWait = coldWait == null ? new ColdWait() : coldWait;
+        coldWait.add(limit);
         stamps().read(name.topic(), name.partition(), null);
         awaitsStore = true;
     }

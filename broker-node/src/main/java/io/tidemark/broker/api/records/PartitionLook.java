@@ -157,10 +157,10 @@ final class PartitionLook extends PartitionRows.Visit implements ReadSink {
     }
 
     @Override
-    public Runnable awaitsStore() {
+    public Runnable awaitsStore(String limit) {
         awaitsStore = true;
         LogName name = host.name();
-        fetch.home().execute(() -> fetch.awaitsStore(name));
+        fetch.home().execute(() -> fetch.awaitsStore(name, limit));
         return new Wake(fetch.reader());
     }
 

@@ -74,7 +74,12 @@ record SharePlace(
                         new ChunkSink(loaded, then));
     }
 
-    private record ChunkSink(Runnable awaitsStore, Consumer<Chunk> then) implements ReadSink {
+    private record ChunkSink(Runnable loaded, Consumer<Chunk> then) implements ReadSink {
+        @Override
+        public Runnable awaitsStore(String limit) {
+            return loaded;
+        }
+
         @Override
         public boolean sendsAll() {
             return false;

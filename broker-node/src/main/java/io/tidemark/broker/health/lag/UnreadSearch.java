@@ -112,7 +112,7 @@ final class UnreadSearch implements ReadSink {
 
     /** The number of unread records is known without the store, and they are no younger than its newest record. */
     @Override
-    public Runnable awaitsStore() {
+    public Runnable awaitsStore(String limit) {
         awaitsStore = true;
         reads--;
         return meanwhile.test(finding(host.pointer().newestMs(), true, UnreadQuery.NO_STAMP)) ? this::readOn : () -> {};

@@ -28,7 +28,10 @@ final class CauseText {
                     case ROLL -> ": new segments in " + detail + " took " + upTo;
                     case SYNC -> ": syncs of " + detail + " took " + upTo;
                     case COLD_READ -> ": cold reads from " + detail + " took " + upTo;
-                    case STORE -> ": reads from the store of the cold tier took " + upTo;
+                    case STORE ->
+                        detail.isEmpty()
+                                ? ": reads from the store of the cold tier took " + upTo
+                                : ": its limit " + detail + " held readers of the cold tier for " + upTo;
                     case FOLLOWER -> " waited for followers";
                     case PARTITION ->
                         ": behind other work of the partition, such as its creation or a change of leader";

@@ -22,7 +22,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
- * Joins the pointers in the metadata with the reports of all brokers. It never calls the store, and no method blocks.
+ * Joins the pointers in the metadata with the reports of all brokers. Each of them probes the store first. No method blocks.
  *
  * @param store this broker's location of the store; empty if it has none
  */
@@ -30,7 +30,8 @@ public record TierSurvey(String store, String clusterId, Supplier<ClusterImage> 
     /** Takes an empty text. */
     public static final Question<String, Answer> QUESTION = new Question<>(-11, String.class, Answer.class);
 
-    private static final long PATIENCE_MS = 3_000;
+    /** A broker whose store fails answers only once that has lasted. */
+    private static final long PATIENCE_MS = TieredReplica.LASTING_MS + 4_000;
 
     /** @param replicas those that the broker leads, or whose cold reads fail */
     public record Answer(List<Row> replicas, List<String> problems) {}

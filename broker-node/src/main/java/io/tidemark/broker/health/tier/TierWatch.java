@@ -3,6 +3,7 @@ package io.tidemark.broker.health.tier;
 import com.google.common.base.CharMatcher;
 import io.tidemark.broker.core.tier.TierFigures;
 import io.tidemark.broker.core.tier.TierStatus;
+import io.tidemark.broker.health.tier.StoreProbe.Failure;
 import io.tidemark.broker.partition.loop.OnLoops;
 import io.tidemark.broker.partition.loop.Partitions;
 import io.tidemark.broker.partition.remote.RemoteCache;
@@ -23,7 +24,8 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
 /** Turns the cold tier of a broker that has a store into metrics, warnings and problems. Its calls wait for the loops. */
-public record TierWatch(Partitions partitions, Supplier<TierFigures> uploads, Supplier<RemoteCache.Figures> reads)
+public record TierWatch(
+        Partitions partitions, Supplier<TierFigures> uploads, Supplier<RemoteCache.Figures> reads, StoreProbe probe)
         implements MetricSource {
     private static final long PATIENCE_MS = 500;
     private static final int MOST_WARNINGS = 5;
@@ -77,17 +79,29 @@ public record TierWatch(Partitions partitions, Supplier<TierFigures> uploads, Su
     }
 
     private Optional<String> storeFailure() {
-        TierStatus.Problem upload = uploads.get().storeProblem();
-        RemoteCache.Figures read = reads.get();
-        long ms = failingMs(upload, read);
+        List<Failure> failures = failures(uploads.get().storeProblem(), reads.get());
+        long ms = longestMs(failures);
         return ms < TieredReplica.LASTING_MS
                 ? Optional.empty()
                 : Optional.of(oneLine("the store of the cold tier has failed for " + Quantities.time(ms) + ": "
-                        + (upload == null ? read.failure() : upload.text())));
+                        + failures.get(0).reason()));
     }
 
-    private static long failingMs(TierStatus.Problem upload, RemoteCache.Figures read) {
-        return Math.max(upload == null ? 0 : System.currentTimeMillis() - upload.sinceMs(), read.failingMs());
+    /** The failure that explains most comes first. */
+    private List<Failure> failures(TierStatus.Problem upload, RemoteCache.Figures read) {
+        List<Failure> failures = new ArrayList<>();
+        if (upload != null) {
+            failures.add(new Failure(System.currentTimeMillis() - upload.sinceMs(), upload.text()));
+        }
+        if (read.failure() != null) {
+            failures.add(new Failure(read.failingMs(), read.failure()));
+        }
+        probe.failure().ifPresent(failures::add);
+        return failures;
+    }
+
+    private static long longestMs(List<Failure> failures) {
+        return failures.stream().mapToLong(Failure::ms).reduce(0, Math::max);
     }
 
     /** The message of a server may have line breaks. */
@@ -112,7 +126,7 @@ public record TierWatch(Partitions partitions, Supplier<TierFigures> uploads, Su
         sink.gauge(own("QueuedPartitions"), written.queued());
         sink.gauge(own("PendingReads"), read.underWay());
         sink.gauge(own("CacheBytes"), read.cachedBytes());
-        sink.gauge(own("StoreFailingSeconds"), failingMs(written.storeProblem(), read) / 1e3);
+        sink.gauge(own("StoreFailingSeconds"), longestMs(failures(written.storeProblem(), read)) / 1e3);
 
         List<TieredReplica> all = replicas();
         sink.gauge(

@@ -6,6 +6,7 @@ import io.tidemark.broker.storage.remote.RemoteFolder;
 import io.tidemark.broker.storage.remote.RemoteName;
 import io.tidemark.broker.storage.remote.RemoteStore;
 import io.tidemark.broker.storage.remote.SpareBuffers;
+import io.tidemark.config.TierConfig;
 import io.tidemark.model.metadata.ErrorCode;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -27,6 +28,9 @@ public final class RemoteCache {
 
     /** A reader that waits for its turn asks this many times as often as one whose call has failed. */
     private static final int POLLS = 20;
+
+    /** A failure is forgotten once no reader has asked for a missing piece for this many pauses between two calls. */
+    private static final int FORGETTING_FACTOR = 5;
 
     /**
      * Counts since the broker started.
@@ -51,6 +55,7 @@ public final class RemoteCache {
         long notBeforeMs = Long.MIN_VALUE;
         boolean underWay;
         boolean throttled;
+        boolean lacksRoom;
         int timesWrong;
         String failure;
 
@@ -76,6 +81,9 @@ public final class RemoteCache {
 
     private int underWay;
     private long succeededMs = Long.MIN_VALUE;
+    /** No block is displaced before this time. */
+    private long displacesFromMs = Long.MIN_VALUE;
+
     private long gets;
     private long errors;
     private long bytes;
@@ -119,7 +127,8 @@ public final class RemoteCache {
     public synchronized void expire() {
         long nowMs = clockMs.getAsLong();
         loads.values().removeIf(load -> !load.underWay && nowMs - load.askedMs > limits.patienceMs());
-        failure = loads.isEmpty() ? null : failure;
+        long wantedSinceMs = nowMs - FORGETTING_FACTOR * limits.retryMs();
+        failure = loads.values().stream().anyMatch(load -> load.askedMs >= wantedSinceMs) ? failure : null;
         blocks.dropUnusedSince(nowMs - IDLE_FACTOR * limits.patienceMs());
         indexes.dropUnusedSince(nowMs - IDLE_FACTOR * limits.patienceMs());
     }
@@ -144,10 +153,14 @@ public final class RemoteCache {
         load.askedMs = nowMs;
         if (!load.underWay && nowMs >= load.notBeforeMs) {
             load.throttled = forClient && !quota.open(nowMs);
+            load.lacksRoom = false;
             if (load.throttled) {
                 load.sinceMs = load.failure == null ? nowMs : load.sinceMs;
-            } else if (underWay < limits.mostGets() && makeRoom(piece, nowMs)) {
-                start(List.of(piece), nowMs);
+            } else if (underWay < limits.mostGets()) {
+                load.lacksRoom = !makeRoom(piece, nowMs);
+                if (!load.lacksRoom) {
+                    start(List.of(piece), nowMs);
+                }
             }
         }
         throw verdict(load, nowMs);
@@ -159,13 +172,21 @@ public final class RemoteCache {
             return new NotLoaded(
                     load.timesWrong > 1 ? ErrorCode.CORRUPT_MESSAGE : error, load.failure, limits.retryMs());
         }
-        boolean moves = !load.underWay && Math.max(succeededMs, load.sinceMs) > nowMs - limits.retryMs();
-        return new NotLoaded(
-                error,
-                load.underWay || underWay > 0
-                        ? "the store has not answered"
-                        : "the cache is full; raise remote.log.cache.bytes and the heap",
-                moves ? Math.max(1, limits.retryMs() / POLLS) : limits.retryMs());
+        long lastRetryMs = nowMs - limits.retryMs();
+        if (!load.underWay && load.throttled) {
+            return new NotLoaded(error, "the quota is used up", pollMs(), TierConfig.FETCH_RATE);
+        }
+        // Calls that hang hold room too, and then the store is to blame.
+        if (!load.underWay && load.lacksRoom && (underWay == 0 || succeededMs > lastRetryMs)) {
+            String reason = "the cache is full; raise " + TierConfig.CACHE_BYTES + " and the heap";
+            return new NotLoaded(error, reason, pollMs(), TierConfig.CACHE_BYTES);
+        }
+        boolean moves = !load.underWay && Math.max(succeededMs, load.sinceMs) > lastRetryMs;
+        return new NotLoaded(error, "the store has not answered", moves ? pollMs() : limits.retryMs());
+    }
+
+    private long pollMs() {
+        return Math.max(1, limits.retryMs() / POLLS);
     }
 
     /** Returns a footer that no reader needs yet; null if it is missing, and then loads it unless that could delay a reader. */
@@ -221,8 +242,21 @@ public final class RemoteCache {
     /** An empty shelf takes a piece of any size. A reader that has its manifest always gets its page and its footer. */
     private boolean makeRoom(Piece<?> piece, long nowMs) {
         Shelf shelf = shelfOf(piece);
-        return shelf.shrinkTo(Math.max(0, shelf.capacity - roomFor(List.of(piece))), nowMs)
-                || !piece.isBlock() && piece.key().file().kind() != RemoteName.Kind.MANIFEST;
+        long most = Math.max(0, shelf.capacity - roomFor(List.of(piece)));
+        return shelf.shrinkTo(most, nowMs)
+                || (piece.isBlock() ? displace(most, nowMs) : piece.key().file().kind() != RemoteName.Kind.MANIFEST);
+    }
+
+    /**
+     * Takes the room of a block whose reader has not come for it: that reader may have closed, paused or moved. It may also just
+     * be slow, and one of its own fetches would then displace all of its blocks. So only one gives way in the time of a poll.
+     */
+    private boolean displace(long most, long nowMs) {
+        if (nowMs < displacesFromMs || !blocks.shrinkTo(most, limits.retryMs(), nowMs)) {
+            return false;
+        }
+        displacesFromMs = nowMs + pollMs();
+        return true;
     }
 
     private static long roomFor(List<? extends Piece<?>> run) {

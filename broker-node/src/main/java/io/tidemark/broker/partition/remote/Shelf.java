@@ -76,10 +76,16 @@ final class Shelf {
 
     /** Drops pieces until at most {@code most} bytes are taken. Returns false if too many must stay. */
     boolean shrinkTo(long most, long nowMs) {
+        return shrinkTo(most, Long.MAX_VALUE, nowMs);
+    }
+
+    /** Also drops pieces that are kept for a reader, if they have been unused for {@code idleMs}. */
+    boolean shrinkTo(long most, long idleMs, long nowMs) {
         for (Iterator<Item> all = items.values().iterator(); bytes > most && all.hasNext(); ) {
             Item item = all.next();
+            long unusedMs = nowMs - item.usedMs;
             // A client that does not read its response holds the memory only for a while.
-            if (nowMs >= item.keptUntilMs && (!isBeingSent(item) || nowMs - item.usedMs >= patienceMs)) {
+            if ((nowMs >= item.keptUntilMs || unusedMs >= idleMs) && (!isBeingSent(item) || unusedMs >= patienceMs)) {
                 drop(all, item);
             }
         }

@@ -18,7 +18,9 @@ public interface RemoteStore {
     enum Lane {
         UPLOAD,
         READ,
-        DELETE
+        DELETE,
+        /** Tiny reads that only show whether the store answers. */
+        PROBE
     }
 
     /** Writes a file in the lane of uploads. The caller may reuse the buffer only after a success. */

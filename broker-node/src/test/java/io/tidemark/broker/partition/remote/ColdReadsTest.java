@@ -436,6 +436,13 @@ class ColdReadsTest {
         try {
             assertThat(bytes(fetch(1, FOR_EVER_MS, 0, first), first)).isPositive();
             assertThat(bytes(fetch(1, 500, 0, second), second)).isZero();
+            await(() -> {
+                fetch(1, 500, 0, second);
+                return Shell.of(cluster.brokers())
+                        .run(0, "latency --topic quota-2")
+                        .out()
+                        .contains("its limit " + TierConfig.FETCH_RATE + " held readers");
+            });
         } finally {
             set(ConfigResource.Type.BROKER, "", TierConfig.FETCH_RATE, Long.MAX_VALUE);
         }

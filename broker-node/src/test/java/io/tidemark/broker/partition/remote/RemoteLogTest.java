@@ -8,6 +8,7 @@ import io.tidemark.broker.core.tier.ReadAhead;
 import io.tidemark.broker.storage.io.AbortedTransaction;
 import io.tidemark.broker.storage.log.FileSlice;
 import io.tidemark.broker.storage.log.ReadResult;
+import io.tidemark.config.TierConfig;
 import io.tidemark.model.metadata.ErrorCode;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -185,23 +186,84 @@ class RemoteLogTest {
     }
 
     @Test
-    void aBlockStaysUntilItWasSentOrIs30SecondsOldEvenInACacheThatIsTooSmall() {
+    void aBlockWaitsASecondForItsReaderAnd30ForItsResponseEvenInACacheThatIsTooSmall() {
         open(1, 1);
         FileSlice unsent = slice(0, true);
         assertThat(miss(10)).hasMessageContaining("cache is full");
         unsent.release();
         miss(10);
         store.answer();
-        nowMs += PATIENCE_MS - 1;
+        nowMs += RETRY_MS - 1;
         assertThat(miss(20)).hasMessageContaining("cache is full");
         nowMs++;
         FileSlice stalled = slice(20, true);
-        nowMs += PATIENCE_MS;
+        nowMs += PATIENCE_MS - 1;
+        assertThat(miss(30)).hasMessageContaining("cache is full");
+        nowMs++;
         slice(30, true).release();
         assertThrows(IOException.class, () -> stalled.copyTo(ByteBuffer.allocate(BLOCK)));
         nowMs += 10 * PATIENCE_MS;
         cache.expire();
         assertThat(cache.figures().cachedBytes()).isZero();
+    }
+
+    /** Fills the cache with blocks whose readers never return for them, and returns their number. */
+    private int leaveBlocksBehind() {
+        slice(127, false).release();
+        int blocks = 0;
+        for (; miss(4 * blocks).limit.isEmpty(); blocks++) {
+            store.answer();
+        }
+        return blocks;
+    }
+
+    @Test
+    void readersThatHaveLeftDelayOthersForASecond() {
+        open(1, 16);
+        int left = leaveBlocksBehind();
+        assertThat(left).isGreaterThan(10);
+
+        nowMs += RETRY_MS - 1;
+        assertThat(miss(100).limit).isEqualTo(TierConfig.CACHE_BYTES);
+        nowMs++;
+        // Each of these readers keeps its block, so the next one needs further room.
+        for (int reader = 0; reader < left; reader++) {
+            slice(100 + 2 * reader, true);
+            nowMs += RETRY_MS / 20;
+        }
+    }
+
+    @Test
+    void oneFetchOfASlowReaderDisplacesOnlyOneOfItsBlocks() {
+        open(1, 16);
+        leaveBlocksBehind();
+        nowMs += 10 * RETRY_MS;
+
+        IntStream.range(50, 60).forEach(block -> miss(2 * block));
+
+        assertThat(store.calls).hasSize(1);
+    }
+
+    @Test
+    void aCacheThatIsFullOfHangingCallsBlamesTheStore() {
+        open(1, 16);
+        slice(127, false).release();
+        IntStream.range(0, 20).forEach(block -> miss(2 * block));
+        nowMs += RETRY_MS;
+
+        assertThat(miss(100).limit).isEmpty();
+        assertThat(miss(100)).hasMessageContaining("store has not answered");
+    }
+
+    @Test
+    void aFailureIsForgottenSoonAfterItsLastReaderHasLeft() {
+        open(1, 128);
+        store.down = true;
+        miss(0);
+        store.answer();
+        nowMs += 5 * RETRY_MS + 1;
+        cache.expire();
+        assertThat(cache.figures().failure()).isNull();
     }
 
     @Test
@@ -223,6 +285,7 @@ class RemoteLogTest {
         slice(0, true);
         for (int i = 0; i < 45; i++, nowMs += 1_000) {
             assertThat(miss(2).error).isEqualTo(ErrorCode.NONE);
+            assertThat(miss(2).limit).isEqualTo(TierConfig.FETCH_RATE);
             assertThat(store.calls).isEmpty();
         }
         assertThat(cache.figures().throttledMs()).isEqualTo(44_000);
