@@ -188,3 +188,17 @@ report-of-quickstart() {
   with-report quickstart.json main "$program" --bootstrap-server "$(cluster bootstrap)" --topic quickstart \
     --seconds 1 --json quickstart.json -- "$ROOT/scripts/cluster.sh" --inventory cluster.conf --data data
 }
+
+# Reduces the cluster to one broker with a store for the cold tier, and writes the inventory of a twin.
+one-broker-with-a-twin() {
+  local settings=('set broker '{offsets.topic,transaction.state.log}.{replication.factor=1,num.partitions=1}
+    'set broker transaction.state.log.min.isr=1')
+  mkdir store
+  { grep -E '^(102|2) ' idle.conf && printf '%s\n' "${settings[@]}"; } >twin.conf
+  settings+=("set broker remote.log.storage.url=file://$PWD/store"
+    'set broker '{log.retention.check,remote.log.manager.task}.interval.ms=200)
+  { grep -E '^(101|1) ' idle.conf && printf '%s\n' "${settings[@]}"; } >cluster.conf
+}
+
+twin-cluster() { "$ROOT/scripts/cluster.sh" --inventory twin.conf --data twin "$@"; }
+twin() { "$ROOT/scripts/tidemark" "$@" --inventory twin.conf --data twin; }

@@ -3,19 +3,24 @@ package io.tidemark.released;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import org.snakeyaml.engine.v2.api.Load;
+import org.snakeyaml.engine.v2.api.LoadSettings;
 
 /**
  * Reads the interfaces that a build declares, without starting a node: the options of the command {@code tidemark}, the
- * objects of the console's API, and the API for JUnit. {@link Recorder} stores those of a release, and
+ * objects of the console's API, the chart's values, and the API for JUnit. {@link Recorder} stores those of a release, and
  * {@link ReleasedInterfacesTest} compares today's with them.
  */
 final class Declared {
+    static final String VALUES = "config/helm/tidemark/values.yaml";
+
     private static final List<String> JUNIT_TYPES = List.of("Tidemark", "TidemarkCluster", "Api", "KafkaError");
 
     private Declared() {}
@@ -56,6 +61,25 @@ final class Declared {
             case "list", "set", "collection" -> "array";
             default -> javaType.endsWith("[]") ? "array" : "other";
         };
+    }
+
+    /** Returns the names of the values that the Helm chart has defaults for. */
+    static Offer chartValues(Path root) throws IOException {
+        Offer offer = new Offer();
+        addValues(
+                offer,
+                "$",
+                new Load(LoadSettings.builder().build()).loadFromString(Files.readString(root.resolve(VALUES))));
+        return offer;
+    }
+
+    private static void addValues(Offer offer, String path, Object value) {
+        if (value instanceof Map<?, ?> fields) {
+            fields.forEach((name, inner) -> {
+                offer.add("values", path, List.of(name.toString()));
+                addValues(offer, path + "." + name, inner);
+            });
+        }
     }
 
     /** Returns the public methods, constants and defaults that a user's test is compiled against. */

@@ -49,6 +49,11 @@ final class Recorder {
                 recordSession("commands.txt");
             }
         }
+        // The chart, backups, the tier and mirrors came with 0.4.
+        if (Files.exists(build.root().resolve(Declared.VALUES))) {
+            writeNews("values.txt", Declared.chartValues(build.root()));
+            recordSession("copies.txt");
+        }
         recordCalls();
         recordSession("session.txt");
     }

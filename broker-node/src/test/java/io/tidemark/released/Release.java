@@ -23,7 +23,9 @@ public record Release(Path root, Path jars) {
     /** The commit of 0.2, which has transactions and reads no metadata level above theirs. */
     public static final String SECOND = "352810dc";
     /** The commit of 0.3. */
-    public static final String LAST = "729a2039";
+    public static final String THIRD = "729a2039";
+    /** The commit of 0.4. */
+    public static final String LAST = "2cbeb60c";
 
     private static final Path SOURCES = Path.of("..").toAbsolutePath().normalize();
 

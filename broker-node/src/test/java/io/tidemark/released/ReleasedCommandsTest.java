@@ -15,4 +15,9 @@ class ReleasedCommandsTest {
     void commandsAndChangesAnswerWithTheirStatusesAndFields(@TempDir Path work) throws Exception {
         ReleasedInterfacesTest.answersAsTheReleases("commands.txt", work);
     }
+
+    @Test
+    void backupsTierAndMirrorsAnswerWithTheirStatusesAndFields(@TempDir Path work) throws Exception {
+        ReleasedInterfacesTest.answersAsTheReleases("copies.txt", work);
+    }
 }

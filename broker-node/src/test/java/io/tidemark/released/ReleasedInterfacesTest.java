@@ -32,7 +32,8 @@ import org.junit.jupiter.params.provider.MethodSource;
  * <ol>
  *   <li>Append its commit to {@code releases.txt}.
  *   <li>Add its new commands, flags, pages and inventories to {@code calls.txt} and {@code session.txt}, below a line
- *       {@code since COMMIT}. Slow steps go into {@code commands.txt}, for {@link ReleasedCommandsTest}.
+ *       {@code since COMMIT}. Slow steps go into {@code commands.txt} or {@code copies.txt}, for
+ *       {@link ReleasedCommandsTest}.
  *   <li>Run {@code mvn -Dtest=ReleasedInterfacesTest -Dreleased.record=COMMIT test}. It runs the steps with the release,
  *       writes the folder {@code released/COMMIT}, and then checks these sources as usual.
  *   <li>Set {@link Release#LAST}, and give the upgrade from the previous release a test in the ring "long".
@@ -111,6 +112,11 @@ class ReleasedInterfacesTest {
     @Test
     void commandKeepsItsSubcommandsAndOptions() throws IOException {
         assertNothingIsLost(Offer.ofReleases(releases(), "options.txt"), Declared.options(ROOT));
+    }
+
+    @Test
+    void chartKeepsItsValues() throws IOException {
+        assertNothingIsLost(Offer.ofReleases(releases(), "values.txt"), Declared.chartValues(ROOT));
     }
 
     @Test

@@ -189,6 +189,9 @@ final class Steps implements AutoCloseable {
     public void close() throws IOException, InterruptedException {
         threads.shutdownNow();
         clients.close();
+        if (Files.exists(work.resolve("twin/run"))) {
+            build.bash("for node in 2 102; do twin-cluster kill $node; done", work);
+        }
         if (Files.exists(work.resolve("data/run"))) {
             build.bash("for node in 1 2 3 101; do cluster kill $node; done", work);
         }

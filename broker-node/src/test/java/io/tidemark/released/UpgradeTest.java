@@ -6,6 +6,7 @@ import io.tidemark.broker.app.ProcessCluster;
 import io.tidemark.broker.coordinator.share.QueueClients;
 import io.tidemark.console.ConsoleClient;
 import io.tidemark.model.metadata.CopyState;
+import io.tidemark.model.metadata.MetadataLevel;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -40,7 +41,15 @@ class UpgradeTest {
 
     @Test
     void loadedClusterIsUpgradedAndGoesBack() throws Exception {
-        Release release = Release.require(Release.LAST, data);
+        upgradeAndGoBack(Release.LAST, "0.4.0", MetadataLevel.BACKUPS, data);
+    }
+
+    /**
+     * @param version the name under which this build shows the release's nodes
+     * @param level the highest metadata level of the release
+     */
+    static void upgradeAndGoBack(String released, String version, int level, Path data) throws Exception {
+        Release release = Release.require(released, data);
         try (ProcessCluster cluster = ProcessCluster.unformatted(data, Upgrade.COMPACTS_SOON)) {
             UpgradePlacement.addSecondDisks(cluster.inventory);
             UpgradeLogins logins = UpgradeLogins.secure(cluster, data, release);
@@ -64,8 +73,8 @@ class UpgradeTest {
                 // A newer active controller, with older followers and brokers.
                 upgrade.upgrade(1);
                 cluster.succeeds("quorum transfer 101");
-                assertThat(upgrade.nodesShownAs("0.3")).containsExactly(102, 103, 2, 3);
-                consolesOfBothVersionsShowAllBrokers(logins);
+                assertThat(upgrade.nodesShownAs(version)).containsExactly(102, 103, 2, 3);
+                consolesOfBothVersionsShowAllBrokers(logins, version);
                 kept.changeAndCheck();
 
                 // An older active controller, with newer followers and brokers.
@@ -97,7 +106,10 @@ class UpgradeTest {
                     upgrade.awaitPreferredLeaders();
                     return load.openTransaction();
                 });
-                assertThat(producerIdAtRestart(admin)).isLessThan(CopyState.FIRST_UNIQUE_PRODUCER_ID);
+                upgrade.awaitLevel(level);
+                assertThat(producerIdAtRestart(admin) < CopyState.FIRST_UNIQUE_PRODUCER_ID)
+                        .as("the producer id is in the range that all clusters share")
+                        .isEqualTo(level < MetadataLevel.BACKUPS);
                 upgrade.raise();
                 commitAtNextLevel.call();
                 Awaitility.await("the coordinator knows the level, and replaces the producer id (M21)")
@@ -116,11 +128,11 @@ class UpgradeTest {
     }
 
     /** Only broker 1 is upgraded. Each console asks the other brokers for their figures. */
-    private static void consolesOfBothVersionsShowAllBrokers(UpgradeLogins logins) throws Exception {
+    private static void consolesOfBothVersionsShowAllBrokers(UpgradeLogins logins, String version) throws Exception {
         ConsoleClient newer = logins.console(1);
         newer.await(
                 "brokers",
-                page -> assertThat(page.at("/brokers/1/version").asText()).isEqualTo("0.3"));
+                page -> assertThat(page.at("/brokers/1/version").asText()).isEqualTo(version));
         for (ConsoleClient console : List.of(newer, logins.console(2))) {
             console.await(
                     "brokers", page -> assertThat(page.findValues("uptimeMs")).hasSize(3));

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -62,7 +63,21 @@ public final class ProcessCluster implements AutoCloseable {
 
     /** Writes only the inventory, with these further lines. Draws the brokers' event loops, unless a line sets them. */
     public static ProcessCluster unformatted(Path data, String... settings) throws Exception {
+        return of(data, onFreePorts(), settings);
+    }
+
+    /** Like {@link #unformatted}, with only the controller 101 and the broker 1. */
+    public static ProcessCluster ofOneBroker(Path data, String... settings) throws Exception {
         List<String> lines = onFreePorts();
+        lines.removeIf(line -> !line.matches("(101|1)\\s.*"));
+        for (String topic : List.of("offsets.topic", "transaction.state.log")) {
+            lines.add("set broker " + topic + ".replication.factor=1");
+        }
+        lines.add("set broker transaction.state.log.min.isr=1");
+        return of(Files.createDirectories(data), lines, settings);
+    }
+
+    private static ProcessCluster of(Path data, List<String> lines, String... settings) throws Exception {
         if (!String.join(" ", settings).contains(Loops.KEY)) {
             TestLoops loops = new TestLoops();
             lines.replaceAll(line -> line.matches("\\d+\\s+broker\\s.*")
@@ -89,6 +104,25 @@ public final class ProcessCluster implements AutoCloseable {
         Run run = run(release.script("cluster.sh"), command, release.environment());
         assertThat(run.status()).as(command + ": " + run.output()).isZero();
         return run;
+    }
+
+    /** Runs the command tidemark of this build against this cluster, and returns its output. */
+    public String tidemark(String arguments) throws Exception {
+        return tidemark(SCRIPTS.resolve("tidemark"), NodeClasses.environment(), arguments);
+    }
+
+    /** Runs the command tidemark of a release against this cluster, and returns its output. */
+    public String tidemark(String arguments, Release release) throws Exception {
+        return tidemark(release.script("tidemark"), release.environment(), arguments);
+    }
+
+    private String tidemark(Path script, Map<String, String> environment, String arguments) throws Exception {
+        List<String> command = command(script, arguments);
+        // The options that name the cluster follow the command's own words.
+        Collections.rotate(command.subList(1, command.size()), -4);
+        Run run = run(command, environment, data, 180);
+        assertThat(run.status()).as(arguments + ": " + run.output()).isZero();
+        return run.output();
     }
 
     public Run cluster(String arguments) throws IOException, InterruptedException {
