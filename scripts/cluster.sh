@@ -399,7 +399,7 @@ is_overloaded() { [[ -r /proc/loadavg && $(cut -d . -f 1 /proc/loadavg) -gt $((2
 
 # Waits until node $1 is ready. The nodes "$@" were started together. An overloaded machine gets five times the default.
 await_ready() {
-  local id=$1 logs reason DEAD='' round=1
+  local id=$1 logs status=0 DEAD='' round=1
   logs=$(log_directory_of "$id")
   until wait_for "$START_TIMEOUT_S" ready_or_any_dead "$@"; do
     if [[ -n ${TIDEMARK_START_TIMEOUT_S:-} || $round -eq 5 ]] || ! is_overloaded; then
@@ -410,10 +410,31 @@ await_ready() {
   done
   if [[ -n $DEAD ]]; then
     logs=$(log_directory_of "$DEAD")
-    reason=$(last_line "$logs/stderr.log")
-    die "node $DEAD did not start: ${reason:-no reason given}; see $logs"
+    # Only the shell that has started a process learns its status. For any other, wait gives 127.
+    wait "$(<"$(pid_file_of "$DEAD")")" 2>/dev/null || status=$?
+    die "node $DEAD did not start: $(reason_of_end "$logs" "$status"); see $logs"
   fi
   echo "node $id (${role[$id]}) is ready on ${host[$id]}:${port[$id]}"
+}
+
+# Prints why the node with the logs in $1 has ended with the status $2. Java reports its own failures on the standard output.
+reason_of_end() {
+  local reason
+  reason=$(awk '
+    /^# A fatal error has been detected/ { next_is = "Java crashed: "; next }
+    /^# There is insufficient memory/ { next_is = "Java has too little memory: "; next }
+    /^Error occurred during initialization of/ { next_is = "Java cannot start: "; next }
+    /^# An error report file/ { next_is = "; its report is "; next }
+    /^Terminating due to / { printf "%s", $0 }
+    next_is != "" && sub(/^[# ]*/, "") && $0 != "" { printf "%s%s", next_is, $0; next_is = "" }' "$1/stdout.log")
+  if [[ -z $reason && $2 -gt 128 ]]; then
+    reason="it was ended by SIG$(kill -l "$2")"
+    [[ $2 -ne 137 ]] || reason+=", which Linux also sends when memory runs out"
+  fi
+  [[ -n $reason ]] || reason=$(grep -vE '^$|^warning: |^(NOTE: )?Picked up |^Error: (Could not create the Java|A fatal exception)' \
+    "$1/stderr.log" | sed -n '$p')
+  [[ -n $reason ]] || reason=$(last_line "$1/stdout.log")
+  echo "${reason:-it ended without a message}"
 }
 
 # Prints the last line of file $1 that is not empty, if there is one.
@@ -453,6 +474,9 @@ start_nodes() {
       await_ready "$id" "${started[@]}"
     fi
   done
+  for id in "${started[@]}"; do
+    grep '^warning: the class archive' "$(log_directory_of "$id")/stderr.log" || true
+  done | sort -u >&2
   [[ ${#paused[@]} -eq 0 ]] || die "paused nodes are not ready: ${paused[*]}; to continue one: $(hint resume "${paused[0]}")"
 }
 
@@ -590,7 +614,7 @@ ask_nodes() {
     case $kind in
       node) state[$a]=$b process[$a]=$c marks[$a]=$d path[$a]=$rest ;;
       cluster)
-        mkdir -p "$data"
+        [[ $a == - && $b != started ]] || mkdir -p "$data"
         if [[ $a != - && ! -r $data/cluster.id ]]; then
           keep_cluster_id "$a"
         fi
@@ -813,6 +837,9 @@ require_may_join() {
 # Runs a Java tool that queries or changes the cluster; a dry run only prints the command.
 java_tool() { if [[ $dry_run == yes ]]; then quoted "$JAVA" "$@"; else "$JAVA" "$@"; fi; }
 
+# Sets JVM_OPTIONS for a tool that only reads, and so writes no log file.
+reader_options() { jvm_options controller "$data/logs" "-Dlog4j2.configurationFile=$ROOT/config/log4j2-tools.xml"; }
+
 model_main() {
   archive_options controller
   "$JAVA" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 "${ARCHIVE_OPTIONS[@]}" -cp "$CLASS_PATH" io.tidemark.node.FormatMain "$@"
@@ -823,7 +850,7 @@ quorum_main() {
   require_formatted
   require_java
   require_class_path
-  jvm_options controller "$data/logs/quorum"
+  if [[ $1 == members ]]; then reader_options; else jvm_options controller "$data/logs/quorum"; fi
   java_tool "${JVM_OPTIONS[@]}" -XX:TieredStopAtLevel=1 -cp "$CLASS_PATH" io.tidemark.quorum.app.QuorumMain "$1" \
     --controllers "$(controllers)" --cluster-id "$(cluster_id)" --rpc "$(rpc)" "${@:2}"
 }
@@ -915,7 +942,7 @@ ask() {
   require_formatted
   require_java
   require_class_path
-  jvm_options controller "$data/logs/status"
+  reader_options
   java_tool "${JVM_OPTIONS[@]}" -XX:TieredStopAtLevel=1 -cp "$CLASS_PATH" io.tidemark.quorum.status.StatusMain \
     --controllers "$(controllers)" --cluster-id "$(cluster_id)" --rpc "$(rpc)" "$@"
 }
@@ -945,7 +972,7 @@ why() {
   [[ -n $brokers ]] || die "why needs the brokers' ports for health and metrics, and no broker has one"
   require_java
   require_class_path
-  jvm_options controller "$data/logs/status"
+  reader_options
   java_tool "${JVM_OPTIONS[@]}" -XX:TieredStopAtLevel=1 -cp "$CLASS_PATH" io.tidemark.broker.health.WhyMain \
     --brokers "$brokers" "$@"
 }
@@ -1028,12 +1055,7 @@ fi
 # Makes the path absolute: units and properties contain it, and are read from other directories.
 [[ $inventory == /* ]] || inventory=$PWD/$inventory
 data=${data:-$(default_data_of "$inventory")}
-if [[ $dry_run == no || -d $(dirname "$data") ]]; then
-  mkdir -p "$(dirname "$data")"
-  data=$(cd "$(dirname "$data")" && pwd)/$(basename "$data")
-elif [[ $data != /* ]]; then
-  data=$PWD/$data
-fi
+data=$(absolute "$(dirname "$data")")/$(basename "$data")
 if [[ -n $on ]]; then
   mkdir -p "$data"
   inventory=$data/inventory.conf

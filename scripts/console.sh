@@ -14,7 +14,7 @@ console() {
   [[ $brokers =~ :[1-9][0-9]*$ ]] || die "console needs a broker's port for health and metrics; the broker's log names its console too"
   require_java
   require_class_path
-  jvm_options controller "$data/logs/status"
+  reader_options
   found=$(java_tool "${JVM_OPTIONS[@]}" -XX:TieredStopAtLevel=1 -cp "$CLASS_PATH" io.tidemark.broker.health.ConsoleMain "$brokers")
   [[ $dry_run == no ]] || { echo "$found"; return; }
   read -r id address <<<"$found"

@@ -69,6 +69,12 @@ typed_name() { if [[ -n ${TIDEMARK_LAUNCHED:-} ]]; then command_name "${0##*/}";
 # stays: earlier releases have stored data there.
 at_home() { if [[ $1 == \~/* && ! -e ${2:-.}/$1 ]]; then echo "$HOME/${1:2}"; else echo "$1"; fi; }
 
+# Prints the absolute path of the folder $1, which need not exist.
+absolute() {
+  local parent
+  if [[ -d $1 ]]; then (cd "$1" && pwd); else parent=$(absolute "$(dirname "$1")") && echo "${parent%/}/$(basename "$1")"; fi
+}
+
 own_version() {
   if [[ -e $ROOT/VERSION ]]; then cat "$ROOT/VERSION"; else sed -n 's#^  <version>\(.*\)</version>$#\1#p' "$ROOT/pom.xml"; fi
 }
@@ -357,6 +363,12 @@ jvm_options() {
   JVM_OPTIONS+=(-XX:+ExitOnOutOfMemoryError)
   archive_options "$1" "${JVM_OPTIONS[*]}"
   JVM_OPTIONS+=("${ARCHIVE_OPTIONS[@]}")
+  # A node warns if its role has an archive that Java has not taken (io.tidemark.node.ClassArchive).
+  for word in ${CLASS_ARCHIVES:+"$CLASS_ARCHIVES/$1".jsa "$CLASS_ARCHIVES/$1"-*.aot}; do
+    [[ ! -s $word ]] || { JVM_OPTIONS+=("-Dtidemark.class.archive=$1"); break; }
+  done
+  # Java would write the report of its crash to the working directory. An option of the user follows, and wins.
+  JVM_OPTIONS=("-XX:ErrorFile=$2/hs_err_pid%p.log" "${JVM_OPTIONS[@]}")
   JVM_OPTIONS+=("${3:--Dlog4j2.configurationFile=$ROOT/config/log4j2.xml}" "-Dtidemark.log.dir=$2")
 }
 

@@ -3,6 +3,7 @@ package io.tidemark.drill;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.drill.ScriptsTest.Result;
+import io.tidemark.quorum.app.ControllerMain;
 import java.io.IOException;
 import java.net.URL;
 import java.nio.file.Files;
@@ -72,6 +73,36 @@ class ClassArchivesScriptTest {
         assertThat(brokerOptions("TIDEMARK_JVM_OPTS="))
                 .as("other nodes leave the check to their own Java")
                 .contains("broker.jsa");
+    }
+
+    @Test
+    void nodeWarnsOfAnArchiveThatDoesNotFit() throws Exception {
+        Path jar = installJarOf(LZ4Factory.class);
+        String warning = "warning: the class archive of the controller does not fit";
+        assertThat(startOfAController()).doesNotContain(warning);
+        Files.createDirectories(installation.resolve("archives"));
+        withLibrary("\"$JAVA\" -XX:ArchiveClassesAtExit=\"$(archive_of controller)\" -cp \"$CLASS_PATH\" "
+                + LZ4Factory.class.getName());
+        assertThat(startOfAController()).doesNotContain(warning);
+        Files.setLastModifiedTime(jar, FileTime.fromMillis(1_000_000));
+        assertThat(startOfAController()).contains(warning, "tidemark cache");
+    }
+
+    /** Returns the output of a controller that ends early, because its directory is not formatted. */
+    private String startOfAController() throws Exception {
+        Path file = Files.write(
+                installation.resolve("node.properties"),
+                List.of(
+                        "process.roles=controller",
+                        "node.id=1",
+                        "controller.quorum.voters=1@127.0.0.1:1",
+                        "log.dirs=" + installation.resolve("data")));
+        String output =
+                withLibrary("jvm_options controller \"$ROOT/logs\" -Dlog4j2.level=off; \"$JAVA\" \"${JVM_OPTIONS[@]}\""
+                        + " -cp \"$CLASS_PATH:" + System.getProperty("java.class.path") + "\" "
+                        + ControllerMain.class.getName() + " '" + file + "' 2>&1 || true");
+        assertThat(output).contains("format");
+        return output;
     }
 
     /** Java compares an archive only with the jars that its classes came from, so the program runs from the copy. */

@@ -448,6 +448,42 @@ abstract class ClusterScriptCases {
         assertThat(result.err()).contains("node 102 did not start: its disk is gone; see ");
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            value = {
+                "printf '%s\\n' '#' '# A fatal error has been detected by the Java Runtime Environment:' '#' '#  SIGSEGV (0xb)' '#'"
+                        + " '# An error report file with more information is saved as:' '# /hs_err_pid7.log' '#'"
+                        + "|Java crashed: SIGSEGV (0xb); its report is /hs_err_pid7.log",
+                "printf '%s\\n' 'Error occurred during initialization of VM' 'Too small maximum heap'"
+                        + "|Java cannot start: Too small maximum heap",
+                "printf '%s\\n' 'Unrecognized option: -x' 'Error: Could not create the Java Virtual Machine.' >&2"
+                        + "|Unrecognized option: -x",
+                "kill -KILL $$|it was ended by SIGKILL"
+            })
+    void errorNamesAFailureOfJavaItself(String failure, String reason) throws Exception {
+        script(
+                "java",
+                "case \"$*\" in *-version* | *-XshowSettings*) echo 'openjdk version \"17.0.1\"' >&2; exit ;; esac",
+                "echo 'warning: the ports are open' >&2",
+                failure);
+        environment.put("TIDEMARK_START_TIMEOUT_S", "60");
+        assertThat(cluster("start 1").err()).contains("node 1 did not start: " + reason);
+    }
+
+    @Test
+    void commandsThatOnlyReadCreateNoFolder() throws Exception {
+        data = folder.resolve("new/data");
+        for (String command : List.of("health", "status", "nodes", "bootstrap", "logs 1", "down")) {
+            cluster(command);
+            assertThat(folder.resolve("new")).as(command).doesNotExist();
+        }
+        for (String command : List.of("why t 0", "console")) {
+            assertThat(cluster("--dry-run " + command).out()).contains("log4j2-tools.xml");
+        }
+    }
+
     /** A node can become ready between two checks of its state. */
     @Test
     void nodeThatBecomesReadyBetweenChecksHasNotDied() throws Exception {

@@ -2,6 +2,7 @@ package io.tidemark.broker.app;
 
 import io.tidemark.config.BrokerConfig;
 import io.tidemark.config.ConfigException;
+import io.tidemark.node.ClassArchive;
 import io.tidemark.node.DirectoryException;
 import io.tidemark.node.FileWarnings;
 import io.tidemark.node.NodeDirectory;
@@ -30,6 +31,7 @@ public final class BrokerMain {
             Path file = Path.of(arguments[0]);
             BrokerConfig config = BrokerConfig.load(file);
             FileWarnings.check(file, config.security());
+            ClassArchive.check();
             NodeDirectory node = NodeDirectory.openAny(config);
             DataPathClasses.load();
             Rehearsal.begin();

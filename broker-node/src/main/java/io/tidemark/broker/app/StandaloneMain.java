@@ -4,6 +4,7 @@ import io.tidemark.config.BrokerConfig;
 import io.tidemark.config.ConfigException;
 import io.tidemark.config.ConfigReader;
 import io.tidemark.config.ControllerConfig;
+import io.tidemark.node.ClassArchive;
 import io.tidemark.node.DirectoryException;
 import io.tidemark.node.DiskReserve;
 import io.tidemark.node.DiskSpace;
@@ -38,6 +39,7 @@ public final class StandaloneMain {
             // The same file has the same warnings.
             BrokerConfig brokerConfig = BrokerConfig.from(ConfigReader.load(file));
             FileWarnings.check(file, brokerConfig.security());
+            ClassArchive.check();
             NodeDirectory node = brokerConfig.disks().directories().contains(controllerConfig.directory())
                     ? NodeDirectory.open(controllerConfig.directory(), brokerConfig.nodeId())
                     : NodeDirectory.openAny(brokerConfig);

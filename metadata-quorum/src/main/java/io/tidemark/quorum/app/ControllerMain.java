@@ -3,6 +3,7 @@ package io.tidemark.quorum.app;
 import io.tidemark.config.ConfigException;
 import io.tidemark.config.ControllerConfig;
 import io.tidemark.model.PartitionId;
+import io.tidemark.node.ClassArchive;
 import io.tidemark.node.DirectoryException;
 import io.tidemark.node.DiskReserve;
 import io.tidemark.node.EarlyClasses;
@@ -57,6 +58,7 @@ public final class ControllerMain {
     private static void run(Path file) throws IOException, InterruptedException {
         ControllerConfig config = ControllerConfig.load(file);
         FileWarnings.check(file, config.security());
+        ClassArchive.check();
         NodeDirectory directory = NodeDirectory.open(config.directory(), config.nodeId());
         // Producers wait for the first leader change, which would load these classes.
         EarlyClasses.load(PartitionId.class, "io.tidemark.model.");
