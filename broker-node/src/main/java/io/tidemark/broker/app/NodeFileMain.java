@@ -103,7 +103,13 @@ public final class NodeFileMain {
                             paramLabel = "TIME",
                             defaultValue = "0",
                             description = "waits at most this long until they can")
-                    Duration patience)
+                    Duration patience,
+            @Option(
+                            names = "--settle",
+                            paramLabel = "TIME",
+                            defaultValue = "0",
+                            description = "lets --wait also last until the other brokers have run this long")
+                    Duration settle)
             throws IOException, InterruptedException {
         NodeFileCluster cluster = find();
         Set<Integer> known = new TreeSet<>(cluster.brokerIds());
@@ -116,6 +122,7 @@ public final class NodeFileMain {
         return report(
                 cluster,
                 "--wait=" + patience.toSeconds(),
+                "--settle=" + settle.toSeconds(),
                 "--safe-to-stop",
                 list(ids),
                 "--brokers",

@@ -92,6 +92,12 @@ public final class StatusMain implements Callable<Integer> {
     private Duration patience = Duration.ZERO;
 
     @Option(
+            names = "--settle",
+            paramLabel = "TIME",
+            description = "with --safe-to-stop: --wait also lasts until the other nodes have run this long")
+    private Duration settle = Duration.ZERO;
+
+    @Option(
             names = "--safe-to-stop",
             paramLabel = "ID",
             split = ",",
@@ -232,7 +238,7 @@ public final class StatusMain implements Callable<Integer> {
     private int safeToStop() throws InterruptedException {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(patience.toSeconds());
         SafeToStop answer = askAboutStop();
-        while (!answer.safe() && System.nanoTime() < deadline) {
+        while (System.nanoTime() < deadline && !(answer.safe() && othersHaveSettled())) {
             TimeUnit.MILLISECONDS.sleep(ASK_ABOUT_STOP_AGAIN_MS);
             answer = askAboutStop();
         }
@@ -242,6 +248,17 @@ public final class StatusMain implements Callable<Integer> {
             SafeToStopText.print(out, toStop, answer);
         }
         return answer.safe() ? 0 : 1;
+    }
+
+    /**
+     * True if no other node has started lately. Such a broker may have a new address, and clients could not reach the
+     * partitions that it takes over while their caches have the old one.
+     */
+    private boolean othersHaveSettled() {
+        List<QuorumVoter> others =
+                nodes().stream().filter(node -> !toStop.contains(node.id())).toList();
+        return settle.isZero()
+                || NodeAnswer.facts(others).values().stream().allMatch(facts -> facts.uptimeMs() >= settle.toMillis());
     }
 
     private SafeToStop askAboutStop() throws InterruptedException {

@@ -10,6 +10,7 @@ import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumQuery.Heartbeat;
 import io.tidemark.node.HealthServer;
+import io.tidemark.node.NodeFacts;
 import io.tidemark.node.Page;
 import io.tidemark.node.Readiness;
 import io.tidemark.quorum.ratis.HarnessClient;
@@ -89,6 +90,7 @@ class StatusMainTest {
             assertThat(oneOfThree.output())
                     .contains("is safe to stop", "is the active controller: another one takes over");
 
+            youngBroker(quorum, Integer.toString(leader));
             backupAndRestore(quorum, client);
 
             listener.close();
@@ -112,6 +114,27 @@ class StatusMainTest {
                     .as("two of three are left")
                     .isEqualTo(1);
             assertThat(quorum.failures()).isEmpty();
+        }
+    }
+
+    /** A broker that has just started, and is ten seconds older at each question. */
+    private static void youngBroker(QuorumHarness quorum, String toStop) throws Exception {
+        try (HealthServer broker = HealthServer.start(new HealthConfig("127.0.0.1", 0, false), "broker")) {
+            AtomicInteger seconds = new AtomicInteger();
+            broker.add(
+                    NodeFacts.PATH,
+                    query -> Page.Answer.text(
+                            200,
+                            new NodeFacts("0.5", null, seconds.addAndGet(10) * 1_000L, 0, 0, 0, List.of()).text()));
+            String nodes = "--nodes=1@127.0.0.1:" + broker.port();
+            assertThat(run(quorum, "--safe-to-stop", toStop, nodes, "--wait=60", "--settle=30")
+                            .exit())
+                    .isZero();
+            assertThat(seconds).hasValue(30);
+            assertThat(run(quorum, "--safe-to-stop", toStop, nodes, "--wait=1", "--settle=3600")
+                            .exit())
+                    .as("a young broker makes no stop unsafe")
+                    .isZero();
         }
     }
 
