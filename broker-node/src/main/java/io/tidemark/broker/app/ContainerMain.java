@@ -32,8 +32,11 @@ import java.util.stream.Stream;
  * are.
  */
 public final class ContainerMain {
-    /** All nodes of a cluster must choose the same id without asking each other. */
-    private static final String DEFAULT_CLUSTER = "tidemark";
+    /** Releases up to 0.4 gave this id to every cluster whose variables named none. */
+    private static final String FORMER_DEFAULT = "tidemark";
+
+    /** The chart sets this variable to the id that it gave a cluster up to release 0.4. */
+    private static final String FORMER_ID = "TIDEMARK_FORMER_CLUSTER_ID";
 
     private static final String ADMIN_PASSWORD = "TIDEMARK_ADMIN_PASSWORD_FILE";
 
@@ -90,30 +93,33 @@ public final class ContainerMain {
     static void format(Path file, NodeConfig node, Map<String, String> environment)
             throws IOException, InterruptedException {
         Optional<String> stored = AnyDirectory.identity(node).map(DirectoryIdentity::clusterId);
-        String cluster = clusterId(environment, stored);
+        Optional<String> known = clusterId(environment, stored);
         if (stored.isPresent()
                 && node.broker().filter(broker -> broker.disks().several()).isPresent()) {
-            if (!stored.get().equals(cluster)) {
+            if (!stored.equals(known)) {
                 throw new IOException(node.directories() + " belong to cluster " + stored.get()
-                        + ", but this is cluster " + cluster + "; check CLUSTER_ID and KAFKA_LOG_DIRS");
+                        + ", but this is cluster " + known.orElseThrow() + "; check CLUSTER_ID and KAFKA_LOG_DIRS");
             }
             // A blank directory may be the mount point of a missing disk (D6).
             return;
         }
-        List<String> words =
-                new ArrayList<>(List.of("format", "--ignore-formatted", "-c", file.toString(), "-t", cluster));
         ControllerConfig controller = node.controller().orElse(null);
-        if (controller != null) {
-            // The option has no effect on a directory that is formatted.
-            if (DirectoryIdentity.read(controller.directory()).isPresent()
-                    || BlankStart.mustJoin(controller, cluster, System.out::println)) {
-                words.add("--no-initial-controllers");
-            } else {
-                words.addAll(firstUser(environment));
-                if (!controller.quorumNamed()) {
-                    words.add("--standalone");
-                }
+        boolean formatted = controller != null
+                && DirectoryIdentity.read(controller.directory()).isPresent();
+        BlankStart.Plan plan = formatted
+                ? new BlankStart.Plan(known.orElseThrow(), false)
+                : BlankStart.plan(
+                        node, known, environment.getOrDefault(FORMER_ID, FORMER_DEFAULT), System.out::println);
+        List<String> words =
+                new ArrayList<>(List.of("format", "--ignore-formatted", "-c", file.toString(), "-t", plan.clusterId()));
+        if (plan.founds()) {
+            words.addAll(firstUser(environment));
+            if (!node.controller().orElseThrow().quorumNamed()) {
+                words.add("--standalone");
             }
+        } else if (controller != null) {
+            // The option has no effect on a directory that is formatted.
+            words.add("--no-initial-controllers");
         }
         if (FormatMain.run(words, System.out, System.err) != 0) {
             throw new IOException(
@@ -137,10 +143,15 @@ public final class ContainerMain {
         return List.of("--add-scram", ScramSecrets.argument("admin", password));
     }
 
-    /** As in Bitnami's image, its variable names the cluster only for a blank node. */
-    private static String clusterId(Map<String, String> environment, Optional<String> stored) {
+    /**
+     * Returns the id that the variables or the directories have, if any. As in Bitnami's image, its variable names the
+     * cluster only for a blank node.
+     */
+    private static Optional<String> clusterId(Map<String, String> environment, Optional<String> stored) {
         Map<String, String> given = new TreeMap<>();
         environment.forEach((variable, value) -> given.put(ContainerVariables.clean(variable), value));
+        // The chart repeats the former id in Bitnami's variable, for an image of 0.4.
+        given.remove("KAFKA_KRAFT_CLUSTER_ID", environment.get(FORMER_ID));
         return Stream.of(
                         given.get("CLUSTER_ID"),
                         given.get("KAFKA_CLUSTER_ID"),
@@ -148,7 +159,6 @@ public final class ContainerMain {
                         given.get("KAFKA_KRAFT_CLUSTER_ID"))
                 .filter(id -> id != null && !id.isBlank())
                 .findFirst()
-                .orElse(DEFAULT_CLUSTER)
-                .strip();
+                .map(String::strip);
     }
 }

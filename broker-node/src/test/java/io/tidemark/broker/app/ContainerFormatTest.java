@@ -65,13 +65,7 @@ class ContainerFormatTest {
 
     @Test
     void foundingControllerNeedsThePasswordThatAVariableNames() throws Exception {
-        Path file = Files.write(
-                root.resolve("controller.properties"),
-                List.of(
-                        "process.roles=controller",
-                        "node.id=101",
-                        "controller.quorum.voters=101@localhost:9093",
-                        "log.dirs=" + root.resolve("c")));
+        Path file = controllerFile("c");
         Path password = root.resolve("password");
         Map<String, String> environment = Map.of("TIDEMARK_ADMIN_PASSWORD_FILE", password.toString());
         assertThatThrownBy(() -> ContainerMain.format(file, NodeConfig.load(file), environment))
@@ -81,6 +75,38 @@ class ContainerFormatTest {
         Files.writeString(password, "a\",b]\n");
         ContainerMain.format(file, NodeConfig.load(file), environment);
         assertThat(root.resolve("c").resolve("quorum.first-users")).isNotEmptyFile();
+    }
+
+    @Test
+    void newClustersGetDifferentIdsAndKeepThem() throws Exception {
+        Map<String, String> ofTheChart = Map.of("KAFKA_KRAFT_CLUSTER_ID", "old", "TIDEMARK_FORMER_CLUSTER_ID", "old");
+        List<String> ids = List.of(
+                startAlone("c", Map.of()),
+                startAlone("d", Map.of()),
+                startAlone("e", ofTheChart),
+                startAlone("f", ofTheChart));
+        assertThat(ids).doesNotHaveDuplicates().allMatch(id -> id.length() == 22);
+        assertThat(startAlone("c", Map.of())).isEqualTo(ids.get(0));
+        assertThat(startAlone("e", ofTheChart)).isEqualTo(ids.get(2));
+        startAlone("g", Map.of("CLUSTER_ID", "tidemark"));
+        assertThat(startAlone("g", ofTheChart)).isEqualTo("tidemark");
+    }
+
+    /** Prepares the only controller of a cluster, and returns the cluster's id. */
+    private String startAlone(String disk, Map<String, String> environment) throws Exception {
+        Path file = controllerFile(disk);
+        ContainerMain.format(file, NodeConfig.load(file), environment);
+        return DirectoryIdentity.read(root.resolve(disk)).orElseThrow().clusterId();
+    }
+
+    private Path controllerFile(String disk) throws Exception {
+        return Files.write(
+                root.resolve("controller.properties"),
+                List.of(
+                        "process.roles=controller",
+                        "node.id=101",
+                        "controller.quorum.voters=101@localhost:9093",
+                        "log.dirs=" + root.resolve(disk)));
     }
 
     private Path identity(String disk) {

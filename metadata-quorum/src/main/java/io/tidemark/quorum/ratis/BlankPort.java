@@ -28,15 +28,19 @@ final class BlankPort implements Closeable {
     private static final byte[] QUESTION = "TIDEMARK: ARE YOU BLANK?".getBytes(StandardCharsets.US_ASCII);
 
     private static final String YES = "BLANK: ";
+    private static final String OF_CLUSTER = " of the cluster ";
     private static final int TIMEOUT_MS = 2_000;
     private static final int MOST_BYTES = 512;
 
-    private final String clusterId;
+    /** Says that a controller is blank. It has a cluster id only if its operator has named one. */
+    record Blank(Optional<String> clusterId) {}
+
+    private final Optional<String> clusterId;
     private final Optional<Certificates> tls;
     private final ServerSocket server = new ServerSocket();
     private final Thread answering;
 
-    BlankPort(ControllerConfig config, String clusterId, Optional<NodeIdentity> identity) throws IOException {
+    BlankPort(ControllerConfig config, Optional<String> clusterId, Optional<NodeIdentity> identity) throws IOException {
         this.clusterId = clusterId;
         this.tls = identity.map(NodeIdentity::certificates);
         try {
@@ -57,7 +61,7 @@ final class BlankPort implements Closeable {
             try (Socket plain = server.accept();
                     Socket caller = secured(plain, false)) {
                 if (Arrays.equals(caller.getInputStream().readNBytes(QUESTION.length), QUESTION)) {
-                    caller.getOutputStream().write(answerOf(nodeId).getBytes(StandardCharsets.US_ASCII));
+                    caller.getOutputStream().write(answerOf(nodeId, clusterId).getBytes(StandardCharsets.US_ASCII));
                 }
             } catch (IOException e) {
                 // Brokers and Raft servers call too. They retry.
@@ -66,9 +70,10 @@ final class BlankPort implements Closeable {
     }
 
     /**
-     * False if something else listens there. Throws IOException if nothing does, or a blank node other than this one.
+     * Returns empty if something else than a blank controller listens there. Throws IOException if nothing does, or a
+     * blank controller with another node id, or with another cluster id than this one was given.
      */
-    boolean isBlank(QuorumVoter other) throws IOException {
+    Optional<Blank> ask(QuorumVoter other) throws IOException {
         String answer;
         try (Socket plain = new Socket()) {
             plain.connect(new InetSocketAddress(other.host(), other.port()), TIMEOUT_MS);
@@ -76,18 +81,23 @@ final class BlankPort implements Closeable {
                 socket.getOutputStream().write(QUESTION);
                 answer = new String(socket.getInputStream().readNBytes(MOST_BYTES), StandardCharsets.US_ASCII);
             } catch (IOException refused) {
-                return false;
+                return Optional.empty();
             }
         }
-        if (answer.startsWith(YES) && !answer.equals(answerOf(other.id()))) {
+        if (!answer.startsWith(YES)) {
+            return Optional.empty();
+        }
+        int at = answer.indexOf(OF_CLUSTER);
+        Optional<String> named = at < 0 ? Optional.empty() : Optional.of(answer.substring(at + OF_CLUSTER.length()));
+        if (!answer.equals(answerOf(other.id(), named.map(clusterId::orElse)))) {
             throw new ProtocolException(
                     "it is " + answer.substring(YES.length()) + "; check CLUSTER_ID and KAFKA_NODE_ID");
         }
-        return answer.startsWith(YES);
+        return Optional.of(new Blank(named));
     }
 
-    private String answerOf(int nodeId) {
-        return YES + "controller " + nodeId + " of the cluster " + clusterId;
+    private static String answerOf(int nodeId, Optional<String> clusterId) {
+        return YES + "controller " + nodeId + clusterId.map(OF_CLUSTER::concat).orElse("");
     }
 
     private Socket secured(Socket plain, boolean client) throws IOException {

@@ -26,6 +26,7 @@ import org.apache.ratis.util.TimeDuration;
 /** Sends read requests to one controller, active or not, without retries. */
 public final class ControllerClient implements Closeable {
     private final QuorumVoter controller;
+    private final String clusterId;
     private final Optional<NodeIdentity> identity;
     private final RaftClient client;
 
@@ -50,6 +51,7 @@ public final class ControllerClient implements Closeable {
             long timeoutMs) {
         this.identity = identity;
         this.controller = controller;
+        this.clusterId = clusterId;
         RaftProperties properties = RatisProperties.common(rpc);
         RaftClientConfigKeys.Rpc.setRequestTimeout(properties, TimeDuration.valueOf(timeoutMs, TimeUnit.MILLISECONDS));
         client = RaftClient.newBuilder()
@@ -65,20 +67,20 @@ public final class ControllerClient implements Closeable {
 
     /** Returns the encoded answer, which is read in parts if it is large. Throws IOException if there is none. */
     public byte[] ask(QuorumQuery query) throws IOException {
-        byte[] answer = askOnce(query);
+        byte[] answer = askOnce(query, 0);
         AnswerParts parts = AnswerParts.of(answer);
         if (parts == null) {
             return answer;
         }
         while (!parts.complete()) {
-            parts.add(askOnce(parts.next()));
+            parts.add(askOnce(parts.next(), 0));
         }
         return parts.answer();
     }
 
-    private byte[] askOnce(QuorumQuery query) throws IOException {
+    private byte[] askOnce(QuorumQuery query, long committed) throws IOException {
         try {
-            return send(query, 0);
+            return send(query, committed);
         } catch (IOException e) {
             // The explanation has no cause, because callers print the message of the root cause.
             throw TlsFailures.explain(controller, identity, e)
@@ -91,6 +93,18 @@ public final class ControllerClient implements Closeable {
     QuorumQuery.StatusAnswer smallStatus() throws IOException {
         byte[] answer = send(new QuorumQuery.Status(), -1);
         return AnswerParts.of(answer) == null ? QueryCodec.decodeStatus(answer) : null;
+    }
+
+    /**
+     * Returns the id of the controller's cluster, which may differ from this client's. A controller before release 0.5
+     * and one with {@code quorum.rpc=netty} only confirm this client's id, or throw GroupMismatchException.
+     */
+    String clusterId() throws IOException {
+        try {
+            return QueryCodec.decodeClusterId(askOnce(new QuorumQuery.ClusterId(), -1));
+        } catch (QueryCodec.QueryFailedException unknownQuery) {
+            return clusterId;
+        }
     }
 
     private byte[] send(QuorumQuery query, long committed) throws IOException {

@@ -10,6 +10,8 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftClientRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
@@ -21,18 +23,21 @@ import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 /**
  * Reports the end of the calls that carry heartbeats: those of a broker, and those of the active controller. The kernel
  * ends them abruptly and at once when a process dies. A live process may lose a connection too, so this is only a hint.
+ * Also reports each controller that tests its connection to this one, as it does after its restart.
  */
 final class Hangups implements ServerInterceptor {
     private volatile BiConsumer<Integer, Line> ofBroker = (broker, line) -> {};
     private volatile Consumer<RaftPeerId> ofLeader = leader -> {};
+    private volatile Consumer<RaftPeerId> ofTest = controller -> {};
 
     /** The call on which each broker has spoken last. The end of an earlier one says nothing about the broker. */
     private final Map<Integer, Call<?>> latest = new ConcurrentHashMap<>();
 
     /** The listeners are called on threads of the transport. */
-    void reportTo(BiConsumer<Integer, Line> broker, Consumer<RaftPeerId> leader) {
+    void reportTo(BiConsumer<Integer, Line> broker, Consumer<RaftPeerId> leader, Consumer<RaftPeerId> test) {
         ofBroker = broker;
         ofLeader = leader;
+        ofTest = test;
     }
 
     @Override
@@ -57,6 +62,10 @@ final class Hangups implements ServerInterceptor {
                 leader = append.getServerRequest().getRequestorId();
             } else if (message instanceof RaftClientRequestProto request && request.hasRead() && broker.isEmpty()) {
                 broker = speaker(request);
+            } else if (message instanceof RequestVoteRequestProto vote
+                    && vote.getPreVote()
+                    && vote.getCandidateLastEntry().equals(TermIndexProto.getDefaultInstance())) {
+                ofTest.accept(RaftPeerId.valueOf(vote.getServerRequest().getRequestorId()));
             }
             if (broker.isPresent()) {
                 latest.put(broker.getAsInt(), this);

@@ -116,7 +116,15 @@ final class MetadataStateMachine extends BaseStateMachine {
         this.historyReads = new HistoryReads(name, directory, () -> raftLog().getLastCommittedIndex());
         this.proposals = new Proposals(nodeId, decisions, clock, random, this::term, () -> applied.image());
         this.answers = new QueryAnswers(
-                decisions, clock, this::term, this::applied, this::status, feed, historyReads, members);
+                settings.clusterId(),
+                decisions,
+                clock,
+                this::term,
+                this::applied,
+                this::status,
+                feed,
+                historyReads,
+                members);
     }
 
     /** The state that this replica has applied. */

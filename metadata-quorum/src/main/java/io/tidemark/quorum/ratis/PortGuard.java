@@ -76,7 +76,7 @@ final class PortGuard implements ServerInterceptor {
      * @param identity empty for a plain port
      */
     static Parameters parameters(
-            Optional<NodeIdentity> identity, RatisSyncs syncs, Hangups hangups, DirectHeartbeats heartbeats) {
+            Optional<NodeIdentity> identity, RatisSyncs syncs, Hangups hangups, DirectAnswers direct, LeaderGate gate) {
         Parameters parameters = RatisProperties.parameters(identity);
         SyncedNetty.configure(parameters, syncs);
         PortGuard guard = new PortGuard(identity.isPresent());
@@ -86,7 +86,8 @@ final class PortGuard implements ServerInterceptor {
             builder.protocolNegotiator(
                     identity.isPresent() ? new Handshakes(identity.get(), frames) : new FirstBytes(frames));
             // The first interceptor is called last, so it sees only what the guard allows.
-            return builder.intercept(heartbeats)
+            return builder.intercept(direct)
+                    .intercept(gate)
                     .intercept(hangups)
                     .intercept(guard)
                     .intercept(bound)

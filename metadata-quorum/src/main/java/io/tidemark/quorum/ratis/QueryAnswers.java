@@ -23,6 +23,7 @@ import org.slf4j.LoggerFactory;
 final class QueryAnswers {
     private static final Logger LOG = LoggerFactory.getLogger(QueryAnswers.class);
 
+    private final String clusterId;
     private final DecisionMaker decisions;
     private final NodeClock clock;
     private final LongSupplier term;
@@ -39,6 +40,7 @@ final class QueryAnswers {
             query -> CompletableFuture.completedFuture(QueryCodec.encodeFailure("the controller is starting"));
 
     QueryAnswers(
+            String clusterId,
             DecisionMaker decisions,
             NodeClock clock,
             LongSupplier term,
@@ -47,6 +49,7 @@ final class QueryAnswers {
             RecordFeed feed,
             HistoryReads historyReads,
             QuorumMembers members) {
+        this.clusterId = clusterId;
         this.decisions = decisions;
         this.clock = clock;
         this.term = term;
@@ -86,6 +89,8 @@ final class QueryAnswers {
             } else if (query instanceof QuorumQuery.Levels) {
                 answer.complete(
                         QueryCodec.encode(new QuorumQuery.LevelsAnswer(MetadataLevel.OLDEST, MetadataLevel.LATEST)));
+            } else if (query instanceof QuorumQuery.ClusterId) {
+                answer.complete(clusterId());
             } else if (!leading) {
                 answer.complete(QueryCodec.encodeFailure(
                         "only the active controller answers heartbeats and questions about members"));
@@ -103,6 +108,11 @@ final class QueryAnswers {
             answer.complete(QueryCodec.encodeFailure(e.toString()));
         }
         return answer.thenApply(feed.large()::sent).thenApply(QueryAnswers::message);
+    }
+
+    /** Returns the encoded answer to {@link QuorumQuery.ClusterId}. */
+    byte[] clusterId() {
+        return QueryCodec.encodeClusterId(clusterId);
     }
 
     /** The caller must have checked that this controller leads and is ready. */

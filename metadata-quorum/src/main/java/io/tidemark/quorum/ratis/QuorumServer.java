@@ -48,6 +48,7 @@ public final class QuorumServer implements AutoCloseable {
     private final Snapshotter snapshotter;
     private final SilentMembers silentMembers;
     private final Succession succession;
+    private final LeaderGate gate = new LeaderGate();
 
     private QuorumServer(QuorumSettings settings, DecisionMaker decisions, NodeClock clock, FatalHandler fatal)
             throws IOException {
@@ -80,13 +81,13 @@ public final class QuorumServer implements AutoCloseable {
         syncs.beforeStart();
         machine.recovery(RecoveryFile.read(RecoveryFile.in(settings.directory())));
         Hangups hangups = new Hangups();
-        DirectHeartbeats heartbeats = new DirectHeartbeats(machine.answers());
+        DirectAnswers direct = new DirectAnswers(machine.answers());
         RaftProperties properties = RatisProperties.server(settings, forming ? votersBefore() : 0);
         server = RaftServer.newBuilder()
                 .setServerId(RatisProperties.peerId(settings.nodeId()))
                 .setGroup(group)
                 .setProperties(properties)
-                .setParameters(PortGuard.parameters(settings.security().identity(), syncs, hangups, heartbeats))
+                .setParameters(PortGuard.parameters(settings.security().identity(), syncs, hangups, direct, gate))
                 .setStateMachineRegistry(id -> {
                     RatisProperties.beforeDivision(properties, settings);
                     return machine;
@@ -111,10 +112,10 @@ public final class QuorumServer implements AutoCloseable {
         machine.answers().balanceWith(balancer::answer);
         brokers = new BrokerConnections(machine, division.getInfo(), decisions, clock, duties::submit, settings);
         snapshotter = new Snapshotter(machine, server, group.getGroupId(), clock, history, settings);
-        silentMembers = new SilentMembers(division, clock, settings.electionTimeoutMinMs());
+        silentMembers = new SilentMembers(division, clock, settings.electionTimeoutMinMs(), !forming);
         succession = new Succession(division, settings.electionTimeoutMinMs());
-        hangups.reportTo(brokers::line, succession::hungUp);
-        heartbeats.started(division);
+        hangups.reportTo(brokers::line, succession::hungUp, silentMembers::greeted);
+        direct.started(division);
         machine.onActive(() -> {
             duties.wake();
             brokers.wake();
@@ -284,6 +285,7 @@ public final class QuorumServer implements AutoCloseable {
     private void stop() throws IOException {
         succession.close();
         silentMembers.close();
+        gate.close();
         server.close();
         machine.close();
     }
@@ -315,10 +317,12 @@ public final class QuorumServer implements AutoCloseable {
         return false;
     }
 
+    /** Of followers with equal logs, the one that has answered last is the most likely to run. */
     private RaftPeerId furthestFollower() {
         return machine.members().answer(image()).voters().stream()
                 .filter(member -> member.id() != nodeId() && member.seenMs() >= 0)
-                .max(Comparator.comparingLong(QuorumQuery.Member::endIndex))
+                .max(Comparator.comparingLong(QuorumQuery.Member::endIndex)
+                        .thenComparingLong(QuorumQuery.Member::seenMs))
                 .map(member -> RatisProperties.peerId(member.id()))
                 .orElse(null);
     }

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -30,6 +31,10 @@ import org.slf4j.LoggerFactory;
  * <p>The active controller renews the connections to silent followers. A controller that knows no active one needs
  * all connections for votes. It renews those that fail a test, and keeps the others: on a busy machine a new connection
  * takes longer than a candidate waits for votes.
+ *
+ * <p>Followers do not speak to each other, so a follower would keep the old address of another one until it needs that
+ * one for its majority, as in the next step of a rolling restart. So a controller that has restarted greets the other
+ * followers once, with the same test, and they drop their connections to it.
  */
 final class SilentMembers implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SilentMembers.class);
@@ -56,7 +61,12 @@ final class SilentMembers implements AutoCloseable {
     /** Used on {@link #thread} only. */
     private final Map<RaftPeerId, Renewal> renewals = new HashMap<>();
 
-    SilentMembers(RaftServer.Division division, NodeClock clock, long electionTimeoutMinMs) {
+    /** Used on {@link #thread} only. */
+    private boolean mustGreet;
+
+    /** @param returned false for a founder of a new quorum, to which nobody can have an old connection */
+    SilentMembers(RaftServer.Division division, NodeClock clock, long electionTimeoutMinMs, boolean returned) {
+        this.mustGreet = returned;
         this.division = division;
         this.clock = clock;
         this.quietMs = Math.max(LEAST_QUIET_MS, electionTimeoutMinMs);
@@ -68,6 +78,7 @@ final class SilentMembers implements AutoCloseable {
 
     private void look() {
         try {
+            greetOnce();
             long now = clock.mono().ms();
             Set<RaftPeerId> silent = silent();
             renewals.keySet().retainAll(silent);
@@ -82,6 +93,38 @@ final class SilentMembers implements AutoCloseable {
         } catch (RuntimeException e) {
             LOG.debug("the role or the members are changing; the next look sees the result", e);
         }
+    }
+
+    private void greetOnce() {
+        RaftPeerId leader = division.getInfo().getLeaderId();
+        if (mustGreet && leader != null) {
+            mustGreet = false;
+            division.getRaftConf().getCurrentPeers().stream()
+                    .map(RaftPeer::getId)
+                    .filter(id -> !id.equals(division.getId()) && followsAnotherThan(id))
+                    .forEach(id -> closing.execute(() -> answers(id)));
+        }
+    }
+
+    /** Called on a thread of the transport when another controller has tested its connection to this one. */
+    void greeted(RaftPeerId peer) {
+        if (followsAnotherThan(peer) && division.getRaftConf().getPeer(peer) != null) {
+            try {
+                closing.execute(() -> drop(peer));
+            } catch (RejectedExecutionException e) {
+                LOG.debug("this controller stops", e);
+            }
+        }
+    }
+
+    private boolean followsAnotherThan(RaftPeerId peer) {
+        RaftPeerId leader = division.getInfo().getLeaderId();
+        return division.getInfo().isFollower() && leader != null && !leader.equals(peer);
+    }
+
+    /** The next request opens a new connection. */
+    private void drop(RaftPeerId peer) {
+        division.getRaftServer().getServerRpc().handleException(peer, new TimeoutException("no answer"), true);
     }
 
     private Set<RaftPeerId> silent() {
@@ -110,7 +153,7 @@ final class SilentMembers implements AutoCloseable {
                 if (first) {
                     LOG.info("no answer from controller {}: connecting to it again", peer);
                 }
-                division.getRaftServer().getServerRpc().handleException(peer, new TimeoutException("no answer"), true);
+                drop(peer);
             }
         });
     }

@@ -160,7 +160,7 @@ public final class QuorumHarness implements AutoCloseable {
                 security.apply(usual.nodeId()));
     }
 
-    private static Function<String, DecisionMaker> core(long sessionMs) {
+    static Function<String, DecisionMaker> core(long sessionMs) {
         return clusterId -> new CoreDecisions(
                 new ControllerSettings(clusterId, 1, 1),
                 sessionMs,

@@ -6,9 +6,11 @@ import io.tidemark.config.QuorumRpc;
 import io.tidemark.model.metadata.QuorumCommand;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -90,6 +92,26 @@ class VanishedControllerTest {
         quorum.startNode(moved);
         assertThat(quorum.leader().nodeId()).isEqualTo(candidate);
         assertThat(quorum.converged().nextProducerId()).isEqualTo(ScriptedDecisions.BLOCK);
+    }
+
+    /** In a rolling restart, the next active controller needs the one that has just returned for its majority. */
+    @Test
+    void followerHasNoOldConnectionToAReturnedFollower() throws IOException {
+        int moved = quorum.follower().nodeId();
+        QuorumServer leader = quorum.leader();
+        QuorumServer other = quorum.servers().stream()
+                .filter(server -> server != leader && server.nodeId() != moved)
+                .findFirst()
+                .orElseThrow();
+        Runnable reachesIt = () -> Awaitility.await("an answer to the other follower")
+                .atMost(Duration.ofSeconds(20))
+                .ignoreExceptions()
+                .until(() -> !PreVote.ask(
+                        other.division(), RatisProperties.peerId(moved), TermIndexProto.getDefaultInstance()));
+        reachesIt.run();
+        vanish(moved);
+        quorum.startNode(moved);
+        reachesIt.run();
     }
 
     @Test

@@ -79,6 +79,8 @@ public final class QueryCodec {
             builder.setBalance(DoneP.getDefaultInstance());
         } else if (query instanceof QuorumQuery.Levels) {
             builder.setLevels(DoneP.getDefaultInstance());
+        } else if (query instanceof QuorumQuery.ClusterId) {
+            builder.setClusterId(DoneP.getDefaultInstance());
         } else {
             builder.setStatus(DoneP.getDefaultInstance());
         }
@@ -115,6 +117,7 @@ public final class QueryCodec {
             case LOAD -> Protos.reading("a report of loads", () -> BalanceCodec.load(query.getLoad()));
             case BALANCE -> new QuorumQuery.Balance();
             case LEVELS -> new QuorumQuery.Levels();
+            case CLUSTER_ID -> new QuorumQuery.ClusterId();
             case READ_PART ->
                 new QuorumQuery.ReadPart(
                         query.getReadPart().getId(), query.getReadPart().getOffset());
@@ -282,6 +285,15 @@ public final class QueryCodec {
     public static QuorumQuery.LevelsAnswer decodeLevels(byte[] bytes) {
         LevelsAnswerP answer = answer(bytes, QuorumQueryAnswerP.KindCase.LEVELS).getLevels();
         return new QuorumQuery.LevelsAnswer(answer.getOldest(), answer.getLatest());
+    }
+
+    public static byte[] encodeClusterId(String id) {
+        return QuorumQueryAnswerP.newBuilder().setClusterId(id).build().toByteArray();
+    }
+
+    /** Throws {@link QueryFailedException} with the controller's message if it had no answer. */
+    public static String decodeClusterId(byte[] bytes) {
+        return answer(bytes, QuorumQueryAnswerP.KindCase.CLUSTER_ID).getClusterId();
     }
 
     /** Encodes the note that replaces a large answer; the client reads the answer in parts under that id. */

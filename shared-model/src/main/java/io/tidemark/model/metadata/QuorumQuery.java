@@ -229,6 +229,9 @@ public sealed interface QuorumQuery {
 
     record LevelsAnswer(int oldest, int latest) {}
 
+    /** Asks for the cluster's id. Over gRPC any controller answers, also if the request names another cluster. */
+    record ClusterId() implements QuorumQuery {}
+
     /**
      * The progress of one member. Times are wall-clock milliseconds of the active controller, -1 if unknown.
      *

@@ -23,19 +23,24 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.util.LifeCycle;
 
 /**
- * Answers brokers' heartbeats on the thread that receives them. Ratis would pass each through two more pools of threads
- * and add the progress of all controllers to the answer, which is much of the work of an idle cluster.
+ * Answers two queries without Ratis, on the thread that receives them. Every other request goes on to Ratis, so all
+ * refusals come from there.
  *
- * <p>It answers only if Ratis would: the request is for this group, and this controller runs, leads and is ready. Every
- * other request goes on to Ratis, so all refusals come from there. Brokers of any version read both kinds of answer.
+ * <p>Ratis would pass each <b>heartbeat</b> through two more pools of threads and add the progress of all controllers to
+ * the answer, which is much of the work of an idle cluster. This class answers only if Ratis would: the request is for
+ * this group, and this controller runs, leads and is ready. Brokers of any version read both kinds of answer.
+ *
+ * <p>Ratis would refuse a blank node's <b>question for the cluster's id</b>, because that node cannot name the group.
  */
-final class DirectHeartbeats implements ServerInterceptor {
+final class DirectAnswers implements ServerInterceptor {
+    private static final ByteString WHICH_CLUSTER = ByteString.copyFrom(QueryCodec.encode(new QuorumQuery.ClusterId()));
+
     private final QueryAnswers answers;
 
     /** Null until the server has started. */
     private volatile RaftServer.Division division;
 
-    DirectHeartbeats(QueryAnswers answers) {
+    DirectAnswers(QueryAnswers answers) {
         this.answers = answers;
     }
 
@@ -70,6 +75,9 @@ final class DirectHeartbeats implements ServerInterceptor {
     private RaftClientReplyProto answer(RaftClientRequestProto request) {
         RaftRpcRequestProto header = request.getRpcRequest();
         ByteString query = request.getMessage().getContent();
+        if (division != null && request.hasStaleRead() && query.equals(WHICH_CLUSTER)) {
+            return reply(header, answers.clusterId());
+        }
         if (!request.getRead().getPreferNonLinearizable()
                 || request.getRead().getDummy()
                 || query.size() > QueryFrame.MOST_BYTES
