@@ -5,6 +5,9 @@ image: ""
 # Names of the secrets for that registry.
 imagePullSecrets: []
 
+# The id of a new cluster, which cannot change later. By default the nodes draw one, and keep it on their volumes.
+clusterId: ""
+
 # The number of brokers, whose ids begin at 1. The three controllers have the ids 101 to 103.
 brokers: 3
 # Runs three pods with both roles, and with the values under "broker". This cannot change later.
@@ -52,10 +55,14 @@ external:
   withoutLogin: false
 
 # Any keys of the nodes but their ids, roles, voters and directories: {log.retention.hours: 24}.
-# super.users and config.providers add to those of the chart.
+# super.users and config.providers add to those of the chart. Put a number of 16 or more digits in quotes.
 config: {}
 # More variables of the nodes, such as KAFKA_OPTS, in the form of a container's "env".
 env: []
+# More volumes of all nodes, such as a secret with the files of mirrors or with a trust store, in the form of a pod's
+# "volumes" and of a container's "volumeMounts".
+volumes: []
+volumeMounts: []
 # An existing service account for the brokers' pods, such as one with a role for the bucket of the cold tier.
 serviceAccount: ""
 

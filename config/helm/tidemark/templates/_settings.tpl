@@ -56,18 +56,29 @@ health.token.file: /etc/tidemark/monitoring/token
 {{- end }}
 {{- end }}
 
-{{/* Those keys and the user's, as variables of the image. Takes the same list. */}}
+{{/* Those keys and the user's as variables of the image, and then the user's own variables. Takes the same list. */}}
 {{- define "tidemark.variables" }}
 {{- $keys := include "tidemark.keys" . | fromYaml }}
 {{- range $key, $value := (first .).Values.config }}
-{{- /* JSON writes a large number without an exponent. Kubernetes reads $$ as $. */}}
-{{- $text := kindIs "string" $value | ternary $value (toJson $value) | replace "$" "$$" }}
+{{- /* Kubernetes reads $$ as $. */}}
+{{- $text := include "tidemark.text" $value | replace "$" "$$" }}
 {{- with get (dict "super.users" ";" "config.providers" ",") $key }}
 {{- $text = list (get $keys $key) $text | compact | join . }}
 {{- end }}
 {{- $_ := set $keys $key $text }}
 {{- end }}
+{{- $variables := list }}
 {{- range $key, $text := $keys }}
-- {name: KAFKA_{{ $key | replace "_" "__" | replace "-" "___" | replace "." "_" | upper }}, value: {{ quote $text }}}
+{{- $variables = append $variables (dict "name" ($key | replace "_" "__" | replace "-" "___" | replace "." "_" | upper | print "KAFKA_") "value" $text) }}
+{{- end }}
+{{- range concat $variables ((first .).Values.env | default list) }}
+{{- /* The value clusterId names the id. These variables have no effect in the chart, so an upgrade keeps the id. */}}
+{{- if not (regexMatch "^KAFKA_(KRAFT_)?CLUSTER_ID$" .name) }}
+{{- if or .valueFrom (kindIs "invalid" .value) }}
+- {{ toJson . }}
+{{- else }}
+- {name: {{ quote .name }}, value: {{ include "tidemark.text" .value | quote }}}
+{{- end }}
+{{- end }}
 {{- end }}
 {{- end }}

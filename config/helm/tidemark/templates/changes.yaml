@@ -25,11 +25,15 @@ values at an uninstall, and at an upgrade that sets one without --reuse-values.
 {{- with get $sets .metadata.name }}
 {{- $old := dict }}{{ $new := dict }}
 {{- range (first $running.spec.template.spec.containers).env }}{{ $_ := set $old .name (get . "value") }}{{ end }}
-{{- range concat (include "tidemark.variables" (list $ .) | fromYamlArray) $.Values.env }}{{ $_ := set $new .name (get . "value") }}{{ end }}
+{{- range include "tidemark.variables" (list $ .) | fromYamlArray }}{{ $_ := set $new .name (get . "value") }}{{ end }}
 {{- range $variable, $change := dict "KAFKA_HEALTH_SSL" "add or remove tls.secret" "KAFKA_AUTHORIZER_CLASS_NAME" "add or remove adminPassword.secret" "KAFKA_CONTROLLER_QUORUM_VOTERS" "change clusterDomain" }}
 {{- if ne (get $old $variable) (get $new $variable) }}
 {{- fail (printf "an upgrade cannot %s; repeat your values, or use --reuse-values" $change) }}
 {{- end }}
+{{- end }}
+{{- $id := get $old "CLUSTER_ID" }}
+{{- if and $id $.Values.clusterId (ne $id $.Values.clusterId) }}
+{{- fail (printf "the cluster has the id %s, which cannot change; remove clusterId" $id) }}
 {{- end }}
 {{- $nodes := get $old "KAFKA_SUPER_USERS" | trimPrefix "User:admin;" | splitList ";" | first }}
 {{- if and $.Values.adminPassword.secret (not (get $new "KAFKA_SUPER_USERS" | splitList ";" | has $nodes)) }}
@@ -40,7 +44,7 @@ values at an uninstall, and at an upgrade that sets one without --reuse-values.
 
 {{- /* This map outlives the release, like the volumes. It names the keys whose default would delete, hide or expose records. */}}
 {{- $kept := print .Release.Name "-guarded" }}{{ $guarded := list }}
-{{- range concat (include "tidemark.variables" (list . (values $sets | first)) | fromYamlArray) .Values.env }}
+{{- range include "tidemark.variables" (list . (values $sets | first)) | fromYamlArray }}
 {{- if regexMatch "^KAFKA_(LOG_RETENTION_(HOURS|MINUTES|MS)|LOG_CLEANUP_POLICY|REMOTE_LOG_STORAGE_URL|AUTHORIZER_CLASS_NAME)$" .name }}
 {{- $guarded = append $guarded (trimPrefix "KAFKA_" .name | lower | replace "_" ".") }}
 {{- end }}

@@ -1,4 +1,5 @@
 {{- $scheme := empty .Values.tls.secret | ternary "HTTP" "HTTPS" }}
+{{- $formerId := print .Release.Namespace "/" .Release.Name | sha256sum | trunc 22 | quote }}
 {{- $components := list }}
 {{- range $set := include "tidemark.sets" . | fromYamlArray }}
 {{- $components = append $components .component }}
@@ -26,7 +27,7 @@ spec:
       serviceAccountName: {{ quote . }}
       {{- end }}
       nodeSelector: {{ merge (dig "pool" "nodeSelector" dict $set) $role.nodeSelector | toJson }}
-      tolerations: {{ toJson $role.tolerations }}
+      tolerations: {{ include "tidemark.json" $role.tolerations }}
       {{- if $.Values.spread }}
       affinity:
         podAntiAffinity:
@@ -42,6 +43,9 @@ spec:
         {{- with $.Values.monitoring.tokenSecret }}
         - {name: monitoring, secret: {secretName: {{ quote . }}, defaultMode: 0440}}
         {{- end }}
+        {{- range $.Values.volumes }}
+        - {{ include "tidemark.json" . }}
+        {{- end }}
       containers:
         - name: tidemark
           {{- include "tidemark.container" $ | nindent 10 }}
@@ -54,10 +58,19 @@ spec:
             {{- range $i, $_ := $role.disks }}
             - {name: disk-{{ $i }}, mountPath: {{ include "tidemark.disk" $i }}}
             {{- end }}
+            {{- range $.Values.volumeMounts }}
+            - {{ toJson . }}
+            {{- end }}
           env:
             - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
             - {name: KAFKA_NODE_ID, valueFrom: {fieldRef: {fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']"}}}
-            - {name: CLUSTER_ID, value: {{ print $.Release.Namespace "/" $.Release.Name | sha256sum | trunc 22 | quote }}}
+            {{- with $.Values.clusterId }}
+            - {name: CLUSTER_ID, value: {{ quote . }}}
+            {{- end }}
+            # The nodes draw the cluster's id and keep it on their volumes. A cluster that release 0.4 founded has this one.
+            # A blank node asks controllers of 0.4 for it, and an image of 0.4 reads the second variable.
+            - {name: TIDEMARK_FORMER_CLUSTER_ID, value: {{ $formerId }}}
+            - {name: KAFKA_KRAFT_CLUSTER_ID, value: {{ $formerId }}}
             {{- if $password }}
             - {name: TIDEMARK_ADMIN_PASSWORD_FILE, value: /etc/tidemark/admin/password}
             {{- end }}
@@ -69,20 +82,21 @@ spec:
             {{- end }}
             {{- end }}
             {{- include "tidemark.variables" (list $ $set) | trim | nindent 12 }}
-            {{- range $.Values.env }}
-            - {{ toJson . }}
-            {{- end }}
           ports: [{name: health, containerPort: 10092}]
-          resources: {requests: {cpu: {{ quote $role.cpu }}, memory: {{ $role.memory }}}, limits: {memory: {{ $role.memory }}}}
+          resources: {requests: {cpu: {{ include "tidemark.text" $role.cpu | quote }}, memory: {{ $role.memory }}}, limits: {memory: {{ $role.memory }}}}
           # A blank controller opens its health port only when it has heard from the others.
           startupProbe: {httpGet: {path: /livez, port: health, scheme: {{ $scheme }}}, periodSeconds: 2, timeoutSeconds: 5, failureThreshold: 300}
           livenessProbe: {httpGet: {path: /livez, port: health, scheme: {{ $scheme }}}, timeoutSeconds: 5, failureThreshold: 6}
           readinessProbe: {httpGet: {path: /insyncz, port: health, scheme: {{ $scheme }}}, periodSeconds: 3, timeoutSeconds: 5}
           lifecycle:
             # A pod stays ready when its replicas fall out of sync, so the disruption budget does not see that.
-            preStop:
-              exec:
-                command: [sh, -c, 'timeout 60 tidemark cluster safe-to-stop "$KAFKA_NODE_ID" --wait 50 --node-file /tmp/tidemark/node.properties']
+            {{- $wait := `timeout 60 tidemark cluster safe-to-stop "$KAFKA_NODE_ID" --wait 50 --node-file /tmp/tidemark/node.properties` }}
+            {{- if eq .component "broker" }}
+            # Java and CoreDNS keep the old address of a returned broker for 30 s, and that broker takes over from this one.
+            # An image of 0.4 lacks the option, and exits with 2.
+            {{- $wait = printf "%s --settle 30 || [ $? -ne 2 ] || %s" $wait $wait }}
+            {{- end }}
+            preStop: {exec: {command: [sh, -c, {{ squote $wait }}]}}
   volumeClaimTemplates:
     {{- range $i, $size := $role.disks }}
     - metadata: {name: disk-{{ $i }}}

@@ -1,5 +1,6 @@
 {{- /* Refuses the combinations of values that the schema cannot explain. */}}
 {{- $values := .Values }}
+{{- range $name, $value := omit $values "global" }}{{ include "tidemark.refuseRounded" (list $name $value) }}{{ end }}
 {{- if not (regexMatch "^[a-z][^.]*$" .Release.Name) }}
 {{- fail "the release's name becomes that of a Service, so it must begin with a letter and have no dot" }}
 {{- else if and $values.combined (or $values.pools (ne (int $values.brokers) 3)) }}
@@ -28,5 +29,19 @@
 {{- $variable := replace "." "_" . | upper | trimPrefix "KAFKA_" | trimPrefix "CFG_" }}
 {{- if regexMatch "^(LOG_DIRS|METADATA_LOG_DIR|(NODE|BROKER)_ID|PROCESS_ROLES|CONTROLLER_QUORUM_VOTERS)$" $variable }}
 {{- fail (printf "remove %s from the values: with your own KAFKA_%s, the nodes would not find their data" . $variable) }}
+{{- end }}
+{{- end }}
+{{- $volumes := list }}
+{{- range $values.volumes }}
+{{- if or (has .name $volumes) (regexMatch "^(tmp|commands|tls|admin|monitoring|disk-[0-9]+)$" .name) }}
+{{- fail (printf "rename the volume %s: the chart or another entry of volumes uses that name" .name) }}
+{{- end }}
+{{- $volumes = append $volumes .name }}
+{{- end }}
+{{- range $values.volumeMounts }}
+{{- if not (has .name $volumes) }}
+{{- fail (printf "add the volume %s to volumes, because volumeMounts names it" .name) }}
+{{- else if regexMatch "^/(tmp(/tidemark)?|etc(/tidemark(/(commands|tls|admin|monitoring))?)?|var(/lib(/kafka(/data(-[0-9]+)?(/.*)?)?)?)?)?$" (print "/" .mountPath | clean) }}
+{{- fail (printf "a volume at %s would hide the node's data or the chart's files; mount it elsewhere, such as /etc/tidemark/%s" .mountPath .name) }}
 {{- end }}
 {{- end }}

@@ -28,7 +28,7 @@ metadata:
 spec:
   restartPolicy: Never
   nodeSelector: {{ toJson .Values.broker.nodeSelector }}
-  tolerations: {{ toJson .Values.broker.tolerations }}
+  tolerations: {{ include "tidemark.json" .Values.broker.tolerations }}
   {{- include "tidemark.pod" . | nindent 2 }}
   containers:
     - name: check

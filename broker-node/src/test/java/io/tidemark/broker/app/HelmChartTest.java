@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import com.google.common.hash.Hashing;
 import io.tidemark.broker.TestSoftware;
 import io.tidemark.broker.app.ProcessCluster.Run;
 import io.tidemark.config.KnownKeys;
 import io.tidemark.config.References;
 import io.tidemark.tls.SecretFile;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -16,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -31,6 +34,7 @@ class HelmChartTest {
     private static final String SECURED = "tls.secret=tls,adminPassword.secret=admin";
     private static final String HOSTS = "external.hosts.1=a:1,external.hosts.2=b:2,external.hosts.3=c:3";
     private static final String FOREVER = "config.log\\.retention\\.hours=-1";
+    private static final String OWN_MOUNT = "volumes[0].name=a,volumeMounts[0].name=a,volumeMounts[0].mountPath=";
     private static final String POOLS =
             "pools[0].rack=a,pools[0].firstId=1,pools[0].brokers=3,pools[1].rack=b,pools[1].brokers=2,pools[1].firstId=";
 
@@ -72,20 +76,119 @@ class HelmChartTest {
 
     @Test
     void configReachesTheNodesAsItIsWritten() throws Exception {
-        Path file = Files.writeString(
-                folder.resolve("values.yaml"),
+        String file = values(
                 "config: {log.retention.ms: 604800000, delete.topic.enable: false, super.users: 'User:$(POD_NAME)$$'}");
-        assertThat(settings(SECURED, "--values=" + file))
+        assertThat(settings(SECURED, file))
                 .allSatisfy(settings -> assertThat(settings.values())
                         .containsEntry("log.retention.ms", "604800000")
                         .containsEntry("delete.topic.enable", "false")
                         .containsEntry("super.users", "User:admin;User:CN=tidemark;User:$(POD_NAME)$$"));
     }
 
+    @Test
+    void numbersAreWrittenInFull() throws Exception {
+        String numbers = values("""
+                config:
+                  log.message.timestamp.before.max.ms: 9223372036854775807
+                  log.retention.bytes: 9007199254740991
+                  log.retention.ms: "9007199254740993"
+                  log.cleaner.min.cleanable.ratio: 0.00000012
+                env: [{name: LEAST, value: -9223372036854775808}, {name: TEXT, value: '{"a":9223372036854776000}'}]
+                broker: {cpu: 1000000, tolerations: [{key: '":9223372036854776000', tolerationSeconds: 9223372036854775807}]}
+                """);
+        JsonNode brokers = objects("StatefulSet", "config.log\\.roll\\.ms=9007199254740995", numbers)
+                .get(1);
+        assertThat(variables(brokers))
+                .containsEntry("KAFKA_LOG_MESSAGE_TIMESTAMP_BEFORE_MAX_MS", "9223372036854775807")
+                .containsEntry("KAFKA_LOG_RETENTION_BYTES", "9007199254740991")
+                .containsEntry("KAFKA_LOG_RETENTION_MS", "9007199254740993")
+                .containsEntry("KAFKA_LOG_ROLL_MS", "9007199254740995")
+                .containsEntry("KAFKA_LOG_CLEANER_MIN_CLEANABLE_RATIO", "0.00000012")
+                .containsEntry("LEAST", "-9223372036854775808")
+                .containsEntry("TEXT", "{\"a\":9223372036854776000}");
+        assertThat(brokers.findValue("env").findValues("value")).allMatch(JsonNode::isTextual);
+        assertThat(brokers.findValuesAsText("cpu")).containsExactly("1000000");
+        assertThat(brokers.findValuesAsText("tolerationSeconds")).containsExactly("9223372036854775807");
+        assertThat(brokers.findValuesAsText("key")).containsExactly("\":9223372036854776000");
+    }
+
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
             value = {
+                "config: {log.retention.ms: 9007199254740993}|config.log.retention.ms",
+                "config: {log.retention.ms: 100000000000000000000000}|config.log.retention.ms",
+                "env: [{name: A, value: -999999999999999999}]|env[0].value"
+            })
+    void numberThatHelmHasRoundedIsRefused(String file, String name) throws Exception {
+        assertRefused(helm("template", "brokers=3", values(file)), name + " has more digits");
+    }
+
+    @Test
+    void clusterIdIsLeftToTheNodesUnlessAValueNamesIt() throws Exception {
+        // The chart of 0.4 gave this id to the release "prod" in the namespace "default".
+        String former = Hashing.sha256()
+                .hashString("default/prod", StandardCharsets.UTF_8)
+                .toString()
+                .substring(0, 22);
+        String ignored = "config.cluster\\.id=a,env[0].name=KAFKA_KRAFT_CLUSTER_ID,env[0].value=b";
+        List<JsonNode> sets = objects("StatefulSet", ignored, "--name-template=prod");
+        assertThat(sets).isEqualTo(objects("StatefulSet", "brokers=3", "--name-template=prod"));
+        assertThat(sets)
+                .allSatisfy(set -> assertThat(variables(set))
+                        .doesNotContainKeys("CLUSTER_ID", "KAFKA_CLUSTER_ID")
+                        .containsEntry("TIDEMARK_FORMER_CLUSTER_ID", former)
+                        .containsEntry("KAFKA_KRAFT_CLUSTER_ID", former));
+        assertThat(objects("StatefulSet", "clusterId=shop"))
+                .map(set -> variables(set).get("CLUSTER_ID"))
+                .containsExactly("shop", "shop");
+    }
+
+    @Test
+    void onlyBrokersLetTheOthersSettleBeforeTheyStop() throws Exception {
+        assertThat(objects("StatefulSet", "brokers=3"))
+                .map(set -> set.findValue("preStop").at("/exec/command/2").asText())
+                .allMatch(hook -> hook.contains("safe-to-stop \"$KAFKA_NODE_ID\" --wait 50"))
+                .map(hook -> hook.contains("--settle 30"))
+                .containsExactly(false, true);
+    }
+
+    /** With --reuse-values, Helm takes the defaults of the installed chart, which lack later values. */
+    @Test
+    void upgradeNeedsNoValueThatIsNewerThanTheInstalledChart() throws Exception {
+        pretendInstalled("brokers=3");
+        Path defaults = chart.resolve("values.yaml");
+        Files.writeString(
+                defaults, Files.readString(defaults).replaceAll("(?m)^(clusterId|volumes|volumeMounts):.*", ""));
+        assertThat(objects("StatefulSet", "brokers=3", "--is-upgrade")).hasSize(2);
+    }
+
+    @Test
+    void nodesGetTheVolumesOfTheManual() throws Exception {
+        Matcher example = Pattern.compile("```yaml\n([^`]*mirror.sources.dir[^`]*)```")
+                .matcher(Files.readString(Path.of("../docs/operating/kubernetes.md")));
+        assertThat(example.find()).isTrue();
+        String file = values(example.group(1));
+        assertThat(settings(SECURED, file)).allSatisfy(settings -> {
+            assertThat(settings.warnings()).isEmpty();
+            assertThat(settings.values()).containsEntry("mirror.sources.dir", "/etc/tidemark/mirrors");
+        });
+        assertThat(objects("StatefulSet", SECURED, file)).allSatisfy(set -> {
+            assertThat(set.findValuesAsText("secretName")).contains("tls", "mirrors");
+            assertThat(set.findValuesAsText("mountPath")).contains("/var/lib/kafka/data", "/etc/tidemark/mirrors");
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "clusterId=a b|clusterId",
+                "volumes[0].name=disk-0|rename the volume disk-0",
+                "volumes[0].name=a,volumes[1].name=a|rename the volume a",
+                "volumeMounts[0].name=a,volumeMounts[0].mountPath=/a|add the volume a",
+                OWN_MOUNT + "/var/lib/kafka/data/log|would hide",
+                OWN_MOUNT + "/etc/tidemark/|would hide",
                 "image=|name the image",
                 "tls.secrets=tls|secrets",
                 "combined=true,brokers=4|exactly three",
@@ -121,6 +224,7 @@ class HelmChartTest {
                 SECURED + "|tls.secret=tls|adminPassword.secret",
                 "tls.secret=tls|brokers=3|tls.secret",
                 SECURED + ",tls.subject=CN=own|" + SECURED + "|User:CN=own",
+                "clusterId=a|clusterId=b|has the id a",
                 "clusterDomain=example.org|brokers=3|clusterDomain",
                 FOREVER + "|brokers=3|log.retention.hours",
                 "broker.disks={1Ti,1Ti}|brokers=3|disk-1-release-name-broker-1",
@@ -140,6 +244,7 @@ class HelmChartTest {
                 POOLS + "11|pools[0].rack=a,pools[0].firstId=1,pools[0].brokers=3|true",
                 SECURED + "|" + SECURED + ",brokers=4,tls.secret=new,env[0].name=A|false",
                 SECURED + "|" + SECURED + ",tls.subject=CN=new,config.super\\.users=User:CN=tidemark|false",
+                "clusterId=a|brokers=3|false",
                 FOREVER + "|config.log\\.retention\\.hours=168|false"
             })
     void harmlessUpgradeRunsTheHookOnlyIfItRemovesABroker(String earlier, String values, boolean hook)
@@ -171,6 +276,11 @@ class HelmChartTest {
         assertThat(objects("StatefulSet", earlier)).isNotEmpty();
         writeItems("PersistentVolumeClaim", List.of());
         assertThat(objects("StatefulSet", "brokers=3")).isNotEmpty();
+    }
+
+    /** Returns the option for a file with these values. */
+    private String values(String text) throws Exception {
+        return "--values=" + Files.writeString(folder.resolve("values.yaml"), text);
     }
 
     private static void assertRefused(Run run, String reason) {

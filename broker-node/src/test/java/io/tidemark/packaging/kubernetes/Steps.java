@@ -54,6 +54,9 @@ final class Steps {
     private final String chart =
             Path.of("../config/helm/tidemark").toAbsolutePath().toString();
 
+    /** Null before the first install. */
+    private String clusterId;
+
     Steps(Kubernetes cluster, boolean combined) {
         this.cluster = cluster;
         this.combined = combined;
@@ -133,6 +136,12 @@ final class Steps {
             assertThat(admin.describeCluster().nodes().get())
                     .hasSize(3)
                     .allMatch(node -> node.port() == 30_000 + node.id());
+            String id = admin.describeCluster().clusterId().get();
+            clusterId = clusterId == null ? id : clusterId;
+            assertThat(id).isEqualTo(clusterId);
+            assertThat(cluster.get(PODS).findValuesAsText("value"))
+                    .as("the nodes have drawn the id, so no variable has it")
+                    .doesNotContain(id);
         }
         String console = (secured ? "https://" : "http://") + SERVICE + ":13092/";
         assertThat(cluster.run(
