@@ -106,6 +106,7 @@ class CompletionTest {
         for (String command : List.of("status", "health", "why", "safe-to-stop", "console")) {
             add("cluster " + command, "--node-file FILE");
         }
+        add("cluster safe-to-stop", "--wait TIME --settle TIME");
         add("console", "--inventory FILE --data DIR");
         row("tidemark console").addAll(row("tidemark cluster console"));
         String usage = "# (usage:)? +scripts/.*";

@@ -36,6 +36,7 @@ class NamedCommandsTest {
             "--junit",
             "--release",
             "--runtime",
+            "--set-string",
             "--bootstrap-controller",
             "--describe",
             "--offsets-decoder");
