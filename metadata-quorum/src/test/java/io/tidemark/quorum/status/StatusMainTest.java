@@ -100,11 +100,13 @@ class StatusMainTest {
             });
             assertThat(run(quorum, "--json").output()).contains("\"fastPathOff\":\"refuses connections");
 
-            quorum.kill(leader);
+            // A busy machine may have caused an election, and a follower counts as live for a while after its end.
+            int killed = quorum.leader().nodeId();
+            quorum.kill(killed);
             quorum.leader();
             Run broken = run(quorum, "--health");
             assertThat(broken.exit()).isEqualTo(1);
-            assertThat(broken.output()).contains("controller " + leader + " (").doesNotContain("no active controller");
+            assertThat(broken.output()).contains("controller " + killed + " (").doesNotContain("no active controller");
             assertThat(run(quorum).output()).contains("unreachable");
             assertThat(run(
                                     quorum,
