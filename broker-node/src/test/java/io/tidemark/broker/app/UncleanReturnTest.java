@@ -19,12 +19,15 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.TransactionDescription;
 import org.apache.kafka.clients.admin.TransactionState;
@@ -34,6 +37,7 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.internals.Topic;
@@ -272,8 +276,9 @@ class UncleanReturnTest {
     }
 
     /** T2.29: the partition knows an epoch that the snapshot lacks, and would take its next batch for a repetition. */
-    @Test
-    void coordinatorOnASnapshotLosesNoRecordOfARestartedProducer(@TempDir Path root) throws Exception {
+    @ParameterizedTest(name = "after {0} more elections")
+    @ValueSource(ints = {0, 9})
+    void coordinatorOnASnapshotLosesNoRecordOfARestartedProducer(int elections, @TempDir Path root) throws Exception {
         String state = Topic.TRANSACTION_STATE_TOPIC_NAME;
         Map<String, String> settings = Map.of(
                 "transaction.version", "1",
@@ -301,11 +306,30 @@ class UncleanReturnTest {
             assertThat(after.history().cleanSince(-1))
                     .as("the copy passes for intact")
                     .isTrue();
+            for (int i = 0; i < elections; i++) {
+                electOtherBroker(cluster, clients.admin(), state);
+            }
 
             commitWithNewProducer(clients, "after");
 
             assertThat(clients.read(TOPIC)).containsExactly("before", "after");
         }
+    }
+
+    /** Elects the other one of two brokers, from the ISR. */
+    private static void electOtherBroker(BrokerCluster cluster, Admin admin, String topic) throws Exception {
+        TopicPartition partition = new TopicPartition(topic, 0);
+        int leader = cluster.partition(topic, 0).leader();
+        int other = leader == 1 ? 2 : 1;
+        admin.alterPartitionReassignments(
+                        Map.of(partition, Optional.of(new NewPartitionReassignment(List.of(other, leader)))))
+                .all()
+                .get();
+        cluster.awaitIsr(topic, 0, 2);
+        admin.electLeaders(ElectionType.PREFERRED, Set.of(partition)).all().get();
+        Awaitility.await()
+                .atMost(BrokerCluster.PATIENCE)
+                .until(() -> cluster.partition(topic, 0).leader() == other);
     }
 
     /** Returns when the transaction has its marker. */

@@ -325,6 +325,9 @@ public final class RecordCodec {
         if (state.history().uncommittedFrom() != -1) {
             builder.setUncommittedFrom(state.history().uncommittedFrom());
         }
+        if (state.history().earlierLoss() != -1) {
+            builder.setEarlierLoss(state.history().earlierLoss());
+        }
         return builder.build();
     }
 
@@ -348,7 +351,8 @@ public final class RecordCodec {
                 0,
                 new LeaderHistory(
                         state.getElectionsList().stream().map(Protos::election).toList(),
-                        state.hasUncommittedFrom() ? state.getUncommittedFrom() : -1),
+                        state.hasUncommittedFrom() ? state.getUncommittedFrom() : -1,
+                        state.hasEarlierLoss() ? state.getEarlierLoss() : -1),
                 state.hasPlacing() ? BalanceCodec.placing(state.getPlacing()) : Placing.FREE,
                 state.hasCopy() ? MirrorCodec.copy(state.getCopy()) : CopyState.NONE);
     }

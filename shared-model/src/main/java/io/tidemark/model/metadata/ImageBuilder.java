@@ -343,7 +343,7 @@ public final class ImageBuilder {
         PartitionState after = before.with(changed);
         // The records of a copied partition have the source's epochs, which say nothing about elections here (M10).
         if (level >= MetadataLevel.LOG_COMPARISON && !before.copy().copied()) {
-            after = after.withHistory(before.history().after(before, after, changed.longerLog()));
+            after = after.withHistory(before.history().after(before, after, changed.longerLog(), level));
         }
         CopyState copy = after.copy();
         if (copy.cutAt() != CopyState.NO_CUT && !after.recovering()) {

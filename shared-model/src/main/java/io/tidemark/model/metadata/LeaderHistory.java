@@ -10,8 +10,10 @@ import java.util.List;
  *
  * @param uncommittedFrom the epoch of the first election after a loss of the whole ISR, for as long as the ISR stays
  *     below the min ISR: no record of that epoch or a later one is committed. Otherwise -1
+ * @param earlierLoss the epoch of the last election from outside the ISR that has dropped out of {@code elections}; -1
+ *     if none has done so at {@link MetadataLevel#LASTING_LOSS} or above
  */
-public record LeaderHistory(List<Election> elections, int uncommittedFrom) {
+public record LeaderHistory(List<Election> elections, int uncommittedFrom, int earlierLoss) {
     public static final LeaderHistory NONE = new LeaderHistory(List.of(), -1);
 
     /** A replica that has missed more elections has only its high watermark to go by. */
@@ -41,8 +43,13 @@ public record LeaderHistory(List<Election> elections, int uncommittedFrom) {
         elections = List.copyOf(elections);
     }
 
-    /** Returns the elections after a change that led from one state to the other. */
-    LeaderHistory after(PartitionState before, PartitionState after, boolean longerLog) {
+    /** Creates a history from which no election has dropped out. */
+    public LeaderHistory(List<Election> elections, int uncommittedFrom) {
+        this(elections, uncommittedFrom, -1);
+    }
+
+    /** Returns the elections after a change that led from one state to the other, at that metadata level. */
+    LeaderHistory after(PartitionState before, PartitionState after, boolean longerLog, int level) {
         if (after.leaderEpoch() == before.leaderEpoch()) {
             return this;
         }
@@ -60,12 +67,16 @@ public record LeaderHistory(List<Election> elections, int uncommittedFrom) {
                 uncommitted = after.leaderEpoch();
             }
         }
-        return new LeaderHistory(more.subList(Math.max(0, more.size() - KEPT), more.size()), uncommitted);
+        int dropped = Math.max(0, more.size() - KEPT);
+        return new LeaderHistory(
+                more.subList(dropped, more.size()),
+                uncommitted,
+                level >= MetadataLevel.LASTING_LOSS ? lastLossAmong(more.subList(0, dropped)) : earlierLoss);
     }
 
     /** Returns the history of a partition whose ISR reaches the min ISR. */
     LeaderHistory committing() {
-        return uncommittedFrom < 0 ? this : new LeaderHistory(elections, -1);
+        return uncommittedFrom < 0 ? this : new LeaderHistory(elections, -1, earlierLoss);
     }
 
     private static Basis basis(PartitionState before, PartitionState after, boolean longerLog) {
@@ -97,11 +108,20 @@ public record LeaderHistory(List<Election> elections, int uncommittedFrom) {
     }
 
     /**
-     * True if a known winner came from outside the ISR. Even a clean election of that kind may have lost committed
-     * records, because a disk that was set back to a snapshot can pass for intact.
+     * Returns the epoch of the last election whose winner came from outside the ISR; -1 if none is known. Even a clean
+     * election of that kind may have lost committed records, because a disk that was set back to a snapshot can pass
+     * for intact.
      */
-    public boolean mayHaveLostRecords() {
-        return elections.stream().anyMatch(election -> election.basis() != Basis.ISR);
+    public int lastLoss() {
+        return lastLossAmong(elections);
+    }
+
+    private int lastLossAmong(List<Election> some) {
+        return some.stream()
+                .filter(election -> election.basis() != Basis.ISR)
+                .mapToInt(Election::epoch)
+                .max()
+                .orElse(earlierLoss);
     }
 
     /**

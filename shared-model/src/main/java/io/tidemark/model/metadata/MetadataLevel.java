@@ -116,6 +116,12 @@ public final class MetadataLevel {
     /** Notes of backups with their numbers of topics. */
     public static final int BACKUP_TOPICS = 6;
 
+    /**
+     * Partitions that never forget their last election from outside the ISR, and records of transactions that name it
+     * (T2.29).
+     */
+    public static final int LASTING_LOSS = 6;
+
     private MetadataLevel() {}
 
     /** Explains why a cluster of that level can be neither backed up nor restored into; null if it can. */

@@ -105,6 +105,9 @@ final class StateDigest {
         if (partition.history().uncommittedFrom() >= 0) {
             hasher.putInt(partition.history().uncommittedFrom());
         }
+        if (partition.history().earlierLoss() >= 0) {
+            hasher.putInt(~partition.history().earlierLoss());
+        }
         for (LeaderHistory.Election election : partition.history().elections()) {
             hasher.putInt(election.epoch())
                     .putInt(election.leader())

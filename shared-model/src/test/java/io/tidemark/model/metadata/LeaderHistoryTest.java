@@ -9,6 +9,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -148,20 +149,23 @@ class LeaderHistoryTest {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void recordsAreInDoubtUntilAnElectionFromOutsideTheIsrIsForgotten(boolean unclean) {
-        begin(MetadataLevel.LOG_COMPARISON);
+    @CsvSource({"5, false, -1", "5, true, -1", "6, false, 3", "6, true, 3"})
+    void electionFromOutsideTheIsrOutlastsEightOthersFromLevelSixOn(int level, boolean unclean, int lastLoss) {
+        begin(level);
         elect(2, 2, 3);
-        assertThat(history().mayHaveLostRecords()).isFalse();
+        assertThat(history().lastLoss()).isEqualTo(-1);
 
         elect(-1);
         change(3, List.of(3), unclean, false);
         change(null, List.of(1, 2, 3), false, false);
-        for (int election = 0; election < 8; election++) {
-            assertThat(history().mayHaveLostRecords()).isTrue();
+        for (int election = 0; election < 20; election++) {
+            assertThat(history().lastLoss()).isEqualTo(election < 8 ? 3 : lastLoss);
             elect(1 + election % 2, 1, 2, 3);
         }
-        assertThat(history().mayHaveLostRecords()).isFalse();
+
+        elect(-1);
+        change(3, List.of(3), unclean, false);
+        assertThat(history().lastLoss()).isEqualTo(image.partition(ID).leaderEpoch());
     }
 
     @Test

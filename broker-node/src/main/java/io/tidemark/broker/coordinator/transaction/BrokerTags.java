@@ -1,17 +1,20 @@
 package io.tidemark.broker.coordinator.transaction;
 
+import com.google.common.primitives.Ints;
 import io.tidemark.broker.core.transaction.Producer;
+import io.tidemark.broker.core.transaction.StateRecord;
 import io.tidemark.model.TopicId;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.protocol.Message;
 import org.apache.kafka.common.protocol.types.RawTaggedField;
 
 /**
- * Reads and writes the tagged fields that brokers add to Kafka's messages about transactions (FORMAT.md). Each is the
- * field 100 of its structure, which Kafka's own readers skip. A field of another size counts as missing.
+ * Reads and writes the tagged fields that brokers add to Kafka's messages about transactions (FORMAT.md). Their
+ * numbers begin at 100, and Kafka's own readers skip them. A field of another size counts as missing.
  */
 public final class BrokerTags {
     private static final int TAG = 100;
+    private static final int LOSS_TAG = 101;
     private static final int TOPIC_ID_BYTES = 16;
 
     private BrokerTags() {}
@@ -80,6 +83,16 @@ public final class BrokerTags {
         return in == null ? Producer.NO_EPOCH : in.getShort();
     }
 
+    /** T2.29: adds {@link StateRecord#idAfterLoss} to a state record. Tags must rise, so this field comes last. */
+    static void addIdAfterLoss(Message value, int epoch) {
+        value.unknownTaggedFields().add(new RawTaggedField(LOSS_TAG, Ints.toByteArray(epoch)));
+    }
+
+    static int idAfterLoss(Message value) {
+        ByteBuffer in = find(value, LOSS_TAG, 4);
+        return in == null ? StateRecord.NO_LOSS : in.getInt();
+    }
+
     private static ByteBuffer withTopicId(int bytes, TopicId id) {
         return ByteBuffer.allocate(bytes).putLong(id.high()).putLong(id.low());
     }
@@ -93,8 +106,12 @@ public final class BrokerTags {
     }
 
     private static ByteBuffer find(Message message, int bytes) {
+        return find(message, TAG, bytes);
+    }
+
+    private static ByteBuffer find(Message message, int tag, int bytes) {
         for (RawTaggedField field : message.unknownTaggedFields()) {
-            if (field.tag() == TAG && field.size() == bytes) {
+            if (field.tag() == tag && field.size() == bytes) {
                 return ByteBuffer.wrap(field.data());
             }
         }

@@ -231,7 +231,8 @@ public final class CoordinatorHost implements MarkListener {
 
     private void append(List<StateRecord> records) {
         long offset = records.get(0).offset();
-        for (ByteBuffer batch : StateCodec.batches(records, context.wallClock().getAsLong())) {
+        int level = context.image().get().level();
+        for (ByteBuffer batch : StateCodec.batches(records, context.wallClock().getAsLong(), level)) {
             int count = BatchHeader.read(batch, batch.position()).count();
             partition.coordinator().appendDecided(batch, offset, epoch);
             offset += count;

@@ -75,14 +75,14 @@ final class CoordinatorLoad implements StateReader.Load {
     @Override
     public void reachedEnd(long endOffset) {
         long logEnd = host.replica().stagedEnd();
-        boolean mayLackRecords = host.state().history().mayHaveLostRecords();
+        int lastLoss = host.state().history().lastLoss();
         MonoTime now = loop.now();
         WallTime wall = context.wallTime();
         beside(() -> {
             LoadedIds ids = replay.ids();
             int count = ids.size();
             Coordinator.Loaded loaded =
-                    new Coordinator.Loaded(epoch, newestConnection, ids.takeActive(), ids, logEnd, mayLackRecords);
+                    new Coordinator.Loaded(epoch, newestConnection, ids.takeActive(), ids, logEnd, lastLoss);
             Coordinator coordinator = new Coordinator(context.settings(), loaded, now, wall);
             return () -> loaded(coordinator, count);
         });

@@ -8,6 +8,7 @@ import io.tidemark.broker.core.transaction.TransactionPartition;
 import io.tidemark.broker.core.transaction.TransactionState;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
+import io.tidemark.model.metadata.MetadataLevel;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -46,8 +47,8 @@ final class StateCodec {
 
     private StateCodec() {}
 
-    /** Returns batches with these records, in order. Their base offsets are not set. */
-    static List<ByteBuffer> batches(List<StateRecord> records, long timestampMs) {
+    /** Returns batches with these records, in order, for a cluster of that metadata level. Their base offsets are not set. */
+    static List<ByteBuffer> batches(List<StateRecord> records, long timestampMs, int level) {
         List<ByteBuffer> batches = new ArrayList<>(1);
         List<SimpleRecord> batch = new ArrayList<>();
         int bytes = 0;
@@ -60,7 +61,7 @@ final class StateCodec {
             byte[] key = keyOf(record.id());
             byte[] value = record.transaction() == null
                     ? null
-                    : MessageUtil.toVersionPrefixedBytes(VALUE_VERSION, valueOf(record.transaction()));
+                    : MessageUtil.toVersionPrefixedBytes(VALUE_VERSION, valueOf(record, level));
             batch.add(new SimpleRecord(timestampMs, key, value));
             bytes += key.length + (value == null ? 0 : value.length);
         }
@@ -73,7 +74,8 @@ final class StateCodec {
                 .buffer();
     }
 
-    private static TransactionLogValue valueOf(Transaction transaction) {
+    private static TransactionLogValue valueOf(StateRecord record, int level) {
+        Transaction transaction = record.transaction();
         Producer producer = transaction.producer();
         Producer previous = transaction.previous();
         TransactionLogValue value = new TransactionLogValue()
@@ -90,6 +92,9 @@ final class StateCodec {
                 .setClientTransactionVersion(transaction.newClient() ? Marker.NEW_CLIENT_VERSION : 0);
         if (previous.epoch() != Producer.NO_EPOCH) {
             BrokerTags.addPreviousEpoch(value, previous.epoch());
+        }
+        if (record.idAfterLoss() != StateRecord.NO_LOSS && level >= MetadataLevel.LASTING_LOSS) {
+            BrokerTags.addIdAfterLoss(value, record.idAfterLoss());
         }
         return value;
     }
@@ -134,13 +139,13 @@ final class StateCodec {
     static StateRecord decode(long offset, ByteBuffer key, ByteBuffer value) {
         short keyType = key.getShort();
         String id = new TransactionLogKey(new ByteBufferAccessor(key), keyType).transactionalId();
-        return new StateRecord(offset, id, transactionOf(value));
+        TransactionState state = stateOf(value);
+        short version = value.getShort();
+        TransactionLogValue fields = new TransactionLogValue(new ByteBufferAccessor(value), version);
+        return new StateRecord(offset, id, transactionOf(fields, state), BrokerTags.idAfterLoss(fields));
     }
 
-    private static Transaction transactionOf(ByteBuffer bytes) {
-        TransactionState state = stateOf(bytes);
-        short version = bytes.getShort();
-        TransactionLogValue value = new TransactionLogValue(new ByteBufferAccessor(bytes), version);
+    private static Transaction transactionOf(TransactionLogValue value, TransactionState state) {
         return new Transaction(
                 new Producer(value.producerId(), value.producerEpoch()),
                 previousOf(value),

@@ -48,7 +48,8 @@ public final class Coordinator {
      * @param newestConnection the newest connection to this broker at the election (T0.10)
      * @param records the last record of each id that does not rest, without tombstones
      * @param logEnd the log end offset
-     * @param mayLackRecords true if an election from outside the ISR may have lost records of this log (T2.29)
+     * @param lastLoss the epoch of the last election from outside the ISR, which may have lost records of this log
+     *     (T2.29); {@link StateRecord#NO_LOSS} if none is known
      */
     public record Loaded(
             int epoch,
@@ -56,13 +57,13 @@ public final class Coordinator {
             Collection<StateRecord> records,
             RestingIds resting,
             long logEnd,
-            boolean mayLackRecords) {}
+            int lastLoss) {}
 
     private final TransactionSettings settings;
     private final int epoch;
     private final long newestConnection;
     private final long loadedEnd;
-    private final boolean mayLackRecords;
+    private final int lastLoss;
     private final TransactionTable table;
     private final StateLog log;
     private final CommitHold hold;
@@ -91,7 +92,7 @@ public final class Coordinator {
         this.epoch = loaded.epoch();
         this.newestConnection = loaded.newestConnection();
         this.loadedEnd = loaded.logEnd();
-        this.mayLackRecords = loaded.mayLackRecords();
+        this.lastLoss = loaded.lastLoss();
         this.table = new TransactionTable(loaded.resting(), now.ms(), wall.ms());
         this.log = new StateLog(loaded.logEnd());
         this.hold = new CommitHold(epoch);
@@ -165,7 +166,7 @@ public final class Coordinator {
         }
         long freeId = freeProducerIds.isEmpty() ? Transaction.NO_ID : freeProducerIds.peek();
         Transaction known = row == null ? null : row.transaction();
-        boolean epochsInDoubt = mayLackRecords && row != null && row.hasLoadedProducerId();
+        boolean epochsInDoubt = row != null && row.record().idAfterLoss() != lastLoss;
         Decision decision = RequestRules.decide(known, request, epochsInDoubt, freeId, wallMs);
         if (hold.defers(id, decision)) {
             waiting.add(id, new Waiting(token, request, deadlineMs, ErrorCode.CONCURRENT_TRANSACTIONS));
@@ -198,7 +199,7 @@ public final class Coordinator {
 
     /** T2.29: the record forgets a replaced producer id with the next transaction, but its holder is still fenced. */
     private ErrorCode forClient(ErrorCode error, Row row) {
-        return mayLackRecords && row != null && error == ErrorCode.INVALID_PRODUCER_ID_MAPPING
+        return lastLoss != StateRecord.NO_LOSS && row != null && error == ErrorCode.INVALID_PRODUCER_ID_MAPPING
                 ? ErrorCode.PRODUCER_FENCED
                 : error;
     }
@@ -311,7 +312,10 @@ public final class Coordinator {
 
     private Row write(String id, Transaction next) {
         Row before = table.get(id);
-        StateRecord record = log.append(id, next, before == null ? null : before.record());
+        boolean keepsId = before != null
+                && before.transaction().holder().id() == next.holder().id();
+        int idAfterLoss = keepsId ? before.record().idAfterLoss() : lastLoss;
+        StateRecord record = log.append(id, next, idAfterLoss, before == null ? null : before.record());
         if (!freeProducerIds.isEmpty()
                 && freeProducerIds.peek() == next.holder().id()) {
             freeProducerIds.poll();
@@ -439,7 +443,7 @@ public final class Coordinator {
         }
         if (decides() && nextExpiryMs <= nowMs) {
             List<String> unused = table.removeUnusedSince(nowMs - settings.idExpirationMs(), MOST_EXPIRED_PER_TURN);
-            unused.forEach(id -> log.append(id, null, null));
+            unused.forEach(log::appendTombstone);
             nextExpiryMs = nowMs + (unused.size() == MOST_EXPIRED_PER_TURN ? 1 : settings.idExpirationCheckMs());
         }
     }

@@ -25,7 +25,7 @@ final class RequestRules {
         if (error != ErrorCode.NONE) {
             return new Decision.Unchanged(error);
         } else if (request instanceof Request.End end) {
-            return end(known, end, freeId, wallMs);
+            return end(known, end, epochsInDoubt, freeId, wallMs);
         } else if (known.state().ending()) {
             return Decision.WAIT;
         } else if (request instanceof Request.Add add) {
@@ -101,7 +101,8 @@ final class RequestRules {
     }
 
     /** T2.12, for the current epoch. */
-    private static Decision end(Transaction known, Request.End request, long freeId, long wallMs) {
+    private static Decision end(
+            Transaction known, Request.End request, boolean epochsInDoubt, long freeId, long wallMs) {
         TransactionState state = known.state();
         boolean sameOutcome = state.decided() && state.commits() == request.commit();
         if (state.ending() && request.newClient() && request.commit()) {
@@ -111,7 +112,7 @@ final class RequestRules {
         } else if (state.ending() && (request.newClient() || sameOutcome)) {
             return Decision.WAIT;
         } else if (state == TransactionState.ONGOING || request.newClient() && !request.commit()) {
-            boolean needsId = request.newClient() && known.producer().exhausted();
+            boolean needsId = request.newClient() && (known.producer().exhausted() || epochsInDoubt);
             if (needsId && freeId == Transaction.NO_ID) {
                 return Decision.NEEDS_ID;
             }

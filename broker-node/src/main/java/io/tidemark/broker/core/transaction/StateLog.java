@@ -46,16 +46,20 @@ final class StateLog {
      *
      * @param before the last record of the id, or null
      */
-    StateRecord append(String id, Transaction next, StateRecord before) {
+    StateRecord append(String id, Transaction next, int idAfterLoss, StateRecord before) {
         long firstUnwritten = end - unwritten.size();
         if (before != null && before.offset() >= firstUnwritten && isOpen(before.transaction()) && isOpen(next)) {
-            StateRecord merged = new StateRecord(before.offset(), id, next);
+            StateRecord merged = new StateRecord(before.offset(), id, next, idAfterLoss);
             unwritten.set((int) (before.offset() - firstUnwritten), merged);
             return merged;
         }
-        StateRecord record = new StateRecord(end++, id, next);
+        StateRecord record = new StateRecord(end++, id, next, idAfterLoss);
         unwritten.add(record);
         return record;
+    }
+
+    void appendTombstone(String id) {
+        unwritten.add(new StateRecord(end++, id, null));
     }
 
     private static boolean isOpen(Transaction transaction) {
@@ -68,7 +72,7 @@ final class StateLog {
      */
     void proveLeadership() {
         if (unwritten.isEmpty()) {
-            append(NO_ID, null, null);
+            appendTombstone(NO_ID);
         }
     }
 

@@ -11,7 +11,8 @@ import org.organicdesign.fp.collections.PersistentHashSet;
  * @param producer the current producer; while a transaction ends, the producer in its markers
  * @param previous the producer whose request has led to the current one, so that a retry of that request is recognised
  *     (T0.11); {@link Producer#NONE} if no retry is possible
- * @param nextProducerId takes over when the transaction has ended, because the epochs are used up (T2.8); else -1
+ * @param nextProducerId takes over when the transaction has ended, because the epochs are used up (T2.8) or in doubt
+ *     (T2.29); else -1
  * @param startedMs wall clock at the start of the last transaction; -1 if there was none in this epoch
  * @param updatedMs wall clock at the last change
  * @param newClient true if the last transaction has a producer epoch of its own

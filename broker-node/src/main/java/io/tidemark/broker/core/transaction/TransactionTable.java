@@ -14,7 +14,6 @@ final class TransactionTable {
     static final class Row {
         private StateRecord record;
         private long changedMs;
-        private long loadedProducerId = Transaction.NO_ID;
 
         /** The time at which the open transaction is aborted. */
         private long deadlineMs;
@@ -31,11 +30,6 @@ final class TransactionTable {
 
         long changedMs() {
             return changedMs;
-        }
-
-        /** True if an earlier coordinator has given out the current producer id. */
-        boolean hasLoadedProducerId() {
-            return transaction().holder().id() == loadedProducerId;
         }
     }
 
@@ -68,9 +62,7 @@ final class TransactionTable {
 
     /** Applies the last record that the log had for an id at the election. */
     Row load(StateRecord record) {
-        Row row = put(record, loadedMs, loadedWallMs);
-        row.loadedProducerId = record.transaction().holder().id();
-        return row;
+        return put(record, loadedMs, loadedWallMs);
     }
 
     /** Returns the row with an open or ending transaction of this producer id; null if there is none. */

@@ -8,6 +8,7 @@ import io.tidemark.broker.core.transaction.TransactionSettings;
 import io.tidemark.broker.core.transaction.TransactionState;
 import io.tidemark.model.MonoTime;
 import io.tidemark.model.WallTime;
+import io.tidemark.model.metadata.MetadataLevel;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -98,7 +99,8 @@ public class StateLoadBenchmark {
                     true);
             records.add(new StateRecord(offset, "application-" + id, committed));
         }
-        ByteBuffer bytes = StateCodec.batches(records, WALL_MS).get(0);
+        ByteBuffer bytes =
+                StateCodec.batches(records, WALL_MS, MetadataLevel.LATEST).get(0);
         for (MutableRecordBatch batch : MemoryRecords.readableRecords(bytes).batches()) {
             batch.setLastOffset(to - 1);
             batch.setPartitionLeaderEpoch(0);
@@ -125,7 +127,8 @@ public class StateLoadBenchmark {
         }
         return new Coordinator(
                 TransactionSettings.DEFAULTS,
-                new Coordinator.Loaded(1, 0, replay.ids().takeActive(), replay.ids(), replay.next(), false),
+                new Coordinator.Loaded(
+                        1, 0, replay.ids().takeActive(), replay.ids(), replay.next(), StateRecord.NO_LOSS),
                 new MonoTime(0),
                 new WallTime(WALL_MS));
     }

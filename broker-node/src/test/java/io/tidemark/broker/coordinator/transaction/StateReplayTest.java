@@ -18,6 +18,7 @@ import io.tidemark.model.MonoTime;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.WallTime;
+import io.tidemark.model.metadata.MetadataLevel;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -60,7 +61,11 @@ class StateReplayTest {
     }
 
     private static ByteBuffer log(List<StateRecord> records) {
-        List<ByteBuffer> batches = StateCodec.batches(records, 1);
+        return log(records, MetadataLevel.LATEST);
+    }
+
+    private static ByteBuffer log(List<StateRecord> records, int level) {
+        List<ByteBuffer> batches = StateCodec.batches(records, 1, level);
         ByteBuffer log = ByteBuffer.allocate(
                 batches.stream().mapToInt(ByteBuffer::remaining).sum());
         long offset = records.get(0).offset();
@@ -90,7 +95,7 @@ class StateReplayTest {
     void t2_21_everyFieldComesBack(TransactionState state) throws IOException {
         List<StateRecord> records = List.of(
                 new StateRecord(0, "plain", transaction(state, Producer.NONE, Transaction.NO_ID)),
-                new StateRecord(1, "retry", transaction(state, new Producer(7, (short) 2), 57)),
+                new StateRecord(1, "retry", transaction(state, new Producer(7, (short) 2), 57), 12),
                 new StateRecord(2, "rotated", transaction(state, new Producer(0, Producer.LAST_EPOCH), 57)),
                 new StateRecord(3, "fenced", transaction(state, new Producer(0, Producer.NO_EPOCH), 57)));
 
@@ -99,11 +104,17 @@ class StateReplayTest {
         assertThat(replayed()).containsExactlyInAnyOrderElementsOf(records);
     }
 
+    @Test
+    void t2_29_lossIsNotWrittenBelowItsLevel() {
+        assertThat(log(List.of(new StateRecord(0, "id", OPEN, 12)), MetadataLevel.LASTING_LOSS - 1))
+                .isEqualTo(log(List.of(new StateRecord(0, "id", OPEN))));
+    }
+
     @ParameterizedTest
     @EnumSource(TransactionState.class)
     void t2_20_kafkaReadsTheRecord(TransactionState state) {
         Transaction written = transaction(state, new Producer(5, (short) 2), 57);
-        Record record = MemoryRecords.readableRecords(log(List.of(new StateRecord(0, "id", written))))
+        Record record = MemoryRecords.readableRecords(log(List.of(new StateRecord(0, "id", written, 12))))
                 .records()
                 .iterator()
                 .next();
@@ -140,7 +151,8 @@ class StateReplayTest {
         replay.replay(log(List.of(records)), 0);
         Coordinator coordinator = new Coordinator(
                 TransactionSettings.DEFAULTS,
-                new Coordinator.Loaded(1, 0, replay.ids().takeActive(), replay.ids(), records.length, false),
+                new Coordinator.Loaded(
+                        1, 0, replay.ids().takeActive(), replay.ids(), records.length, StateRecord.NO_LOSS),
                 new MonoTime(0),
                 new WallTime(wallMs));
         step(coordinator, 0, new CoordinatorEvent.MetadataChanged(id -> new Leaders.Leader(1, 0), true));
@@ -187,7 +199,7 @@ class StateReplayTest {
                 .mapToObj(number -> new StateRecord(number, "id-" + number, OPEN))
                 .toList();
 
-        assertThat(StateCodec.batches(records, 1))
+        assertThat(StateCodec.batches(records, 1, MetadataLevel.LATEST))
                 .hasSizeGreaterThan(1)
                 .allMatch(batch -> batch.remaining() < 512 << 10);
         replay.replay(log(records), 0);

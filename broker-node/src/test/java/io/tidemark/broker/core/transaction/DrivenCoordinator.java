@@ -43,7 +43,7 @@ final class DrivenCoordinator {
     private long freeId = FIRST_FREE_ID;
     private int highWatermark;
     private boolean writable = true;
-    private boolean lostRecords;
+    private int lastLoss = StateRecord.NO_LOSS;
 
     /** Starts a coordinator that has loaded these states of {@link Samples#ID}. */
     DrivenCoordinator(Transaction... states) {
@@ -66,7 +66,7 @@ final class DrivenCoordinator {
         core = new Coordinator(
                 TransactionSettings.DEFAULTS,
                 new Coordinator.Loaded(
-                        ++coordinatorEpoch, newestConnection, last.values(), RestingIds.NONE, log.size(), lostRecords),
+                        ++coordinatorEpoch, newestConnection, last.values(), RestingIds.NONE, log.size(), lastLoss),
                 new MonoTime(nowMs),
                 new WallTime(wallMs));
         writable(writable);
@@ -81,7 +81,7 @@ final class DrivenCoordinator {
 
     /** Starts the next leader epoch with only so many records, although more were replicated. */
     void electUncleanly(int kept) {
-        lostRecords = true;
+        lastLoss = coordinatorEpoch + 1;
         highWatermark = kept;
         electWithoutTail();
     }

@@ -275,6 +275,41 @@ class InitProducerIdTest {
         assertThat(coordinator.call(init(epoch(5))).producer()).as("a retry").isEqualTo(REPLACEMENT);
     }
 
+    /** Each coordinator loads only the last record of the id, as it does after compaction. */
+    @Test
+    void t2_29_producerIdIsReplacedOnceForEachLoss() {
+        coordinator.electUncleanly(coordinator.log.size());
+        for (int epoch = 1; epoch < 20; epoch++) {
+            coordinator.elect();
+            assertThat(coordinator.callAndSettle(init(Producer.NONE)).producer())
+                    .isEqualTo(new Producer(NEXT.id(), (short) epoch));
+        }
+
+        coordinator.electUncleanly(coordinator.log.size());
+
+        assertThat(coordinator.call(init(Producer.NONE)).producer().id()).isNotEqualTo(NEXT.id());
+    }
+
+    /** The loss makes a fenced producer the holder again. The end of its transaction would give it its successor's epoch. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void t2_29_newClientGetsNoLostEpochAtTheEndOfATransaction(boolean commit) {
+        int kept = coordinator.log.size();
+        assertThat(coordinator.callAndSettle(init(Producer.NONE)).producer()).isEqualTo(epoch(6));
+        coordinator.electUncleanly(kept);
+        coordinator.call(register(epoch(5), A));
+
+        assertThat(coordinator.callAndSettle(end(NEW, epoch(5), commit)).producer())
+                .isEqualTo(NEXT);
+
+        coordinator.elect();
+        assertThat(coordinator.call(end(NEW, epoch(5), commit)).producer())
+                .as("a retry")
+                .isEqualTo(NEXT);
+        coordinator.call(register(NEXT, A));
+        assertThat(coordinator.call(end(NEW, NEXT, commit)).producer()).isEqualTo(NEXT.next());
+    }
+
     /** A restart of the whole cluster is such an election. Programs catch PRODUCER_FENCED to learn of a successor. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})

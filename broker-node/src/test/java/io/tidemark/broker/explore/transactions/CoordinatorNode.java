@@ -54,7 +54,12 @@ final class CoordinatorNode extends LogNode {
         core = new Coordinator(
                 TransactionSettings.DEFAULTS,
                 new Coordinator.Loaded(
-                        origin.epoch(), origin.newestConnection(), List.of(last), RestingIds.NONE, log.size(), false),
+                        origin.epoch(),
+                        origin.newestConnection(),
+                        List.of(last),
+                        RestingIds.NONE,
+                        log.size(),
+                        StateRecord.NO_LOSS),
                 new MonoTime(0),
                 WALL);
     }
