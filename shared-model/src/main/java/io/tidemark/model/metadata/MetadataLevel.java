@@ -122,6 +122,9 @@ public final class MetadataLevel {
      */
     public static final int LASTING_LOSS = 6;
 
+    /** States of share groups with the leader epoch of their last record, which an older broker would take for records. */
+    public static final int STAMPED_SHARE_STATES = 6;
+
     private MetadataLevel() {}
 
     /** Explains why a cluster of that level can be neither backed up nor restored into; null if it can. */

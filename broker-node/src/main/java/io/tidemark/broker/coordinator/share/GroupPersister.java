@@ -1,7 +1,12 @@
 package io.tidemark.broker.coordinator.share;
 
 import com.google.common.primitives.Ints;
+import io.tidemark.broker.core.share.ShareEffect;
+import io.tidemark.broker.core.share.ShareMemory;
 import io.tidemark.broker.partition.loop.PartitionLoop;
+import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.MetadataLevel;
+import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.node.MonoClock;
 import java.time.Duration;
 import java.time.Instant;
@@ -124,15 +129,30 @@ public final class GroupPersister implements Persister {
      * starts again with a deleted group, and so would not fence a leader that still has the old state. It also repeats
      * the first initialization, which must not erase any progress.
      */
-    private static Step initialize(StateKey key, PartitionStateData asked, int leastEpoch) {
+    private Step initialize(StateKey key, PartitionStateData asked, int leastEpoch) {
         return new Step(key.summary(), outcome -> {
             int stored = summary(key, outcome).stateEpoch();
             if (asked.startOffset() == -1 && stored > 0) {
                 return null;
             }
             int epoch = Math.max(stored + 1, leastEpoch);
-            return new Step(key.initialize(epoch, Math.max(-1, asked.startOffset())), last -> null);
+            long start = Math.max(-1, asked.startOffset());
+            return new Step(key.initialize(epoch, start), initialized -> stamp(key, epoch, start));
         });
+    }
+
+    /**
+     * Notes the partition's leader epoch beside a new start offset, because the log may lose its end before a member
+     * joins (Q4.16). Returns null if there is nothing to note.
+     */
+    private Step stamp(StateKey key, int stateEpoch, long start) {
+        ClusterImage image = context.image().get();
+        PartitionState partition = image.partition(key.id());
+        if (start <= 0 || partition == null || image.level() < MetadataLevel.STAMPED_SHARE_STATES) {
+            return null;
+        }
+        ShareEffect.Write write = new ShareEffect.Write(new ShareMemory(start, List.of()), 0);
+        return new Step(key.write(partition.leaderEpoch(), stateEpoch, write, partition.leaderEpoch()), last -> null);
     }
 
     private static PartitionErrorData error(StateKey key, PeerOutcome outcome) {

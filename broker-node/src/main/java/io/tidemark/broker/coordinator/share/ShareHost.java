@@ -240,7 +240,7 @@ final class ShareHost implements MarkListener, Watcher, ShareLoad.Receiver {
         if (effect instanceof ShareEffect.Answered answered) {
             acknowledgements.remove(answered.token()).accept(answered.error(), answered.message());
         } else if (effect instanceof ShareEffect.Write write) {
-            place.askCoordinator(place.key().write(place.epoch(), core.stateEpoch(), write), this::written);
+            place.write(core.stateEpoch(), write, this::written);
         } else if (effect instanceof ShareEffect.WriteLetters write) {
             letters.write(write.runs());
         } else if (effect instanceof ShareEffect.Call call) {

@@ -1,10 +1,14 @@
 package io.tidemark.broker.coordinator.share;
 
 import io.tidemark.broker.core.replica.OffsetQuery;
+import io.tidemark.broker.core.replica.Replica;
+import io.tidemark.broker.core.share.ShareEffect;
 import io.tidemark.broker.core.share.ShareMemory;
 import io.tidemark.broker.storage.log.TimestampLookup;
+import io.tidemark.model.codec.Json;
 import io.tidemark.model.metadata.ErrorCode;
 import java.time.DateTimeException;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.apache.kafka.common.message.ReadShareGroupStateResponseData;
 import org.apache.kafka.common.protocol.Errors;
@@ -70,15 +74,22 @@ final class ShareLoad {
         stored = new ShareMemory(
                 row.startOffset(),
                 row.stateBatches().stream()
+                        .filter(run -> !EpochStamp.is(run))
                         .map(run -> new ShareMemory.Stored(
                                 run.firstOffset(), run.lastOffset(), run.deliveryState(), run.deliveryCount()))
                         .toList());
+        int lastEpoch = EpochStamp.among(row.stateBatches());
+        Replica replica = place.partition().replica();
+        long knownEnd = ShareMemory.knownEnd(lastEpoch, replica.epochs(), replica.logEnd());
+        Runnable loaded = () -> receiver.loaded(stateEpoch, stored, stored.start());
         if (stored.isNew()) {
             chooseStart(place.settings().reset());
-        } else if (stored.isAheadOf(place.partition().replica().logEnd())) {
-            offset(OffsetQuery.Bound.LATEST, this::rewind);
+        } else if (stored.end() > knownEnd) {
+            offset(OffsetQuery.Bound.LATEST, latest -> rewind(Math.min(latest, knownEnd)));
+        } else if (lastEpoch == ShareMemory.NO_EPOCH && place.stampsState()) {
+            write(stored, loaded);
         } else {
-            receiver.loaded(stateEpoch, stored, stored.start());
+            loaded.run();
         }
     }
 
@@ -113,26 +124,39 @@ final class ShareLoad {
     }
 
     /**
-     * Resets a stored state that is ahead of the log to its start offset, or to {@code end} if that is lower (Q4.16). A
-     * log that may still give way to a longer one says nothing about the state (B26).
+     * Erases what the stored state says about the offsets from {@code end} on, and reads it again (Q4.16). A log that may
+     * still give way to a longer one says nothing about the state (B26).
      */
     private void rewind(long end) {
         if (place.partition().replica().mayGiveWay()) {
             receiver.notLoaded(Errors.NONE, "it is ahead of this log, and a longer log may still take over");
             return;
         }
-        long start = Math.min(stored.start(), end);
         LOG.warn(
-                "[{}] a share group is ahead of the log, and goes back to offset {}",
+                "[{}] share group {} is ahead of the log, and goes back from offset {} to {}: the log has lost the records"
+                        + " in between, or never had them. The group gets the new records at these offsets",
                 place.partition().name(),
-                start);
-        place.askCoordinator(place.key().initialize(stateEpoch, start), outcome -> {
+                Json.of(place.key().group()),
+                stored.end(),
+                end);
+        ShareMemory kept = stored.below(end);
+        // A write can neither lower the start offset nor take a run back.
+        place.askCoordinator(
+                place.key().initialize(stateEpoch, kept.start()), ifWritten(() -> write(kept, this::start)));
+    }
+
+    private void write(ShareMemory memory, Runnable then) {
+        place.write(stateEpoch, new ShareEffect.Write(memory, memory.done()), ifWritten(then));
+    }
+
+    private Consumer<PeerOutcome> ifWritten(Runnable then) {
+        return outcome -> {
             if (outcome.succeeded()) {
-                start();
+                then.run();
             } else {
                 receiver.notLoaded(outcome.error(), place.trouble("written", outcome.error()));
             }
-        });
+        };
     }
 
     private void offset(OffsetQuery.Bound bound, LongConsumer then) {

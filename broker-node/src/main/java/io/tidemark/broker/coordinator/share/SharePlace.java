@@ -2,12 +2,15 @@ package io.tidemark.broker.coordinator.share;
 
 import io.tidemark.broker.coordinator.group.GroupConfigs;
 import io.tidemark.broker.core.replica.Fetch;
+import io.tidemark.broker.core.share.ShareEffect;
+import io.tidemark.broker.core.share.ShareMemory;
 import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.partition.ReadSink;
 import io.tidemark.broker.partition.loop.PartitionLoop;
 import io.tidemark.broker.storage.io.AbortedTransaction;
 import io.tidemark.broker.storage.log.FileSlice;
 import io.tidemark.model.metadata.ErrorCode;
+import io.tidemark.model.metadata.MetadataLevel;
 import java.util.List;
 import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.Errors;
@@ -48,6 +51,17 @@ record SharePlace(
 
     void askCoordinator(AbstractRequest request, Consumer<PeerOutcome> then) {
         states.ask(loop, SharePeers.Lane.STATE, key, request, then);
+    }
+
+    /** True if the stored state gets the leader epoch of its last record (Q4.16). */
+    boolean stampsState() {
+        return context.image().get().level() >= MetadataLevel.STAMPED_SHARE_STATES;
+    }
+
+    void write(int stateEpoch, ShareEffect.Write write, Consumer<PeerOutcome> then) {
+        int lastEpoch =
+                stampsState() ? write.memory().lastEpochIn(partition.replica().epochs()) : ShareMemory.NO_EPOCH;
+        askCoordinator(key.write(epoch, stateEpoch, write, lastEpoch), then);
     }
 
     /** Returns a message about a request to the coordinator that has failed. */

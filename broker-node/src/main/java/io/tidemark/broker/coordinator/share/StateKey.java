@@ -6,6 +6,7 @@ import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.TopicState;
 import io.tidemark.node.KafkaIds;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
@@ -109,15 +110,20 @@ record StateKey(String group, Uuid topic, int partition, int hash) {
         return new DeleteShareGroupStateRequest.Builder(request).build();
     }
 
-    AbstractRequest write(int leaderEpoch, int stateEpoch, ShareEffect.Write write) {
+    /** @param lastEpoch for the {@link EpochStamp}; {@link ShareMemory#NO_EPOCH} to write none */
+    AbstractRequest write(int leaderEpoch, int stateEpoch, ShareEffect.Write write, int lastEpoch) {
+        List<WriteShareGroupStateRequestData.StateBatch> batches = new ArrayList<>();
+        write.memory().runs().forEach(run -> batches.add(batch(run)));
+        if (lastEpoch != ShareMemory.NO_EPOCH) {
+            batches.add(batch(EpochStamp.of(lastEpoch)));
+        }
         WriteShareGroupStateRequestData.PartitionData row = new WriteShareGroupStateRequestData.PartitionData()
                 .setPartition(partition)
                 .setLeaderEpoch(leaderEpoch)
                 .setStateEpoch(stateEpoch)
                 .setStartOffset(write.memory().start())
                 .setDeliveryCompleteCount((int) Math.min(Integer.MAX_VALUE, write.done()))
-                .setStateBatches(
-                        write.memory().runs().stream().map(StateKey::batch).toList());
+                .setStateBatches(batches);
         WriteShareGroupStateRequestData request = new WriteShareGroupStateRequestData().setGroupId(group);
         request.topics()
                 .add(new WriteShareGroupStateRequestData.WriteStateData()
