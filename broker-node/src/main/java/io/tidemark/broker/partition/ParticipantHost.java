@@ -7,7 +7,9 @@ import io.tidemark.broker.core.transaction.ParticipantEvent;
 import io.tidemark.broker.core.transaction.Producer;
 import io.tidemark.broker.core.transaction.ProducerView;
 import io.tidemark.broker.core.transaction.TransactionPartition;
+import io.tidemark.broker.partition.remote.NotLoaded;
 import io.tidemark.broker.storage.log.ProducerState;
+import io.tidemark.model.UploadedOutcome;
 import io.tidemark.model.metadata.ErrorCode;
 import java.util.HashMap;
 import java.util.List;
@@ -49,16 +51,19 @@ final class ParticipantHost {
                     partition.loop().transactions().settings(),
                     new TransactionPartition(partition.name().topic(), partition.id()),
                     this::view);
-            long copiedEnd = partition.log().copiedEnd();
-            partition
-                    .log()
-                    .producers()
-                    .forEachOpen((id, state) -> tell(
-                            state.openTransactionStart() < copiedEnd
-                                    ? new ParticipantEvent.FoundCopied(id)
-                                    : new ParticipantEvent.FoundOpen(id)));
+            partition.log().producers().forEachOpen(this::foundOpen);
         }
         return participant;
+    }
+
+    private void foundOpen(long producerId, ProducerState state) {
+        if (state.openTransactionStart() < partition.pointer().remoteEnd()) {
+            tell(new ParticipantEvent.FoundUploaded(producerId));
+        }
+        tell(
+                state.openTransactionStart() < partition.log().copiedEnd()
+                        ? new ParticipantEvent.FoundCopied(producerId)
+                        : new ParticipantEvent.FoundOpen(producerId));
     }
 
     private ProducerView view(long producerId) {
@@ -132,6 +137,10 @@ final class ParticipantHost {
                     .loop()
                     .transactions()
                     .ask(ask.request(), answer -> tellLater(source, new ParticipantEvent.Answered(ask, answer)));
+        } else if (effect instanceof ParticipantEffect.AskStore ask) {
+            askStore(source, ask.producerId());
+        } else if (effect instanceof ParticipantEffect.Restore restore) {
+            restore(source, restore.marker());
         } else if (effect instanceof ParticipantEffect.Abort abort) {
             Producer producer = abort.marker().producer();
             ownMarkers.accept(abort.marker(), error -> {
@@ -150,8 +159,44 @@ final class ParticipantHost {
                             partition.name(),
                             producer);
                 }
-                tellLater(source, new ParticipantEvent.AbortEnded(producer.id()));
+                tellLater(source, new ParticipantEvent.OwnMarkerDone(producer.id()));
             });
         }
+    }
+
+    /** Waits for the store as a consumer does, so {@code health} and {@code why} name its failures. */
+    private void askStore(Participant source, long producerId) {
+        RemoteReads remote = partition.remote();
+        long offset = partition.pointer().remoteEnd() - 1;
+        try {
+            UploadedOutcome outcome = remote.log.outcomeOfOpen(producerId);
+            remote.succeeded(offset);
+            tellLater(source, new ParticipantEvent.StoreAnswered(producerId, outcome));
+        } catch (NotLoaded missing) {
+            remote.await(
+                    missing,
+                    offset,
+                    () -> partition.work().run(() -> {
+                        if (participant == source) {
+                            askStore(source, producerId);
+                        }
+                    }));
+        }
+    }
+
+    private void restore(Participant source, Marker marker) {
+        ownMarkers.accept(marker, error -> {
+            if (error == ErrorCode.NONE) {
+                OpenPartition.LOG.warn(
+                        "[{}] {} the open transaction of {} again: the cold tier has records of it with that outcome, but"
+                                + " the marker is not in this log. Its last records may be lost too; look for an"
+                                + " unclean election",
+                        partition.name(),
+                        marker.commit() ? "committed" : "aborted",
+                        marker.producer());
+            }
+            tellLater(
+                    source, new ParticipantEvent.OwnMarkerDone(marker.producer().id()));
+        });
     }
 }

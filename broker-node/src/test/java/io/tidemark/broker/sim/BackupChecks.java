@@ -94,9 +94,9 @@ record BackupChecks(Simulation sim, BackupChecks.Run run, KeptBackups.Backup bac
         }
     }
 
-    /** H8: leaves out the keys that the cold tier compacts by the outcome of a marker which the log has lost. */
+    /** H8: leaves out the keys that the cold tier compacts by another outcome than the log has. */
     private List<StoredRecord> certain(PartitionHistory history, List<StoredRecord> records) {
-        List<String> doubtful = Lists.transform(history.withLostMarker, StoredRecord::key);
+        List<String> doubtful = Lists.transform(history.withTwoOutcomes, StoredRecord::key);
         return records.stream()
                 .filter(record -> !sim.compacts() || !doubtful.contains(record.key()))
                 .toList();

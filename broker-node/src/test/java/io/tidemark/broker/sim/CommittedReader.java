@@ -193,14 +193,14 @@ final class CommittedReader {
     private void checkRecord(long at, boolean dropped) {
         TransactionScan.Span span = scan.spanAt(at);
         boolean right = span == null ? !dropped : dropped ? span.aborted() : span.committed;
-        if (at >= offset && !right && !keepsOutcome(at, !dropped)) {
+        if (at >= offset && !right && !hasTwoOutcomes(at)) {
             throw breach("atomic", (dropped ? "drops" : "gets") + " offset " + at + " of " + span);
         }
     }
 
-    /** H8: an uploaded record keeps its outcome, also if an unclean election loses its marker. */
-    private boolean keepsOutcome(long at, boolean committed) {
-        return isUploaded(at) && scan.hasLostOutcome(at, committed);
+    /** H8: the store keeps its outcome, also if an elected log has a marker with the other one. */
+    private boolean hasTwoOutcomes(long at) {
+        return isUploaded(at) && scan.hasTwoOutcomes(at);
     }
 
     private boolean isUploaded(long at) {
@@ -217,7 +217,7 @@ final class CommittedReader {
             if (span.first() < Math.max(scan.highestStart(), scan.highestPurged())) {
                 span.batches.forEach(batch -> rest.remove(new Entry(span.producerId, batch.base())));
             } else if (!rest.remove(new Entry(span.producerId, span.first()))
-                    && !(isUploaded(from) && keepsOutcome(span.first(), true))) {
+                    && !(isUploaded(from) && hasTwoOutcomes(span.first()))) {
                 throw breach("aborted list", "gets " + aborted + " up to " + to + ", without " + span);
             }
             sim.transactions().situations().abortedListed(broker, span, from, to);
@@ -225,7 +225,7 @@ final class CommittedReader {
         // Below the log start offset, the scan may be that of records which an unclean election has replaced.
         rest.removeIf(entry -> !scan.intact() && entry.firstOffset() < scan.highestStart());
         rest.removeIf(entry -> entry.firstOffset() < scan.history.copiedTo());
-        rest.removeIf(entry -> isUploaded(from) && keepsOutcome(entry.firstOffset(), false));
+        rest.removeIf(entry -> isUploaded(from) && hasTwoOutcomes(entry.firstOffset()));
         if (!rest.isEmpty()) {
             throw breach("aborted list", "gets " + rest + " up to " + to + ", which a scan does not find");
         }

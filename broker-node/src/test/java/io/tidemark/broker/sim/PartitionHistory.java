@@ -46,8 +46,8 @@ final class PartitionHistory {
     long compactedRemotelyTo;
     /** Below this offset, a replica of a seed with a cold tier may have compacted its segments. */
     long compactedLocallyTo;
-    /** The uploaded records whose marker an unclean election has lost. They keep their former outcome (H8). */
-    final List<StoredRecord> withLostMarker = new ArrayList<>();
+    /** The uploaded records that have another outcome in the log than in the store, for a reason that H8 allows. */
+    final List<StoredRecord> withTwoOutcomes = new ArrayList<>();
 
     private final PartitionId id;
     private final Map<Place, Long> written = new HashMap<>();
@@ -144,7 +144,7 @@ final class PartitionHistory {
     /** True if records may be lost for which compaction has removed others, or may do so. */
     boolean mayLackValues() {
         return (losses > 0 && compactedLocallyTo > 0)
-                || !withLostMarker.isEmpty()
+                || !withTwoOutcomes.isEmpty()
                 || compaction.hadIncompleteLeader()
                 || (mirrored != null && mirrored.mayLackValues);
     }
@@ -430,15 +430,14 @@ final class PartitionHistory {
         if (end < compactedRemotelyTo) {
             compaction.incompleteLeader(end);
         }
-        if (uploadedTo > 0) {
+        if (mirrored != null && uploadedTo > 0) {
+            // The next marker of a mirrored topic may come from the other cluster, which knows nothing of this store.
             Map<Long, Long> open = StoredRecord.open(records(0, end));
             records(0, Math.min(end, uploadedTo)).stream()
                     .filter(record -> record.offset() >= open.getOrDefault(record.producer(), Long.MAX_VALUE))
-                    .forEach(withLostMarker::add);
-        }
-        if (mirrored != null) {
+                    .forEach(withTwoOutcomes::add);
             // The store compacts these records by their former outcome (H8), so a copy may lack older values.
-            mirrored.mayLackValues |= mirrored.compacted() && !withLostMarker.isEmpty();
+            mirrored.mayLackValues |= mirrored.compacted() && !withTwoOutcomes.isEmpty();
         }
         // The new leader may have been away when records were deleted.
         deletedTo = 0;

@@ -5,6 +5,7 @@ import io.tidemark.broker.coordinator.transaction.TransactionContext;
 import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.storage.log.LogBase;
 import io.tidemark.model.PartitionId;
+import io.tidemark.model.metadata.TierPointer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -68,6 +69,11 @@ final class TransactionChecks {
     /** Returns null until a broker has the partition. */
     TransactionScan scan(PartitionId id) {
         return scans.get(id);
+    }
+
+    boolean isInStore(PartitionId id, PartitionHistory.Batch batch) {
+        TierPointer pointer = sim.controllers().newest().tier().pointer(id);
+        return batch.next() > pointer.remoteStart() && batch.base() < pointer.remoteEnd();
     }
 
     /** True unless an unclean election has lost records of a coordinator. */

@@ -1,7 +1,5 @@
 package io.tidemark.broker.sim;
 
-import com.google.common.collect.HashMultimap;
-import com.google.common.collect.Multimap;
 import io.tidemark.broker.storage.log.LogName;
 import io.tidemark.model.PartitionId;
 import java.nio.ByteBuffer;
@@ -79,8 +77,15 @@ final class TransactionScan {
 
     /** Those of them that the elected log has without the transactional flag. They open no transaction. */
     private final Set<PartitionHistory.Batch> needNoMarker = new HashSet<>();
-    /** By batch, true if its transaction was committed before an unclean election lost its marker, and false if aborted. */
-    private final Multimap<PartitionHistory.Batch, Boolean> lostOutcomes = HashMultimap.create();
+
+    /** The uploaded batches whose marker an unclean election has lost, until they have one again; true for a commit. */
+    private final Map<PartitionHistory.Batch, Boolean> uploadedOutcomes = new HashMap<>();
+
+    /** The uploaded batches that have another outcome in the log than in the store, for a reason that H8 allows. */
+    private final Set<PartitionHistory.Batch> withTwoOutcomes = new HashSet<>();
+
+    /** The leader epoch of the last unclean election. */
+    private int lossEpoch;
 
     private long end;
     private int losses;
@@ -143,22 +148,40 @@ final class TransactionScan {
         }
     }
 
-    boolean hasLostOutcome(long offset, boolean committed) {
-        Span span = spanAt(offset);
-        return span != null
-                && span.batches.stream()
-                        .anyMatch(batch -> batch.base() <= offset
-                                && offset < batch.next()
-                                && lostOutcomes.containsEntry(batch, committed));
+    boolean hasTwoOutcomes(long offset) {
+        return withTwoOutcomes.stream().anyMatch(batch -> batch.base() <= offset && offset < batch.next());
+    }
+
+    /**
+     * H8: a new marker has the outcome of the uploaded batches. The store has no say if the elected log has brought the
+     * marker along, if a replica has compacted the batch, or if the batch is deleted.
+     */
+    private void compareWithStore(Span span) {
+        for (PartitionHistory.Batch batch : span.batches) {
+            Boolean uploaded = uploadedOutcomes.remove(batch);
+            if (uploaded == null || uploaded == span.committed) {
+                continue;
+            }
+            if (span.ending.epoch() >= lossEpoch
+                    && batch.base() >= history.compactedLocallyTo
+                    && checks.isInStore(history.id(), batch)) {
+                throw new Violation("H8", name + " has " + span + ", against the store's outcome of " + batch);
+            }
+            withTwoOutcomes.add(batch);
+            history.withTwoOutcomes.addAll(history.records(batch.base(), batch.next()));
+        }
     }
 
     /** Scans the batches that were exposed since the last call. Starts again after an unclean election. */
     void catchUp() {
         if (losses != history.losses()) {
             losses = history.losses();
+            lossEpoch = history.leaderEpoch();
             spans.forEach(span -> {
                 if (span.ending != null && !span.ending.equals(history.exposedAt(span.marker))) {
-                    span.batches.forEach(batch -> lostOutcomes.put(batch, span.committed));
+                    span.batches.stream()
+                            .filter(batch -> batch.base() < history.uploadedTo && !withTwoOutcomes.contains(batch))
+                            .forEach(batch -> uploadedOutcomes.put(batch, span.committed));
                 }
             });
             spans.clear();
@@ -198,6 +221,7 @@ final class TransactionScan {
                 span.marker = batch.base();
                 span.ending = batch;
                 span.committed = marker.commit();
+                compareWithStore(span);
             }
             checks.markerExposed(this, batch, marker, span);
         } else if (content instanceof BatchContent.States states) {

@@ -3,6 +3,7 @@ package io.tidemark.broker.core.transaction;
 import io.tidemark.broker.core.transaction.ParticipantEvent.BatchWaits;
 import io.tidemark.model.MonoTime;
 import io.tidemark.model.ProducerVerdict;
+import io.tidemark.model.UploadedOutcome;
 import io.tidemark.model.metadata.ErrorCode;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -21,6 +22,9 @@ import java.util.function.LongFunction;
  *   (none)      --a batch waits----------------------------&gt; Registering (T3.3)
  *   (none)      --open in the log at the election----------&gt; Inquiring   (T3.4)
  *   (none)      --open in the part that was copied---------&gt; Aborting    (M23)
+ *   (none)      --open in the part that was uploaded-------&gt; Reading     (H8)
+ *   Reading     --the store has an outcome-----------------&gt; Restoring, with a marker of our own
+ *   Reading     --the store has none-----------------------&gt; Inquiring or Aborting
  *   Registering --yes--------------------------------------&gt; Registered: batches are appended
  *   Registering --no, or the batches' deadline-------------&gt; (none): they are refused (T3.5)
  *   Inquiring   --the transaction is open with us----------&gt; Registered
@@ -53,7 +57,12 @@ public final class Participant {
         /** True while a transaction from a backup is open. No coordinator has this partition in it. */
         private boolean copied;
 
-        private boolean aborting;
+        /** Unless this is NONE, only the store decides the open transaction. */
+        private UploadedOutcome uploaded = UploadedOutcome.NONE;
+
+        /** True while a marker of our own is being written. */
+        private boolean ending;
+
         private boolean coordinatorBusy;
         private int pauseMs;
         private long askAgainMs = NEVER;
@@ -110,8 +119,13 @@ public final class Participant {
             Entry entry = entry(found.producerId());
             entry.copied = true;
             advance(entry);
-        } else if (event instanceof ParticipantEvent.AbortEnded ended) {
-            abortEnded(entries.get(ended.producerId()));
+        } else if (event instanceof ParticipantEvent.FoundUploaded found) {
+            entry(found.producerId()).uploaded = UploadedOutcome.UNKNOWN;
+            effects.add(new ParticipantEffect.AskStore(found.producerId()));
+        } else if (event instanceof ParticipantEvent.StoreAnswered answered) {
+            storeAnswered(entries.get(answered.producerId()), answered.outcome());
+        } else if (event instanceof ParticipantEvent.OwnMarkerDone ended) {
+            ownMarkerDone(entries.get(ended.producerId()));
         } else if (event instanceof ParticipantEvent.Tick) {
             earliestMs = NEVER;
             List.copyOf(entries.values()).forEach(this::tick);
@@ -144,6 +158,7 @@ public final class Participant {
     private void advance(Entry entry) {
         ProducerView known = log.apply(entry.producerId);
         entry.copied &= known.open();
+        entry.uploaded = known.open() ? entry.uploaded : UploadedOutcome.NONE;
         while (!entry.batches.isEmpty()) {
             short epoch = entry.batches.peek().producer().epoch();
             if (epoch < Math.max(known.epoch(), entry.registered)) {
@@ -155,8 +170,10 @@ public final class Participant {
                 break;
             }
         }
-        if (entry.question == null && !entry.aborting && entry.askAgainMs == NEVER) {
-            if (entry.copied) {
+        if (entry.question == null && !entry.ending && entry.askAgainMs == NEVER) {
+            if (entry.uploaded != UploadedOutcome.NONE) {
+                restoreOnceKnown(entry, known);
+            } else if (entry.copied) {
                 abort(entry, new Producer(entry.producerId, (short) Math.max(0, known.epoch())), known);
             } else if (known.open() && known.epoch() != entry.registered) {
                 ask(entry, new Request.Inquire(new Producer(entry.producerId, known.epoch()), partition));
@@ -172,7 +189,7 @@ public final class Participant {
 
     /** A batch must not join an open transaction of another epoch. */
     private static boolean isRegistered(Entry entry, short epoch, ProducerView known) {
-        return epoch == entry.registered && !entry.aborting && (!known.open() || known.epoch() == epoch);
+        return epoch == entry.registered && !entry.ending && (!known.open() || known.epoch() == epoch);
     }
 
     private Request registration(BatchWaits batch) {
@@ -216,9 +233,32 @@ public final class Participant {
     }
 
     private void abort(Entry entry, Producer producer, ProducerView known) {
-        entry.aborting = true;
+        entry.ending = true;
         Marker marker = new Marker(producer, false, Math.max(0, known.coordinatorEpoch()), false, Marker.NO_DECISION);
         effects.add(new ParticipantEffect.Abort(marker, entry.copied));
+    }
+
+    private void storeAnswered(Entry entry, UploadedOutcome outcome) {
+        if (entry != null && entry.uploaded == UploadedOutcome.UNKNOWN) {
+            entry.uploaded = outcome;
+            advance(entry);
+        }
+    }
+
+    private void restoreOnceKnown(Entry entry, ProducerView known) {
+        if (entry.uploaded != UploadedOutcome.UNKNOWN) {
+            entry.ending = true;
+            effects.add(new ParticipantEffect.Restore(restoring(entry, known)));
+        }
+    }
+
+    private static Marker restoring(Entry entry, ProducerView known) {
+        return new Marker(
+                new Producer(entry.producerId, (short) Math.max(0, known.epoch())),
+                entry.uploaded == UploadedOutcome.COMMIT,
+                Math.max(0, known.coordinatorEpoch()),
+                false,
+                Marker.NO_DECISION);
     }
 
     private void refuse(Entry entry, Producer producer, ErrorCode error) {
@@ -252,8 +292,8 @@ public final class Participant {
         advance(entry);
     }
 
-    private void abortEnded(Entry entry) {
-        entry.aborting = false;
+    private void ownMarkerDone(Entry entry) {
+        entry.ending = false;
         if (log.apply(entry.producerId).open()) {
             pause(entry);
         }
@@ -324,10 +364,22 @@ public final class Participant {
      */
     public MarkerVerdict judge(Marker marker, int coordinatorEpoch) {
         Entry entry = entries.get(marker.producer().id());
+        if (entry != null && contradictsStore(entry, marker)) {
+            return new MarkerVerdict.Refused(ErrorCode.KAFKA_STORAGE_ERROR);
+        }
         // The producer may have added this partition to a later transaction, whose batches still wait (M23).
-        boolean endsCopied = entry != null && entry.copied;
+        boolean endsCopied = entry != null && entry.copied && entry.uploaded == UploadedOutcome.NONE;
         return markers.judge(
                 endsCopied ? MarkerRules.changed(marker, false, marker.coordinatorEpoch()) : marker, coordinatorEpoch);
+    }
+
+    /** A coordinator's marker may be that of a later transaction. It is sent again, and then finds nothing open. */
+    private boolean contradictsStore(Entry entry, Marker marker) {
+        if (entry.uploaded == UploadedOutcome.NONE) {
+            return false;
+        }
+        ProducerView known = log.apply(entry.producerId);
+        return known.open() && (entry.uploaded == UploadedOutcome.UNKNOWN || !marker.equals(restoring(entry, known)));
     }
 
     /** When the next {@link ParticipantEvent.Tick} is due; {@link Long#MAX_VALUE} if nothing waits for time. */

@@ -6,6 +6,7 @@ import com.google.common.collect.TreeRangeSet;
 import io.tidemark.broker.core.tier.ReadAhead;
 import io.tidemark.broker.storage.io.AbortedTransaction;
 import io.tidemark.broker.storage.io.LogChangedException;
+import io.tidemark.broker.storage.log.BatchHeader;
 import io.tidemark.broker.storage.log.CachedBlock;
 import io.tidemark.broker.storage.log.ReadResult;
 import io.tidemark.broker.storage.remote.Footer;
@@ -16,11 +17,13 @@ import io.tidemark.broker.storage.remote.RemoteObject;
 import io.tidemark.broker.storage.remote.Span;
 import io.tidemark.config.TierConfig;
 import io.tidemark.model.PartitionId;
+import io.tidemark.model.UploadedOutcome;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.TierPointer;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -48,6 +51,13 @@ public final class RemoteLog {
 
     /** @param aborted the aborted transactions that overlap the result's slice */
     public record Batches(ReadResult result, List<AbortedTransaction> aborted) {}
+
+    /**
+     * The part of a manifest that readers need.
+     *
+     * @param lastOpenOffsets by producer id, for the transactions whose markers lie behind the remote end
+     */
+    private record Root(List<Span> spans, Map<Long, Long> lastOpenOffsets) {}
 
     private final PartitionId id;
     private final RemoteCache cache;
@@ -159,7 +169,7 @@ public final class RemoteLog {
     /** Returns null while the object's page is loaded. */
     private RemoteObject objectAt(long offset) {
         try {
-            Span span = Span.holding(root(offset + 1), offset);
+            Span span = Span.holding(root(offset + 1).spans, offset);
             return (RemoteObject) (span instanceof Page.Ref ? Span.holding(partsOf(span), offset) : span);
         } catch (NotLoaded e) {
             return null;
@@ -183,6 +193,36 @@ public final class RemoteLog {
                 cache.limits().retryMs());
     }
 
+    /**
+     * Returns the outcome that consumers get from the store for a producer's transaction which is open at the remote end
+     * (H8). A footer lists only aborts, so the transaction's last batch must be there to prove a commit: {@code tidemark
+     * tier skip} may have given it up together with its footer.
+     */
+    public UploadedOutcome outcomeOfOpen(long producerId) throws NotLoaded {
+        TierPointer current = pointer.get();
+        Long last = current.isEmpty()
+                ? null
+                : root(current.remoteEnd()).lastOpenOffsets.get(producerId);
+        if (last == null) {
+            return UploadedOutcome.NONE;
+        }
+        Place place = holding(last);
+        if (place.footer.aborted(last, last + 1).stream().anyMatch(one -> one.producerId() == producerId)) {
+            return UploadedOutcome.ABORT;
+        }
+        return headerAt(place, last).producerId() == producerId ? UploadedOutcome.COMMIT : UploadedOutcome.NONE;
+    }
+
+    private BatchHeader headerAt(Place place, long offset) throws NotLoaded {
+        try {
+            BatchHeader header = load(place).headerAt(offset);
+            finished(place);
+            return header;
+        } catch (IOException e) {
+            throw problemIn(place, e);
+        }
+    }
+
     // ---- the tree ----
 
     private Place holding(long offset) throws NotLoaded {
@@ -195,7 +235,7 @@ public final class RemoteLog {
 
     /** Returns the first block with one of these offsets and with this or a later timestamp; null if there is none. */
     public Place firstWith(long timestamp, long from, long to) throws NotLoaded {
-        return firstWith(root(to), timestamp, from, to);
+        return firstWith(root(to).spans, timestamp, from, to);
     }
 
     private Place firstWith(List<? extends Span> spans, long timestamp, long from, long to) throws NotLoaded {
@@ -222,7 +262,7 @@ public final class RemoteLog {
 
     /** Returns the largest timestamp of the blocks that have one of these offsets; -1 if there is none. */
     public long largestTimestamp(long from, long to) throws NotLoaded {
-        return largestTimestamp(root(to), from, to);
+        return largestTimestamp(root(to).spans, from, to);
     }
 
     private long largestTimestamp(List<? extends Span> spans, long from, long to) throws NotLoaded {
@@ -241,8 +281,8 @@ public final class RemoteLog {
                 last < spans.size() && spans.get(last).first() < to ? last + 1 : last);
     }
 
-    /** Returns the pages and the objects of the manifest, which must reach the offset {@code to}. */
-    private List<Span> root(long to) throws NotLoaded {
+    /** Reads the manifest, which must reach the offset {@code to}. */
+    private Root root(long to) throws NotLoaded {
         TierPointer current = pointer.get();
         RemoteName name = RemoteName.parse(current.manifest()).orElse(null);
         if (cache == null) {
@@ -252,8 +292,10 @@ public final class RemoteLog {
         }
         return whole(name, bytes -> {
             Manifest manifest = Manifest.read(name, bytes);
-            return Stream.<Span>concat(manifest.pages().stream(), manifest.objects().stream())
-                    .toList();
+            return new Root(
+                    Stream.<Span>concat(manifest.pages().stream(), manifest.objects().stream())
+                            .toList(),
+                    manifest.producers().lastOpenOffsets(manifest.start()));
         });
     }
 

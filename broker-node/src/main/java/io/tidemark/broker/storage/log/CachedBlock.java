@@ -38,6 +38,19 @@ public final class CachedBlock extends ReadOnlyFile {
         return TimestampLookup.inBatches(copy(), timestamp, from, largest);
     }
 
+    /** Returns the header of the batch with that offset, which lies in this block. */
+    public BatchHeader headerAt(long offset) throws IOException {
+        ByteBuffer bytes = ByteBuffer.allocate(BatchHeader.SIZE);
+        for (int position = 0; ; ) {
+            read(bytes.clear(), position);
+            BatchHeader header = BatchHeader.read(bytes, 0);
+            if (header.nextOffset() > offset) {
+                return header;
+            }
+            position += header.sizeInBytes();
+        }
+    }
+
     /** True while a reader has a slice of this block. */
     public boolean inUse() {
         return segment.hasReaders();

@@ -65,6 +65,17 @@ public final class ProducerStates {
         }
     }
 
+    /** Returns the last offset of each open transaction that has a record from that offset on, by producer id. */
+    public Map<Long, Long> lastOpenOffsets(long from) {
+        Map<Long, Long> last = new HashMap<>();
+        forEachOpen((id, state) -> {
+            if (!state.batches().isEmpty() && !state.endsBelow(from)) {
+                last.put(id, state.batches().get(state.batches().size() - 1).lastOffset());
+            }
+        });
+        return last;
+    }
+
     /** The state of a producer; that of an unknown one has epoch -1 and no open transaction. */
     public ProducerState get(long producerId) {
         return byId.getOrDefault(producerId, ProducerState.UNKNOWN);

@@ -29,6 +29,7 @@ final class DrivenParticipant {
     final Map<Long, ErrorCode> released = new LinkedHashMap<>();
 
     final List<Marker> ownMarkers = new ArrayList<>();
+    int storeReads;
     long nowMs = 5_000;
     private long tokens;
 
@@ -83,6 +84,10 @@ final class DrivenParticipant {
                 assertThat(released.put(one.token(), one.error()))
                         .as("an earlier release")
                         .isNull();
+            } else if (effect instanceof ParticipantEffect.AskStore) {
+                storeReads++;
+            } else if (effect instanceof ParticipantEffect.Restore restore) {
+                ownMarkers.add(restore.marker());
             } else {
                 ownMarkers.add(((ParticipantEffect.Abort) effect).marker());
             }

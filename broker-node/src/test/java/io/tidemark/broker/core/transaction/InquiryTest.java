@@ -15,11 +15,13 @@ import static io.tidemark.model.metadata.ErrorCode.TRANSACTION_ABORTABLE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.entry;
 
+import io.tidemark.model.UploadedOutcome;
 import io.tidemark.model.metadata.ErrorCode;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Checks that a leader settles every open transaction for which it has no registration (T0.8, T3.4). */
@@ -34,9 +36,9 @@ class InquiryTest {
         leader.step(new ParticipantEvent.FoundOpen(PID));
     }
 
-    private void finishAbort() {
+    private void finishOwnMarker() {
         leader.write(leader.ownMarkers.remove(0));
-        leader.step(new ParticipantEvent.AbortEnded(PID));
+        leader.step(new ParticipantEvent.OwnMarkerDone(PID));
     }
 
     @Test
@@ -57,7 +59,7 @@ class InquiryTest {
         leader.answer(new Answer(TRANSACTION_ABORTABLE, Producer.NONE, 4));
         assertThat(leader.ownMarkers).containsExactly(new Marker(epoch(5), ABORT, 3, OLD, Marker.NO_DECISION));
         assertThat(leader.questions).isEmpty();
-        finishAbort();
+        finishOwnMarker();
         assertThat(leader.answer(new Answer(NONE, epoch(6), 4))).isEqualTo(register(epoch(6), A));
         assertThat(leader.released.values()).containsExactly(NONE);
     }
@@ -73,7 +75,7 @@ class InquiryTest {
         assertThat(leader.answer(TRANSACTION_ABORTABLE)).isEqualTo(inquire(epoch(5), A));
         leader.write(leader.ownMarkers.get(0));
         assertThat(leader.released).doesNotContainKey(next);
-        leader.step(new ParticipantEvent.AbortEnded(PID));
+        leader.step(new ParticipantEvent.OwnMarkerDone(PID));
         assertThat(leader.released).containsEntry(next, NONE);
     }
 
@@ -119,7 +121,7 @@ class InquiryTest {
     void t3_4_failedAbortLeadsToANewInquiry() {
         findOpen(5);
         leader.answer(TRANSACTION_ABORTABLE);
-        leader.step(new ParticipantEvent.AbortEnded(PID));
+        leader.step(new ParticipantEvent.OwnMarkerDone(PID));
         assertThat(leader.questions).isEmpty();
         leader.pass(20);
         leader.answer(TRANSACTION_ABORTABLE);
@@ -160,16 +162,61 @@ class InquiryTest {
 
         // The first marker fails, as it does below the min ISR.
         leader.ownMarkers.clear();
-        leader.step(new ParticipantEvent.AbortEnded(PID));
+        leader.step(new ParticipantEvent.OwnMarkerDone(PID));
         assertThat(leader.core.judge(commit, 0))
                 .isEqualTo(new MarkerVerdict.Write(new Marker(epoch(5), ABORT, 0, OLD, 1)));
         leader.pass(TransactionSettings.DEFAULTS.maxRetryMs());
         assertThat(leader.questions).isEmpty();
-        finishAbort();
+        finishOwnMarker();
 
         leader.answer(NONE);
         leader.open(5);
         assertThat(leader.released).containsValue(NONE);
         assertThat(leader.core.judge(commit, 0)).isEqualTo(new MarkerVerdict.Write(commit));
+    }
+
+    /** The old client has begun its next transaction in the same epoch, and that one has the other outcome. */
+    @ParameterizedTest
+    @CsvSource({"COMMIT, false", "COMMIT, true", "ABORT, false", "ABORT, true"})
+    void h8_uploadedTransactionGetsTheOutcomeOfTheStore(UploadedOutcome outcome, boolean copied) {
+        boolean commit = outcome == UploadedOutcome.COMMIT;
+        Marker next = new Marker(epoch(5), !commit, 0, OLD, 1);
+        Marker restored = new Marker(epoch(5), commit, 0, false, Marker.NO_DECISION);
+        leader.open(5);
+        leader.step(new ParticipantEvent.FoundUploaded(PID));
+        leader.step(copied ? new ParticipantEvent.FoundCopied(PID) : new ParticipantEvent.FoundOpen(PID));
+        leader.batch(OLD, 5);
+        assertThat(leader.storeReads).isOne();
+        assertThat(leader.ownMarkers).isEmpty();
+        assertThat(leader.core.judge(next, 0)).isInstanceOf(MarkerVerdict.Refused.class);
+        assertThat(leader.core.judge(restored, 0)).isInstanceOf(MarkerVerdict.Refused.class);
+
+        leader.step(new ParticipantEvent.StoreAnswered(PID, outcome));
+        // The first marker fails, as it does below the min ISR.
+        leader.step(new ParticipantEvent.OwnMarkerDone(PID));
+        leader.pass(TransactionSettings.DEFAULTS.maxRetryMs());
+        assertThat(leader.ownMarkers).containsExactly(restored, restored);
+        assertThat(leader.core.judge(restored, 0)).isEqualTo(new MarkerVerdict.Write(restored));
+        assertThat(leader.core.judge(next, 0)).isInstanceOf(MarkerVerdict.Refused.class);
+        assertThat(leader.questions).isEmpty();
+        assertThat(leader.released).isEmpty();
+
+        finishOwnMarker();
+        leader.answer(NONE);
+        leader.open(5);
+        assertThat(leader.released).containsValue(NONE);
+        assertThat(leader.core.judge(next, 0)).isEqualTo(new MarkerVerdict.Write(next));
+    }
+
+    @Test
+    void h8_coordinatorDecidesIfTheStoreHasNoRecordOfTheTransaction() {
+        leader.open(5);
+        leader.step(new ParticipantEvent.FoundUploaded(PID));
+        leader.step(new ParticipantEvent.FoundOpen(PID));
+
+        leader.step(new ParticipantEvent.StoreAnswered(PID, UploadedOutcome.NONE));
+
+        assertThat(leader.answer(NONE)).isInstanceOf(Request.Inquire.class);
+        assertThat(leader.ownMarkers).isEmpty();
     }
 }

@@ -157,7 +157,7 @@ final class LeaderNode extends LogNode {
                 carryOut(core.judge(abort.marker(), NO_COORDINATOR_EPOCH));
                 step(
                         0,
-                        new ParticipantEvent.AbortEnded(
+                        new ParticipantEvent.OwnMarkerDone(
                                 abort.marker().producer().id()));
             } else if (effect instanceof ParticipantEffect.Released released) {
                 if (released.error() == ErrorCode.NONE) {

@@ -9,14 +9,18 @@ import io.tidemark.broker.storage.io.AbortedTransaction;
 import io.tidemark.broker.storage.log.FileSlice;
 import io.tidemark.broker.storage.log.ReadResult;
 import io.tidemark.config.TierConfig;
+import io.tidemark.model.UploadedOutcome;
 import io.tidemark.model.metadata.ErrorCode;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests H17 to H19 with a store and a clock that the test drives. A block stands for a MiB. */
 @Tag("core")
@@ -331,5 +335,18 @@ class RemoteLogTest {
         assertThat(miss(128).error).isEqualTo(ErrorCode.KAFKA_STORAGE_ERROR);
         log = new RemoteLog(StoredPartition.FOLDER.partition(), null, () -> store.pointer, () -> {});
         assertThat(miss(0)).hasMessageContaining("remote.log.storage.url");
+    }
+
+    /** Producer 9 has its batch at an odd offset, which the store has given up. Producer 10 has none. */
+    @ParameterizedTest
+    @CsvSource({"7, COMMIT", "8, ABORT", "9, NONE", "10, NONE"})
+    void h8_storeHasTheOutcomeOfATransactionWhoseMarkerItLacks(long producerId, UploadedOutcome outcome) {
+        open(1, 8);
+        store.compacted = true;
+        store.open = Map.of(4L, 7L, 6L, 8L, 9L, 9L);
+        store.write(
+                2, offset -> offset, new AbortedTransaction(7, 0, 2, 3, -1), new AbortedTransaction(8, 6, 999, 999, 2));
+
+        assertThat(loaded(() -> log.outcomeOfOpen(producerId))).isEqualTo(outcome);
     }
 }

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import com.google.common.collect.Sets;
 import io.tidemark.broker.storage.compaction.BatchBuilder;
 import io.tidemark.broker.storage.io.AbortedTransaction;
+import io.tidemark.broker.storage.log.BatchHeader;
+import io.tidemark.broker.storage.log.ProducerStates;
 import io.tidemark.broker.storage.remote.Manifest;
 import io.tidemark.broker.storage.remote.ManifestEdit;
 import io.tidemark.broker.storage.remote.ObjectWriter;
@@ -12,6 +14,7 @@ import io.tidemark.broker.storage.remote.RemoteFolder;
 import io.tidemark.broker.storage.remote.RemoteName;
 import io.tidemark.broker.storage.remote.RemoteSizes;
 import io.tidemark.broker.storage.remote.RemoteStore;
+import io.tidemark.model.EpochHistory;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.Settlement;
 import io.tidemark.model.TopicId;
@@ -49,6 +52,15 @@ final class StoredPartition implements RemoteStore {
     /** Makes the second batch of each block an empty one. */
     boolean compacted;
 
+    /** The offsets whose batches belong to transactions that are open at the end, each with its producer id. */
+    Map<Long, Long> open = Map.of();
+
+    private static ByteBuffer transactional(long offset, long producerId) {
+        return MemoryRecords.withTransactionalRecords(
+                        offset, Compression.NONE, producerId, (short) 0, 0, 0, new SimpleRecord(0, new byte[4_000]))
+                .buffer();
+    }
+
     private static ByteBuffer batch(long offset, long timestamp) {
         return MemoryRecords.withRecords(offset, Compression.NONE, 0, new SimpleRecord(timestamp, new byte[4_000]))
                 .buffer();
@@ -63,16 +75,22 @@ final class StoredPartition implements RemoteStore {
         files.clear();
         long commit = pointer.number() + 1;
         ManifestEdit edit = new ManifestEdit(0);
+        ProducerStates producers = new ProducerStates();
         long end = 0;
         for (int i = 0; i < objects; i++) {
             ObjectWriter writer = new ObjectWriter(SIZES, end, SIZES.objectBytes());
             for (; writer.fits(BLOCK / 2); end++) {
-                writer.append(compacted && end % 2 == 1 ? empty(end) : batch(end, timestamps.applyAsLong(end)), 0);
+                ByteBuffer batch = open.containsKey(end)
+                        ? transactional(end, open.get(end))
+                        : batch(end, timestamps.applyAsLong(end));
+                producers.append(BatchHeader.read(batch, 0));
+                writer.append(compacted && end % 2 == 1 ? empty(end) : batch, 0);
             }
             ObjectWriter.Written written = writer.finish(RemoteName.object(commit, i), List.of(aborted), 0);
             files.put(FOLDER.path(written.object().name()), written.content());
             edit.append(written.object());
         }
+        edit.endsWith(producers, EpochHistory.EMPTY);
         ManifestEdit.Result result = edit.finish(
                 commit, 0, new AtomicLong()::incrementAndGet, new Manifest.Topic("t", 1, 1, false, Map.of()), 0, SIZES);
         result.pages().forEach(page -> files.put(FOLDER.path(page.name()), page.write()));
