@@ -1,5 +1,6 @@
 package io.tidemark.node;
 
+import io.tidemark.config.HostAddresses;
 import io.tidemark.config.HostPort;
 import io.tidemark.config.QuorumVoter;
 import io.tidemark.tls.Operator;
@@ -7,6 +8,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.ConnectException;
 import java.net.HttpURLConnection;
+import java.net.InetAddress;
 import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -140,15 +142,31 @@ public final class HttpProbe {
     /** Returns a request that is not sent yet. */
     private static HttpURLConnection prepare(HostPort address, String path, Operator operator) throws IOException {
         Optional<SSLSocketFactory> tls = operator.healthSockets();
-        HttpURLConnection connection =
-                (HttpURLConnection) URI.create((tls.isPresent() ? "https://" : "http://") + address + path)
+        HttpURLConnection connection = (HttpURLConnection)
+                URI.create((tls.isPresent() ? "https://" + address : "http://" + reachable(address)) + path)
                         .toURL()
                         .openConnection();
-        tls.ifPresent(sockets -> ((HttpsURLConnection) connection).setSSLSocketFactory(sockets));
+        tls.ifPresent(sockets -> ((HttpsURLConnection) connection)
+                .setSSLSocketFactory(new AnyAddressSockets(sockets, new HostAddresses())));
         operator.healthToken().ifPresent(token -> connection.setRequestProperty("Authorization", "Bearer " + token));
         // A redirection would take the token to another server.
         connection.setInstanceFollowRedirects(false);
         return connection;
+    }
+
+    /** Returns another address of the host if its first one is down, since HttpURLConnection tries only that. */
+    private static HostPort reachable(HostPort name) {
+        try {
+            InetAddress found = new HostAddresses()
+                    .reachable(name.host(), name.port(), CONNECT_MS)
+                    .getAddress();
+            return found.equals(InetAddress.getByName(name.host()))
+                    ? name
+                    : new HostPort(found.getHostAddress(), name.port());
+        } catch (IOException e) {
+            // The request meets the same failure, and reports it.
+            return name;
+        }
     }
 
     private static Map<String, String> headers(HttpURLConnection connection) {

@@ -1,7 +1,7 @@
 package io.tidemark.tls;
 
+import io.tidemark.config.HostAddresses;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketException;
 import java.nio.ByteBuffer;
@@ -23,9 +23,9 @@ public enum PortLanguage {
     private static final int ALERT = 0x15;
     private static final int HANDSHAKE = 0x16;
 
-    /** Sends the first message of a handshake and looks at the first byte of the answer. Blocks for up to a second. */
+    /** Sends the first message of a handshake and looks at the first byte of the answer. Blocks for up to a second for each address. */
     public static PortLanguage of(String host, int port) {
-        try (Socket socket = new Socket()) {
+        try (Socket socket = new HostAddresses().connect(host, port, TIMEOUT_MS)) {
             SSLEngine engine = SSLContext.getDefault().createSSLEngine();
             engine.setUseClientMode(true);
             engine.setSSLParameters(ProbeMark.on(engine.getSSLParameters()));
@@ -33,8 +33,6 @@ public enum PortLanguage {
             engine.wrap(ByteBuffer.allocate(0), hello);
             // An HTTP server answers only complete lines. For TLS these bytes are less than the header of a record.
             hello.put("\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
-            socket.connect(new InetSocketAddress(host, port), TIMEOUT_MS);
-            socket.setSoTimeout(TIMEOUT_MS);
             socket.getOutputStream().write(hello.array(), 0, hello.position());
             return ofAnswer(socket);
         } catch (IOException | NoSuchAlgorithmException e) {

@@ -12,6 +12,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.clients.ClientDnsLookup;
+import org.apache.kafka.clients.ClientUtils;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
@@ -43,7 +45,7 @@ record SourceLogin(List<Endpoint> bootstrap, PeerSettings settings) implements A
                 throw new IllegalArgumentException("bootstrap.servers is missing");
             }
             return new SourceLogin(
-                    bootstrap,
+                    wantsCanonicalNames(config) ? canonical(config) : bootstrap,
                     new PeerSettings(
                             config.getString("client.id"),
                             CONNECT_TIMEOUT_MS,
@@ -55,6 +57,21 @@ record SourceLogin(List<Endpoint> bootstrap, PeerSettings settings) implements A
         } catch (RuntimeException e) {
             throw new IOException(file + ": " + Logins.inWords(e), e);
         }
+    }
+
+    private static boolean wantsCanonicalNames(AbstractConfig config) {
+        return ClientDnsLookup.forConfig(config.getString(AdminClientConfig.CLIENT_DNS_LOOKUP_CONFIG))
+                == ClientDnsLookup.RESOLVE_CANONICAL_BOOTSTRAP_SERVERS_ONLY;
+    }
+
+    /** Replaces each alias by the names of its hosts, which are the ones that Kerberos and certificates know. */
+    private static List<Endpoint> canonical(AbstractConfig config) {
+        return ClientUtils.parseAndValidateAddresses(
+                        config.getList("bootstrap.servers"), ClientDnsLookup.RESOLVE_CANONICAL_BOOTSTRAP_SERVERS_ONLY)
+                .stream()
+                .map(address -> new Endpoint("", address.getHostString(), address.getPort()))
+                .distinct()
+                .toList();
     }
 
     private static PeerSecurity security(Path file, AbstractConfig config) {

@@ -1,5 +1,6 @@
 package io.tidemark.cli.common;
 
+import io.tidemark.config.HostAddresses;
 import io.tidemark.config.HostPort;
 import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.tls.PortLanguage;
@@ -7,8 +8,6 @@ import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.ConnectException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
@@ -74,19 +73,7 @@ final class Reachability {
     }
 
     private static Socket connect(HostPort address) throws IOException {
-        IOException failure = null;
-        for (InetAddress each : InetAddress.getAllByName(address.host())) {
-            Socket socket = new Socket();
-            try {
-                socket.connect(new InetSocketAddress(each, address.port()), PATIENCE_MS);
-                socket.setSoTimeout(PATIENCE_MS);
-                return socket;
-            } catch (IOException e) {
-                socket.close();
-                failure = e;
-            }
-        }
-        throw failure;
+        return new HostAddresses().connect(address.host(), address.port(), PATIENCE_MS);
     }
 
     /**

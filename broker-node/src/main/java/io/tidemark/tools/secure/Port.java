@@ -1,10 +1,10 @@
 package io.tidemark.tools.secure;
 
+import io.tidemark.config.HostAddresses;
 import io.tidemark.config.HostPort;
 import io.tidemark.tls.Issued;
 import java.io.DataInputStream;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -93,15 +93,7 @@ record Port(
     }
 
     private static Socket connect(HostPort address) throws IOException {
-        Socket socket = new Socket();
-        try {
-            socket.connect(new InetSocketAddress(address.host(), address.port()), PATIENCE_MS);
-            socket.setSoTimeout(PATIENCE_MS);
-            return socket;
-        } catch (IOException e) {
-            socket.close();
-            throw e;
-        }
+        return new HostAddresses().connect(address.host(), address.port(), PATIENCE_MS);
     }
 
     /** Sends ApiVersions. Its client id ends with an empty line, so that a server of HTTP answers at once too. */

@@ -2,6 +2,7 @@ package io.tidemark.quorum.ratis;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.tidemark.config.ControllerConfig;
+import io.tidemark.config.HostAddresses;
 import io.tidemark.config.QuorumVoter;
 import io.tidemark.config.Variables;
 import io.tidemark.node.Threads;
@@ -75,8 +76,7 @@ final class BlankPort implements Closeable {
      */
     Optional<Blank> ask(QuorumVoter other) throws IOException {
         String answer;
-        try (Socket plain = new Socket()) {
-            plain.connect(new InetSocketAddress(other.host(), other.port()), TIMEOUT_MS);
+        try (Socket plain = new HostAddresses().connect(other.host(), other.port(), TIMEOUT_MS)) {
             try (Socket socket = secured(plain, true)) {
                 socket.getOutputStream().write(QUESTION);
                 answer = new String(socket.getInputStream().readNBytes(MOST_BYTES), StandardCharsets.US_ASCII);

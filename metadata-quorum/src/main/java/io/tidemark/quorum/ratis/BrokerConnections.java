@@ -1,5 +1,6 @@
 package io.tidemark.quorum.ratis;
 
+import io.tidemark.config.HostAddresses;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumCommand.BrokerRef;
 import io.tidemark.node.Threads;
@@ -15,9 +16,11 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.ratis.server.DivisionInfo;
@@ -53,6 +56,10 @@ final class BrokerConnections implements AutoCloseable {
     private final Map<Integer, IdleConnection> current = new HashMap<>();
     /** The connections that will replace them, by broker id. */
     private final Map<Integer, IdleConnection> successors = new HashMap<>();
+
+    private final HostAddresses addresses = new HostAddresses();
+    /** The brokers that have accepted a connection. They keep their address, because a refusal at another one would prove no death. */
+    private final Set<BrokerRef> reached = new HashSet<>();
 
     private final ByteBuffer heard = ByteBuffer.allocate(4096);
     private volatile boolean closed;
@@ -124,6 +131,7 @@ final class BrokerConnections implements AutoCloseable {
             } else if (order instanceof Order.Disconnect disconnect) {
                 drop(disconnect.broker());
                 manners.forget(disconnect.broker());
+                reached.remove(disconnect.broker());
             } else if (order instanceof Order.Ask ask) {
                 ask(ask.broker());
             } else if (order instanceof Order.Fence fence) {
@@ -137,7 +145,7 @@ final class BrokerConnections implements AutoCloseable {
         IdleConnection connection = manners.connection(target, clock.mono().ms());
         place.put(target.broker().brokerId(), connection);
         try {
-            connection.open(selector);
+            connection.open(selector, addresses);
             progress(connection, false);
         } catch (IOException | RuntimeException e) {
             ended(connection, e);
@@ -169,6 +177,7 @@ final class BrokerConnections implements AutoCloseable {
     private void progress(IdleConnection connection, boolean wasConnected) throws IOException {
         BrokerRef broker = connection.target.broker();
         if (connection.connected() && !wasConnected) {
+            reached.add(broker);
             if (isCurrent(connection)) {
                 report(connection, Event.CONNECTED);
             }
@@ -189,6 +198,9 @@ final class BrokerConnections implements AutoCloseable {
     private void ended(IdleConnection connection, Exception reason) {
         long now = clock.mono().ms();
         BrokerRef broker = connection.target.broker();
+        if (connection.address() != null && !reached.contains(broker)) {
+            addresses.failed(connection.address());
+        }
         if (connection.connected() && !connection.settled()) {
             manners.handshakeFailed(connection.target, reason, now);
         }
@@ -266,6 +278,7 @@ final class BrokerConnections implements AutoCloseable {
         current.clear();
         successors.clear();
         manners.forgetAll();
+        reached.clear();
     }
 
     /** Called, on any thread, with the state of the connection with that broker's heartbeats. */

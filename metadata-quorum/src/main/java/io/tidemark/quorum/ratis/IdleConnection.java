@@ -1,5 +1,6 @@
 package io.tidemark.quorum.ratis;
 
+import io.tidemark.config.HostAddresses;
 import io.tidemark.model.metadata.Endpoint;
 import io.tidemark.model.metadata.QuorumCommand.BrokerRef;
 import io.tidemark.tls.Certificates;
@@ -63,6 +64,7 @@ final class IdleConnection {
     private final Certificates certificates;
     private final long giveUpMs;
     private long replaceAtMs;
+    private InetSocketAddress address;
     private SocketChannel channel;
     private SelectionKey key;
     private TlsStream tls;
@@ -81,14 +83,20 @@ final class IdleConnection {
         this.questionWaits = manner == Manner.CERTIFIED;
     }
 
-    /** Begins to connect; blocks to resolve the host. An unresolvable host causes an unchecked exception. */
-    void open(Selector selector) throws IOException {
+    /** Begins to connect; blocks to resolve the host. */
+    void open(Selector selector, HostAddresses addresses) throws IOException {
+        address = addresses.of(target.endpoint.host(), target.endpoint.port()).get(0);
         channel = SocketChannel.open();
         channel.configureBlocking(false);
         key = channel.register(selector, SelectionKey.OP_CONNECT, this);
-        if (channel.connect(new InetSocketAddress(target.endpoint.host(), target.endpoint.port()))) {
+        if (channel.connect(address)) {
             finishConnect();
         }
+    }
+
+    /** Returns null if the host name is unknown. */
+    InetSocketAddress address() {
+        return address;
     }
 
     void finishConnect() throws IOException {

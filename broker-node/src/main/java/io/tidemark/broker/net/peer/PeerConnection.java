@@ -27,6 +27,7 @@ import io.tidemark.broker.net.ResponseMemory;
 import io.tidemark.broker.net.TlsEngines;
 import io.tidemark.broker.security.login.Logins;
 import io.tidemark.broker.security.login.Remote;
+import io.tidemark.config.HostAddresses;
 import io.tidemark.model.MonoTime;
 import io.tidemark.model.metadata.Endpoint;
 import java.io.IOException;
@@ -37,7 +38,6 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -58,7 +58,10 @@ public final class PeerConnection implements PeerLink, LoopHost.Flushable {
     private static final Executor RESOLVERS =
             Executors.newCachedThreadPool(new DefaultThreadFactory("peer-resolver", true));
 
+    private static final HostAddresses ADDRESSES = new HostAddresses();
+
     private final LoopHost host;
+    private final HostAddresses addresses;
     private final Endpoint endpoint;
     private final PeerSettings settings;
     private final ResponseMemory memory;
@@ -66,6 +69,9 @@ public final class PeerConnection implements PeerLink, LoopHost.Flushable {
     private final ArrayDeque<Pending> pending = new ArrayDeque<>();
     /** Encoded requests that wait until the connection is established. */
     private final ArrayDeque<Object> queued = new ArrayDeque<>();
+
+    /** The address of the attempt in progress, or of the connection. Null while the name is resolved. */
+    private InetSocketAddress remote;
 
     private Channel channel;
     /** Null without SASL. */
@@ -75,13 +81,16 @@ public final class PeerConnection implements PeerLink, LoopHost.Flushable {
 
     private boolean unflushed;
     private boolean timed;
+    private boolean answered;
     private int correlationId;
     private long reads;
     private Throwable end;
 
     private record Pending(RequestHeader header, PeerCallback callback, MonoTime deadline) {}
 
-    private PeerConnection(LoopHost host, Endpoint endpoint, PeerSettings settings, FrameBudget budget) {
+    private PeerConnection(
+            LoopHost host, Endpoint endpoint, PeerSettings settings, FrameBudget budget, HostAddresses addresses) {
+        this.addresses = addresses;
         this.host = host;
         this.endpoint = endpoint;
         this.settings = settings;
@@ -89,32 +98,45 @@ public final class PeerConnection implements PeerLink, LoopHost.Flushable {
         this.reader = memory.reader();
     }
 
-    /** Starts to connect; if that fails, the requests sent fail. Called on the event loop only. */
+    /** Starts to connect, to one address of the host after the other; if all fail, the requests sent fail. Called on the event loop only. */
     public static PeerConnection open(LoopHost host, Endpoint endpoint, PeerSettings settings) {
         return open(host, endpoint, settings, null);
     }
 
     /** Opens a connection that fetches records. Its responses count in {@code budget} until they are released. */
     public static PeerConnection open(LoopHost host, Endpoint endpoint, PeerSettings settings, FrameBudget budget) {
-        PeerConnection connection = new PeerConnection(host, endpoint, settings, budget);
+        return open(host, endpoint, settings, budget, ADDRESSES);
+    }
+
+    static PeerConnection open(
+            LoopHost host, Endpoint endpoint, PeerSettings settings, FrameBudget budget, HostAddresses addresses) {
+        PeerConnection connection = new PeerConnection(host, endpoint, settings, budget, addresses);
         if (NetUtil.isValidIpV4Address(endpoint.host()) || NetUtil.isValidIpV6Address(endpoint.host())) {
-            connection.connect(new InetSocketAddress(endpoint.host(), endpoint.port()));
+            connection.connect(List.of(new InetSocketAddress(endpoint.host(), endpoint.port())), null);
         } else {
             // Resolving a host name can take seconds, so it must not run on an event loop.
-            CompletableFuture.supplyAsync(() -> new InetSocketAddress(endpoint.host(), endpoint.port()), RESOLVERS)
-                    .thenAccept(address -> host.execute(() -> connection.connect(address)));
+            RESOLVERS.execute(connection::resolve);
         }
         return connection;
     }
 
-    private void connect(InetSocketAddress address) {
+    private void resolve() {
+        try {
+            List<InetSocketAddress> all = addresses.of(endpoint.host(), endpoint.port());
+            host.execute(() -> connect(all, null));
+        } catch (UnknownHostException e) {
+            host.execute(() -> fail(new UnknownHostException("the host name " + endpoint.host() + " is unknown")));
+        } catch (IllegalArgumentException impossiblePort) {
+            host.execute(() -> fail(impossiblePort));
+        }
+    }
+
+    /** @param firstFailure that of an earlier address, or null */
+    private void connect(List<InetSocketAddress> untried, Throwable firstFailure) {
         if (end != null) {
             return;
         }
-        if (address.isUnresolved()) {
-            fail(new UnknownHostException("the host name " + endpoint.host() + " is unknown"));
-            return;
-        }
+        remote = untried.get(0);
         ChannelFuture connecting = new Bootstrap()
                 .group(host.eventLoop())
                 .channel(NetServer.clientChannel())
@@ -132,11 +154,18 @@ public final class PeerConnection implements PeerLink, LoopHost.Flushable {
                         created.pipeline().addLast(new Handler());
                     }
                 })
-                .connect(address);
+                .connect(remote);
         channel = connecting.channel();
         connecting.addListener(result -> {
-            if (!result.isSuccess()) {
-                fail(result.cause());
+            if (result.isSuccess() || end != null) {
+                return;
+            }
+            Throwable cause = firstFailure == null ? result.cause() : firstFailure;
+            if (untried.size() == 1) {
+                fail(cause);
+            } else {
+                addresses.failed(remote);
+                connect(untried.subList(1, untried.size()), cause);
             }
         });
     }
@@ -251,6 +280,10 @@ public final class PeerConnection implements PeerLink, LoopHost.Flushable {
                         "the receiving broker is short of memory outside its heap; " + shortage.remedy(), cause)
                 : cause;
         memory.close();
+        if (remote != null && !answered) {
+            // A load balancer without a broker behind it accepts connections, too.
+            addresses.failed(remote);
+        }
         queued.forEach(ReferenceCountUtil::release);
         queued.clear();
         if (channel != null) {
@@ -289,6 +322,7 @@ public final class PeerConnection implements PeerLink, LoopHost.Flushable {
             }
             AbstractResponse body = parse(frame.nioBuffer(), oldest.header());
             pending.pollFirst();
+            answered = true;
             oldest.callback().answered(new Response(body, frame));
         } finally {
             frame.release();
@@ -313,8 +347,11 @@ public final class PeerConnection implements PeerLink, LoopHost.Flushable {
     }
 
     private final class Handler extends ChannelInboundHandlerAdapter {
+        private boolean accepted;
+
         @Override
         public void channelActive(ChannelHandlerContext ctx) {
+            accepted = true;
             Logins logins = settings.security().logins();
             if (logins == null) {
                 established();
@@ -354,6 +391,10 @@ public final class PeerConnection implements PeerLink, LoopHost.Flushable {
         @Override
         public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
             String peer = endpoint.host() + ":" + endpoint.port() + ": ";
+            if (!accepted) {
+                // TLS also reports the end of an attempt to connect that has failed.
+                return;
+            }
             if (event instanceof Expelled expelled) {
                 fail(new IOException(peer + expelled.reason()));
             } else if (event instanceof SslHandshakeCompletionEvent handshake && !handshake.isSuccess()) {

@@ -9,10 +9,13 @@ import io.tidemark.broker.net.ListenerSettings;
 import io.tidemark.broker.net.LoopHost;
 import io.tidemark.broker.net.NetServer;
 import io.tidemark.broker.net.NetSettings;
+import io.tidemark.config.HostAddresses;
 import io.tidemark.model.metadata.Endpoint;
 import io.tidemark.node.MemoryBudget;
 import io.tidemark.quorum.FreePorts;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.UnknownHostException;
@@ -47,6 +50,7 @@ class PeerConnectionTest {
 
     private final List<Throwable> failures = new CopyOnWriteArrayList<>();
     private final NetServer server = new NetServer(NetSettings.defaults(2), failures::add);
+    private final HostAddresses twoZones = new HostAddresses(PeerConnectionTest::zones);
     private final LoopHost loop = server.loops().get(0);
 
     @AfterEach
@@ -202,6 +206,42 @@ class PeerConnectionTest {
         assertThat(send(connection).cause()).isInstanceOf(IOException.class);
         assertThat(connection.usable()).isFalse();
         assertThat(send(connection).cause()).isInstanceOf(IOException.class);
+    }
+
+    /** Opens a connection to a name with the addresses 127.0.0.2 and 127.0.0.1. */
+    private PeerConnection openTwoZones(int port) {
+        CompletableFuture<PeerConnection> opened = new CompletableFuture<>();
+        loop.execute(() ->
+                opened.complete(PeerConnection.open(loop, new Endpoint("L", "zones", port), SETTINGS, null, twoZones)));
+        return opened.join();
+    }
+
+    @Test
+    void secondAddressOfANameTakesTheRequestsIfTheFirstRefuses() throws Exception {
+        int port = serve(call -> call.respond(fetched(records(10))));
+        try (Socket deaf = new Socket()) {
+            deaf.bind(new InetSocketAddress("127.0.0.2", port));
+            check(send(openTwoZones(port)), records(10));
+            try (Socket blocking = new HostAddresses(PeerConnectionTest::zones).connect("zones", port, 2_000)) {
+                assertThat(blocking.getInetAddress().getHostAddress()).isEqualTo("127.0.0.1");
+            }
+        }
+    }
+
+    @Test
+    void addressThatAcceptsButNeverAnswersComesLastNextTime() throws Exception {
+        int port = serve(call -> call.respond(fetched(records(10))));
+        server.bind(ListenerSettings.plaintext("M", "127.0.0.2", port), call -> call.closeConnection("test"));
+        assertThat(send(openTwoZones(port)).cause()).isInstanceOf(IOException.class);
+        for (int again = 0; again < 2; again++) {
+            PeerConnection connection = openTwoZones(port);
+            check(send(connection), records(10));
+            loop.execute(connection::close);
+        }
+    }
+
+    private static InetAddress[] zones(String name) throws UnknownHostException {
+        return new InetAddress[] {InetAddress.getByName("127.0.0.2"), InetAddress.getByName("127.0.0.1")};
     }
 
     @Test
