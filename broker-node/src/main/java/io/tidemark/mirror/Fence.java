@@ -14,6 +14,11 @@ public interface Fence {
     /** Changes nothing, and returns what {@link #lift} must know. That text becomes {@link Mirror#fence}, and is not empty. */
     String plan(List<MirrorView.Topic> topics) throws IOException;
 
+    /** Returns the note of an earlier run, with whatever this version adds to its fence. Changes nothing. */
+    default String replan(Mirror mirror, List<MirrorView.Topic> topics) throws IOException {
+        return mirror.fence();
+    }
+
     void raise(Mirror mirror, List<MirrorView.Topic> topics) throws IOException;
 
     /** True if the fence holds at every leader of this layout of the source. */

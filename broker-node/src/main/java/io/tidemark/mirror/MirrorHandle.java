@@ -13,6 +13,7 @@ import io.tidemark.model.metadata.MirrorProgress;
 import io.tidemark.model.metadata.MirrorStatus;
 import io.tidemark.model.metadata.MirrorView;
 import java.io.IOException;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -165,6 +166,14 @@ public final class MirrorHandle {
                 .map(partition -> "no leader of " + partition + " answers")
                 .toList());
         return rows;
+    }
+
+    /** Returns a sentence for each partition whose leader has yet to find out whether it has missed a tombstone (M20). */
+    public static List<String> doubts(Collection<MirrorProgress> rows) {
+        return rows.stream()
+                .filter(row -> row.source() != null && row.source().doubted())
+                .map(row -> partitionOf(row) + " waits for " + row.source().waitsFor())
+                .toList();
     }
 
     public static TopicPartition partitionOf(MirrorProgress row) {

@@ -38,7 +38,7 @@ public record Seal(Site source, String by) implements Fence {
     List<String> liftWithoutCopy(Mirror mirror, MirrorView local) throws IOException {
         Map<String, MirrorView.Topic> present = Maps.uniqueIndex(local.topics(), MirrorView.Topic::name);
         List<MirrorView.Topic> sealed = source.view().topics().stream()
-                .filter(topic -> topic.mode() == CopyState.Mode.SEALED && mirror.matches(topic.name()))
+                .filter(topic -> topic.mode() == CopyState.Mode.SEALED && mirror.mayHave(topic.name()))
                 .toList();
         order(
                 mirror,

@@ -46,6 +46,9 @@ public final class Switch {
 
     private long endsSinceMs;
 
+    /** The partitions that had grown at that time. */
+    private List<String> grown = List.of();
+
     /** The partitions whose source has named a log start offset too lately for the copy to believe it (M13). */
     private List<String> untrimmed = List.of();
 
@@ -104,7 +107,7 @@ public final class Switch {
     private void awaitReady() throws IOException {
         try {
             sync(patience);
-            refuseStopped(patience.get(local::progress).values());
+            patience.until(this::expectSound);
             MirrorStatus status = patience.get(local::status);
             // The warnings about groups come at the end, when their numbers are final.
             Set<String> later = Set.copyOf(status.groupWarnings());
@@ -112,6 +115,12 @@ public final class Switch {
         } catch (MirrorException e) {
             throw new MirrorException("the switch has not begun: " + e.getMessage());
         }
+    }
+
+    private void expectSound() throws IOException {
+        Collection<MirrorProgress> rows = local.progress().values();
+        refuseStopped(rows);
+        expectNone(MirrorHandle.doubts(rows));
     }
 
     private void sync(Patience limit) throws IOException {
@@ -125,9 +134,9 @@ public final class Switch {
     /** The driver can add a topic until the switch begins, and a note that lacks it would fence it wrongly. */
     private Mirror begin() throws IOException {
         List<MirrorView.Topic> planned = local.topics();
-        String note = local.mirror().fence().isEmpty()
-                ? patience.get(() -> fence.plan(planned))
-                : local.mirror().fence();
+        Mirror before = local.mirror();
+        String note =
+                patience.get(() -> before.fence().isEmpty() ? fence.plan(planned) : fence.replan(before, planned));
         local.enter(Phase.SWITCHING, new MirrorOrder.BeginSwitch(local.name, local.version(), note));
         if (local.topics().size() != planned.size()) {
             giveUp(local.mirror(), "the source has a new topic");
@@ -158,7 +167,7 @@ public final class Switch {
         }
         Map<TopicPartition, Long> before = ends;
         expectArrived(begun);
-        expect(ends.equals(before), "records pass the source's fence; stop its producers, also those of super users");
+        expect(ends.equals(before), growth());
         local.offer(new MirrorOrder.Complete(local.name, begun.version(), forks(local.topics(), ends)));
         patience.until(() -> {
             local.refresh();
@@ -207,9 +216,21 @@ public final class Switch {
         Map<TopicPartition, Long> found =
                 new Leaders(source.brokers(), layout).logEnds(Leaders.partitionsOf(local.topics()));
         if (!found.equals(ends)) {
+            grown = ends == null
+                    ? List.of()
+                    : Maps.difference(ends, found).entriesDiffering().keySet().stream()
+                            .map(TopicPartition::toString)
+                            .sorted()
+                            .toList();
             ends = found;
             endsSinceMs = host.nowMs();
         }
+    }
+
+    private String growth() {
+        return "records pass the source's fence in " + MirrorStatus.some(grown)
+                + "; stop their producers, or leave such a topic out with 'tidemark mirror drop " + local.name
+                + " TOPIC'";
     }
 
     private void expectArrived(Mirror begun) throws IOException {
@@ -221,6 +242,7 @@ public final class Switch {
     private void expectCopied() throws IOException {
         Map<TopicPartition, MirrorProgress> progress = local.progress();
         refuseStopped(progress.values());
+        expectNone(MirrorHandle.doubts(progress.values()));
         List<String> waits = new ArrayList<>();
         progress.forEach((partition, row) -> {
             long end = ends.getOrDefault(partition, -1L);
@@ -235,6 +257,9 @@ public final class Switch {
                 waits.add(partition + " has yet to adopt the source's log start");
             }
         });
+        if (!waits.isEmpty() && !grown.isEmpty() && fence.leaks() && host.nowMs() - endsSinceMs < STILL_MS) {
+            waits.add(0, growth());
+        }
         expectNone(waits);
         untrimmed = progress.values().stream()
                 .filter(row -> row.source().pendingStart() >= 0)

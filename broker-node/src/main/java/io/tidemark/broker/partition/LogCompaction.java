@@ -26,28 +26,36 @@ public final class LogCompaction implements Cleanable {
     private final LogWriter writer;
     private final CoordinatorAccess coordinator;
     private final DamageWatch damage;
+    private final MirroredPartition mirror;
     private volatile CompactionStatus status = CompactionStatus.UNKNOWN;
 
     /** The cleaner that has last asked for this log while it was tiered; null if none has. */
     private Cleaner.Host coldCleaner;
 
-    LogCompaction(OpenPartition partition, LogWriter writer, CoordinatorAccess coordinator, DamageWatch damage) {
+    LogCompaction(
+            OpenPartition partition,
+            LogWriter writer,
+            CoordinatorAccess coordinator,
+            DamageWatch damage,
+            MirroredPartition mirror) {
         this.partition = partition;
         this.work = partition.work();
         this.writer = writer;
         this.coordinator = coordinator;
         this.damage = damage;
+        this.mirror = mirror;
     }
 
     /**
      * True if this replica compacts. Before the first metadata a partition has the broker's default policy, which may not
-     * be that of its topic. A log that is being restored waits (M22), and only the leader compacts a tiered one (H20).
-     * Called on the partition loop only.
+     * be that of its topic. A log that is being restored waits (M22), and so does a copy that may have missed a tombstone
+     * (M20). Only the leader compacts a tiered log (H20). Called on the partition loop only.
      */
     public boolean wanted() {
         return partition.replica() != null
                 && partition.replica().state() != null
                 && !partition.replica().isBeingRestored()
+                && !mirror.isDoubted()
                 && partition.settings().compacted()
                 && (!tiered() || partition.replica().leads());
     }

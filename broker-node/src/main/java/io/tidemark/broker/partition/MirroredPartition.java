@@ -12,6 +12,7 @@ import io.tidemark.broker.storage.log.TopicSettings;
 import io.tidemark.model.EpochAndOffset;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.Mirror;
 import io.tidemark.model.metadata.MirrorProgress;
 import io.tidemark.model.metadata.MirroredTopic;
@@ -28,11 +29,16 @@ import java.util.function.UnaryOperator;
  * out its questions, passes the source's answers to it, and has the replica append the result. Called on the partition loop only.
  */
 public final class MirroredPartition {
+    private static final String TOMBSTONES_MS = "delete.retention.ms";
+
     private final OpenPartition partition;
     private final LogWriter writer;
+    private final PartitionReads reads;
 
     /** Null unless this broker leads the partition, and a mirror copies it. */
     private MirrorCopy copy;
+    /** Null until {@link #copy} first asks for a comparison. */
+    private SecondReading second;
     /** The rewind that {@link #copy} began with. The next one makes its knowledge void. */
     private int rewoundEpoch;
     /** The question that the sources were last notified of. */
@@ -46,7 +52,8 @@ public final class MirroredPartition {
     /** As last counted: the log of a paused partition belongs to another thread. */
     private int openTransactions;
 
-    MirroredPartition(OpenPartition partition, LogWriter writer) {
+    MirroredPartition(OpenPartition partition, LogWriter writer, PartitionReads reads) {
+        this.reads = reads;
         this.partition = partition;
         this.writer = writer;
     }
@@ -110,6 +117,9 @@ public final class MirroredPartition {
             SourceQuestion.Records asked, ByteBuffer records, Runnable release, UnaryOperator<List<Piece>> admit) {
         queued++;
         partition.work().add(new Work() {
+            /** The source's batches if they are to be compared with the log, else null. */
+            private ByteBuffer compared;
+
             @Override
             public boolean afterWrite() {
                 return true;
@@ -118,13 +128,25 @@ public final class MirroredPartition {
             @Override
             public ReplicaEvent run() {
                 queued--;
-                return copy == null ? null : take(asked, lacksRoom() ? null : records, admit);
+                if (copy == null || copy.stretch() != null) {
+                    return null;
+                }
+                SourceBatches batches = new SourceBatches(
+                        lacksRoom() ? null : records,
+                        partition.replica().epochs().latestEpoch());
+                ReplicaEvent event = take(asked, batches, admit);
+                compared = copy.stretch() == null ? null : batches.soundBytes();
+                return event;
             }
 
             @Override
             public void end() {
                 runs = List.of();
-                writer.releaseOnceUnused(release);
+                if (compared != null && copy != null && copy.stretch() != null) {
+                    compare(compared, release);
+                } else {
+                    writer.releaseOnceUnused(release);
+                }
                 advance();
             }
 
@@ -135,9 +157,22 @@ public final class MirroredPartition {
         });
     }
 
-    private ReplicaEvent take(SourceQuestion.Records asked, ByteBuffer records, UnaryOperator<List<Piece>> admit) {
-        SourceBatches batches =
-                new SourceBatches(records, partition.replica().epochs().latestEpoch());
+    private void compare(ByteBuffer batches, Runnable release) {
+        if (second == null) {
+            second = new SecondReading(partition, reads, () -> tell(() -> copy.resumeDoubt()));
+        }
+        MirrorCopy asking = copy;
+        second.compare(copy.stretch(), batches, found -> {
+            release.run();
+            tell(() -> {
+                if (copy == asking) {
+                    copy.compared(found, nowMs());
+                }
+            });
+        });
+    }
+
+    private ReplicaEvent take(SourceQuestion.Records asked, SourceBatches batches, UnaryOperator<List<Piece>> admit) {
         long lostBefore = copy.lostOffsets();
         try {
             runs = batches.runs(admit.apply(batches.sound()));
@@ -202,7 +237,12 @@ public final class MirroredPartition {
             end();
         }
         if (copy == null && wanted) {
-            copy = new MirrorCopy(replica, sources().limits(), terms());
+            copy = new MirrorCopy(
+                    replica,
+                    () -> countOpenTransactions() > 0,
+                    sources().limits(),
+                    terms(),
+                    sources().wallClockMs());
             rewoundEpoch = replica.state().copy().rewoundEpoch();
             sources().start(this);
         }
@@ -210,6 +250,10 @@ public final class MirroredPartition {
     }
 
     void end() {
+        if (second != null) {
+            second.close();
+            second = null;
+        }
         if (copy != null) {
             copy = null;
             sources().stop(this);
@@ -223,6 +267,9 @@ public final class MirroredPartition {
     private void advance() {
         if (copy == null) {
             return;
+        }
+        if (second != null && !copy.comparesKeys()) {
+            second.forget();
         }
         MirrorProgress.Stop stop = copy.obstacle(0);
         MirrorProgress.Cause cause = stop == null ? null : stop.cause();
@@ -251,6 +298,12 @@ public final class MirroredPartition {
         MirroredTopic topic = image.mirrors().topic(id().topicId());
         Mirror mirror = image.mirrors().of(id().topicId());
         TopicSettings settings = partition.settings();
+        boolean compares = image.level() >= MetadataLevel.LATE_COPIES;
+        // A value that the user has given to the copy says nothing about the source's.
+        long tombstonesMs =
+                compares && mirror != null && mirror.settings().configs().containsKey(TOMBSTONES_MS)
+                        ? 0
+                        : settings.log().compaction().deleteRetentionMs();
         return new CopyTerms(
                 Protection.covers(image, name().topic()),
                 mirror != null
@@ -258,13 +311,19 @@ public final class MirroredPartition {
                         && mirror.fence().equals(Mirror.SEALED),
                 topic == null ? 0 : topic.caughtUpMs(),
                 topic == null ? 0 : topic.caughtUpEnd(id().partition()),
-                settings.compacted() ? settings.log().compaction().deleteRetentionMs() : CopyTerms.NOT_COMPACTED,
+                settings.compacted() ? tombstonesMs : CopyTerms.NOT_COMPACTED,
+                compares,
                 topic == null ? MirroredTopic.Finding.none(id().partition()) : topic.finding(id().partition()));
     }
 
     /** Returns the offset below which retention may delete although the partition is copied. */
     long retentionLimit() {
         return copy == null ? 0 : copy.retentionLimit();
+    }
+
+    /** See {@link MirrorCopy#isDoubted}. */
+    boolean isDoubted() {
+        return copy != null && copy.isDoubted();
     }
 
     /** See {@link PartitionHost#progress}. */
@@ -277,8 +336,7 @@ public final class MirroredPartition {
             return null;
         }
         if (!partition.work().paused()) {
-            openTransactions = 0;
-            partition.log().producers().forEachOpen((producer, state) -> openTransactions++);
+            countOpenTransactions();
         }
         return new MirrorProgress(
                 name().topic(),
@@ -294,6 +352,12 @@ public final class MirroredPartition {
                 openTransactions,
                 copy == null ? null : copy.source(lacksRoom(), sources().contactMs(this), nowMs()),
                 copy == null ? null : copy.obstacle(lowestCut()));
+    }
+
+    private int countOpenTransactions() {
+        openTransactions = 0;
+        partition.log().producers().forEachOpen((producer, state) -> openTransactions++);
+        return openTransactions;
     }
 
     /** A rewind cuts neither compacted records nor those of the cold tier (M18). */

@@ -94,9 +94,9 @@ public final class PartitionHost {
         this.reads = new PartitionReads(partition, damage);
         this.coordinator = new CoordinatorAccess(partition, writes, damage);
         this.following = new FollowingPartition(partition, writer);
-        this.mirror = new MirroredPartition(partition, writer);
+        this.mirror = new MirroredPartition(partition, writer, reads);
         this.upkeep = new LogUpkeep(partition, damage, mirror);
-        this.compaction = new LogCompaction(partition, writer, coordinator, damage);
+        this.compaction = new LogCompaction(partition, writer, coordinator, damage, mirror);
         this.scrub = new LogScrub(partition, writer, damage);
         this.end = new PartitionEnd(partition, writer, writes, transactions, coordinator, following, mirror);
         this.turn = new Turn(partition, writer, writes, coordinator, following, mirror, damage, end);

@@ -17,6 +17,7 @@ import java.util.List;
 final class SourceBatches {
     private final ByteBuffer bytes;
     private final List<Piece> sound = new ArrayList<>();
+    private int soundEnd;
     private String fault;
 
     /** @param lastEpoch of the log; a batch without a leader epoch gets the one before it, or 0 (M14) */
@@ -41,6 +42,7 @@ final class SourceBatches {
             int size = header.count() == 0 ? 0 : header.sizeInBytes();
             sound.add(new Piece(header.baseOffset(), header.nextOffset(), epoch, at, size, header.isThinned()));
             at += header.sizeInBytes();
+            soundEnd = at;
         }
     }
 
@@ -61,6 +63,11 @@ final class SourceBatches {
             throw new IOException(fault);
         }
         return sound;
+    }
+
+    /** Returns the bytes of the {@link #sound} batches. */
+    ByteBuffer soundBytes() {
+        return bytes.slice(0, soundEnd);
     }
 
     /** Returns the bytes of these pieces. Unchanged neighbours of one epoch form one run, and are not copied. */

@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -28,7 +29,9 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.DescribeAclsRequest;
@@ -41,8 +44,9 @@ import org.apache.kafka.common.resource.ResourcePatternFilter;
 import org.apache.kafka.common.resource.ResourceType;
 
 /**
- * Fences a source that cannot seal its topics (M28). A topic that has ACLs gets one more, which denies Write to everyone.
- * Any other topic gets a size limit that only markers fit: its first ACL could lock its readers out.
+ * Fences a source that cannot seal its topics (M28). Every topic gets a size limit that only markers and tiny records
+ * fit. It also stops super users, and the IAM users of Amazon MSK, to whom no ACL applies. A topic that has ACLs also gets one that
+ * denies Write to everyone. No other topic does: its first ACL could lock its readers out.
  */
 record KafkaFence(LiveSite source) implements Fence {
     private static final String LIMIT = TopicConfig.MAX_MESSAGE_BYTES_CONFIG;
@@ -62,6 +66,10 @@ record KafkaFence(LiveSite source) implements Fence {
     record Note(Map<String, String> limits, List<String> denied) {
         static Note of(Mirror mirror) throws IOException {
             return OwnCalls.JSON.readValue(mirror.fence(), Note.class);
+        }
+
+        String text() throws IOException {
+            return OwnCalls.JSON.writeValueAsString(this);
         }
 
         List<AclBinding> acls() {
@@ -87,20 +95,39 @@ record KafkaFence(LiveSite source) implements Fence {
         List<ResourcePattern> patterns =
                 acls.stream().map(AclBinding::pattern).distinct().toList();
         List<String> names = topics.stream().map(MirrorView.Topic::name).toList();
-        List<String> open = names.stream()
-                .filter(name -> patterns.stream()
-                        .noneMatch(new ResourcePatternFilter(ResourceType.TOPIC, name, PatternType.MATCH)::matches))
+        List<String> denied = names.stream()
+                .filter(name -> !acls.contains(denial(name))
+                        && patterns.stream()
+                                .anyMatch(
+                                        new ResourcePatternFilter(ResourceType.TOPIC, name, PatternType.MATCH)
+                                                ::matches))
                 .toList();
-        Map<String, String> limits = Maps.transformValues(
-                source.settings(open),
+        Map<String, String> limits = ownLimits(names);
+        String note = new Note(limits, denied).text();
+        // Thousands of very long names fit only once, and the limit is the fence that stops every user.
+        return note.length() <= Mirror.MAX_FENCE_LENGTH ? note : new Note(limits, List.of()).text();
+    }
+
+    /** A tool of 0.4 gives no limit to a topic with ACLs. Such a topic still has its own value, which the note then keeps. */
+    @Override
+    public String replan(Mirror mirror, List<MirrorView.Topic> topics) throws IOException {
+        Note earlier = Note.of(mirror);
+        Set<String> present = source.topics().keySet();
+        Map<String, String> limits = new TreeMap<>(earlier.limits());
+        limits.putAll(ownLimits(topics.stream()
+                .map(MirrorView.Topic::name)
+                .filter(name -> !limits.containsKey(name) && present.contains(name))
+                .toList()));
+        String note = new Note(limits, earlier.denied()).text();
+        return note.length() <= Mirror.MAX_FENCE_LENGTH ? note : mirror.fence();
+    }
+
+    private Map<String, String> ownLimits(List<String> topics) {
+        return Maps.transformValues(
+                source.settings(topics),
                 all -> all.get(LIMIT).source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG
                         ? all.get(LIMIT).value()
                         : "");
-        return OwnCalls.JSON.writeValueAsString(new Note(
-                limits,
-                names.stream()
-                        .filter(name -> !limits.containsKey(name) && !acls.contains(denial(name)))
-                        .toList()));
     }
 
     @Override
@@ -126,7 +153,7 @@ record KafkaFence(LiveSite source) implements Fence {
     @Override
     public void lift(Mirror mirror, List<MirrorView.Topic> topics) throws IOException {
         Note note = Note.of(mirror);
-        AuthorizationException refusal = null;
+        ApiException refusal = null;
         try {
             for (List<AclBinding> some : Lists.partition(note.acls(), PER_REQUEST)) {
                 source.await(source.admin()
@@ -134,8 +161,8 @@ record KafkaFence(LiveSite source) implements Fence {
                         .all());
             }
             setLimits(Maps.filterKeys(note.limits(), source.topics()::containsKey));
-        } catch (AuthorizationException e) {
-            // A user without the rights has raised no fence either, unless a broker shows one.
+        } catch (AuthorizationException | PolicyViolationException e) {
+            // A source that refuses these changes has refused the fence too, unless a broker shows one.
             refusal = e;
         }
         for (int broker : source.liveBrokers()) {

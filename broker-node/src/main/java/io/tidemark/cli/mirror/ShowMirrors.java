@@ -76,6 +76,7 @@ final class ShowMirrors extends ClientCommand {
         return limit.since(beganMs).get(() -> {
             MirrorStatus status = local.status();
             expectNone(status.obstacles());
+            expectNone(MirrorHandle.doubts(status.partitions()));
             expect(
                     status.caughtUp(),
                     status.knowsDelay()

@@ -1,6 +1,7 @@
 package io.tidemark.cli.mirror;
 
 import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
 import io.tidemark.cli.common.Failure;
 import io.tidemark.mirror.Site;
 import io.tidemark.model.metadata.MetadataLevel;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.Uuid;
@@ -67,7 +69,7 @@ record StartChecks(LiveSite site, LiveSite source, Mirror.Settings settings, Map
                 warnings,
                 Maps.filterKeys(configs, topic -> KafkaFence.stands(topic, configs.get(topic), acls))
                         .keySet(),
-                "a copy would inherit the fence of an earlier switch; remove max.message.bytes=78, or the ACL that denies Write to User:*, from: ");
+                "a copy would inherit the fence of an earlier switch; remove max.message.bytes=78 and the ACL that denies Write to User:*, from: ");
         if (topics.isEmpty()) {
             warnings.add(
                     "the source shows this user no topic that matches; check its rights, and --topics, where only * is a wildcard");
@@ -88,7 +90,7 @@ record StartChecks(LiveSite site, LiveSite source, Mirror.Settings settings, Map
                                         && Long.parseLong(value(config, TopicConfig.DELETE_RETENTION_MS_CONFIG))
                                                 < SHORT_DELETE_RETENTION_MS)
                         .keySet(),
-                "a copy stops if it falls behind by delete.retention.ms, which is below an hour for: ");
+                "a copy stops if the source removes a tombstone before it is copied; raise delete.retention.ms, which is below an hour for: ");
         warn(
                 warnings,
                 Maps.filterValues(
@@ -97,6 +99,19 @@ record StartChecks(LiveSite site, LiveSite source, Mirror.Settings settings, Map
                                         .equals("true"))
                         .keySet(),
                 "the copy may not fit, because it keeps the remote records of these topics on local disks: ");
+        return warnings;
+    }
+
+    /** Names the topics of providers that stay behind: some hold the state of an application, such as those of ksqlDB. */
+    static List<String> leftOut(Mirror.Settings settings, Set<String> atSource, MirrorView local) {
+        Set<String> names =
+                new TreeSet<>(Sets.filter(atSource, topic -> settings.fits(topic) && !settings.matches(topic)));
+        local.topics().forEach(topic -> names.remove(topic.name()));
+        List<String> warnings = new ArrayList<>();
+        warn(
+                warnings,
+                names,
+                "these topics of the source's provider are left out; to copy one, name it in --topics of 'tidemark mirror start': ");
         return warnings;
     }
 

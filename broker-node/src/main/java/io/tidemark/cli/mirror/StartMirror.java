@@ -82,9 +82,11 @@ final class StartMirror extends MirrorCommand {
                             : new Mirror.Settings(source.clusterId(), List.of("*"), 0, -1, Map.of(), true));
             boolean keepsDropped = local.exists()
                     && settings.patterns().equals(local.mirror().settings().patterns());
-            Map<String, Site.Layout> topics = new TreeMap<>(Maps.filterKeys(
-                    patience.get(source::topics), keepsDropped ? local.mirror()::matches : settings::matches));
+            Map<String, Site.Layout> all = patience.get(source::topics);
+            Map<String, Site.Layout> topics =
+                    new TreeMap<>(Maps.filterKeys(all, keepsDropped ? local.mirror()::matches : settings::matches));
             List<String> warnings = new StartChecks(site, source, settings, topics).run(local.view(), name);
+            warnings.addAll(StartChecks.leftOut(settings, all.keySet(), local.view()));
             warnings.forEach(line -> terminal.note("warning: " + line));
             int partitions = topics.values().stream()
                     .mapToInt(topic -> topic.leaders().size())

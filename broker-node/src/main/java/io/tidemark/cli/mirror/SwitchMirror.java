@@ -79,6 +79,11 @@ final class SwitchMirror extends MirrorCommand {
                     "waiting until the copy has caught up; 'tidemark mirror status " + name + "' shows how far it is");
             if (local.exists() && local.mirror().copiesSettings()) {
                 source.rehearse(local.topics());
+                StartChecks.leftOut(
+                                local.mirror().settings(),
+                                patience.get(source::topics).keySet(),
+                                local.view())
+                        .forEach(line -> report("warning: " + line));
             }
             OptionalLong refusedMs =
                     back == null ? new Switch(local, source, this::report).run() : changeSides(local, source);
@@ -165,7 +170,13 @@ final class SwitchMirror extends MirrorCommand {
                             ? null
                             : old.source().contactAgoMs(),
                     old == null ? null : old.openTransactions(),
-                    compacted.contains(row.topic()) && (!known || lacks > 0) ? "keys may lack their values" : "");
+                    compacted.contains(row.topic())
+                                    && (!known
+                                            || lacks > 0
+                                            || old.stopped()
+                                            || old.source().doubted())
+                            ? "keys may lack their values"
+                            : "");
         }
         List<String> lines = new ArrayList<>(table.lines());
         lines.add("known to be missing: " + Text.count(missing, "record")

@@ -32,6 +32,7 @@ import io.tidemark.model.metadata.ConfigResource;
 import io.tidemark.model.metadata.CopyState;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.ImageBuilder;
+import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.Mirror;
 import io.tidemark.model.metadata.MirrorProgress.Cause;
@@ -45,15 +46,20 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.EndTransactionMarker;
 import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.MemoryRecordsBuilder;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -77,6 +83,7 @@ class MirroredPartitionTest {
     private List<Integer> replicas = List.of(1);
     private String fence = Mirror.SEALED;
     private int leaderEpoch = 1_000;
+    private int level = MetadataLevel.LATEST;
     private PartitionLoop loop;
     private PartitionHost host;
     private List<Long> caughtUpEnds = List.of();
@@ -126,6 +133,7 @@ class MirroredPartitionTest {
 
     private void configure(Mirror.Phase phase, Map<String, String> configs, MirroredTopic.Finding... findings) {
         ImageBuilder image = new ImageBuilder(ClusterImage.EMPTY, 1);
+        image.restore(1, 0, 1, level, 0);
         Mirror.Settings choices = new Mirror.Settings("source", List.of("*"), 0, 1, Map.of(), false);
         image.restoreMirrors(new MetadataRecord.MirrorSet(new Mirror("m", 1, 1, choices, phase, 0, fence, List.of())));
         image.restoreMirrors(new MetadataRecord.TopicMirrored(new MirroredTopic(
@@ -392,6 +400,11 @@ class MirroredPartitionTest {
         copyFor(65);
         assertThat(host.progress().logStart()).isEqualTo(10);
         assertThat(host.progress().stop().cause()).isEqualTo(Cause.OVERTAKEN);
+
+        assertThat(host.progress().stop().reason()).contains("set that to false");
+        configure(Mirror.Phase.COPYING, Map.of("deletion.protection", "false"));
+        copyFor(80);
+        assertThat(host.progress().caughtUp()).isTrue();
     }
 
     @Test
@@ -539,10 +552,11 @@ class MirroredPartitionTest {
 
     @ParameterizedTest
     @CsvSource({"compact, 2, false, 10", "compact, 2, true, 10", "compact, 0, true, 30", "delete, 2, false, 30"})
-    void lateCopyStopsWhereTheSourceHasCompacted(String policy, int days, boolean emptyBatch, long end)
+    void lateCopyBelowLevel6StopsWhereTheSourceHasCompacted(String policy, int days, boolean emptyBatch, long end)
             throws IOException {
+        level = MetadataLevel.MIRRORS;
         configure(Mirror.Phase.COPYING, Map.of("cleanup.policy", policy));
-        source.append(1, 10);
+        copied(1);
         source.append(MemoryRecords.readableRecords(BatchBuilder.empty(10, 20, 1)));
         source.batches.keySet().removeIf(last -> last == 19 && !emptyBatch);
         waitFor(days * DAY_MS);
@@ -557,11 +571,152 @@ class MirroredPartitionTest {
     void copyThatHasLostRecordsStopsWhereTheSourceHasCompactedThem(long onceReached, long end) throws IOException {
         caughtUpEnds = Collections.nCopies(ID.partition() + 1, onceReached);
         configure(Mirror.Phase.COPYING, Map.of("cleanup.policy", "compact"));
-        source.append(1, 10);
+        copied(1);
         source.append(MemoryRecords.readableRecords(BatchBuilder.empty(10, 20, 1)));
         copied(1);
         assertThat(host.highWatermark()).isEqualTo(end);
         assertThat(host.progress().stopped()).isEqualTo(end < source.end);
+    }
+
+    private void keepTombstonesBriefly() {
+        configure(Mirror.Phase.COPYING, Map.of("cleanup.policy", "compact", "delete.retention.ms", "100"));
+    }
+
+    /**
+     * Changes the source, word by word. "a" appends a value of that key, "-a" a tombstone, "a,b" one batch with both. A "t" and
+     * a colon in front put the batch into a transaction, which "commit" or "abort" ends. "x3" removes the batch that ends at
+     * offset 3, and "copy" lets the leader fetch.
+     */
+    private void play(String words) {
+        for (String word : words.split(" ")) {
+            if (word.equals("copy")) {
+                copyFor(3);
+            } else if (word.matches("x[0-9]+")) {
+                assertThat(source.batches.remove(Long.parseLong(word.substring(1))))
+                        .isNotNull();
+            } else if (word.equals("commit") || word.equals("abort")) {
+                var marker = new EndTransactionMarker(ControlRecordType.valueOf(word.toUpperCase(Locale.ROOT)), 0);
+                source.append(MemoryRecords.withEndTransactionMarker(source.end, 0, 1, 7, (short) 0, marker));
+            } else {
+                SimpleRecord[] records = Arrays.stream(word.replace("t:", "").split(","))
+                        .map(key -> new SimpleRecord(
+                                ModelSource.BEGIN_MS,
+                                Utils.utf8(key.replace("-", "")),
+                                key.startsWith("-") ? null : new byte[1]))
+                        .toArray(SimpleRecord[]::new);
+                source.append(
+                        word.startsWith("t:")
+                                ? MemoryRecords.withTransactionalRecords(
+                                        source.end, Compression.NONE, 7, (short) 0, (int) source.end, 1, records)
+                                : MemoryRecords.withRecords(
+                                        source.end, Compression.gzip().build(), 1, records));
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {MetadataLevel.MIRRORS, MetadataLevel.LATEST})
+    void emptyCopyHasMissedNothing(int atLevel) {
+        level = atLevel;
+        keepTombstonesBriefly();
+        play("a -a b b x0 x1 x2 copy");
+        assertThat(host.progress().caughtUp()).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            a b b c c d x1 x3                              | false
+            a copy a a b x0 x1                             | false
+            a copy b -b -a c x0 x1 x2                      | false
+            -a copy b b x0 x1                              | false
+            t:a abort b copy c c x0 x1 x3                  | false
+            t:a copy t:b commit b x1                       | false
+            t:-a commit copy b b x0 x1 x2                  | false
+            a copy b b x1 t:c                              | false
+            a copy -a b x0 x1                              | true
+            a,b copy -a b x1 x2                            | true
+            a copy -a t:a abort b x0 x1                    | true
+            a copy -a t:a x0 x1                            | true
+            t:a copy abort b x0 x1                         | true
+            t:a copy abort t:b commit x0 x1                | true
+            a t:-a copy abort t:b commit x1 x2             | true
+            """)
+    void lateCopyStopsOnlyIfItHasMissedSomething(String history, boolean missed) {
+        source.batchesPerAnswer = 1;
+        keepTombstonesBriefly();
+        play(history + " copy copy copy");
+        assertThat(host.highWatermark()).isEqualTo(source.end);
+        assertThat(host.progress().caughtUp()).isEqualTo(!missed);
+        assertThat(host.progress().stopped()).isEqualTo(missed);
+        assertThat(host.compaction().wanted()).isEqualTo(!missed);
+
+        changeLeader();
+        assertThat(host.progress().caughtUp()).isFalse();
+        copyFor(15);
+        assertThat(host.progress().caughtUp()).isEqualTo(!missed);
+        assertThat(host.progress().stop())
+                .matches(stop -> missed ? stop.cause() == Cause.LATE && stop.anew() : stop == null);
+    }
+
+    @Test
+    void missInAThinnedBatchIsFound() {
+        keepTombstonesBriefly();
+        play("a,b copy -a c x2");
+        MemoryRecordsBuilder rest =
+                MemoryRecords.builder(ByteBuffer.allocate(200), Compression.NONE, TimestampType.CREATE_TIME, 0);
+        rest.appendWithOffset(1, ModelSource.BEGIN_MS, Utils.utf8("b"), new byte[1]);
+        source.batches.put(1L, rest.build().buffer());
+        copyFor(3);
+        assertThat(host.progress().stop().reason()).contains("has removed a tombstone");
+    }
+
+    @Test
+    void doubtedCopyHasNotCaughtUpAndGoesOnCopying() {
+        source.batchesPerAnswer = 1;
+        keepTombstonesBriefly();
+        play("a b c d e f g h i j k l m n o p q r s t u v copy copy w w x22");
+        copyFor(1);
+        assertThat(host.progress().behind()).isZero();
+        assertThat(host.progress().caughtUp()).isFalse();
+        assertThat(host.progress().source().waitsFor()).contains("second reading");
+        play("y");
+        copyFor(1);
+        assertThat(host.highWatermark()).isEqualTo(source.end);
+        copyFor(5);
+        assertThat(host.progress().caughtUp()).isTrue();
+    }
+
+    @Test
+    void secondReadingBeginsAtTheSourcesLogStart() {
+        keepTombstonesBriefly();
+        play("a b copy c c x2");
+        source.start = 1;
+        copyFor(5);
+        assertThat(host.progress().caughtUp()).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void keysThatFindNoRoomAreComparedInFurtherPasses(boolean missed) {
+        keepTombstonesBriefly();
+        String keys = IntStream.range(0, 200).mapToObj(i -> "k" + i).collect(Collectors.joining(","));
+        int taken = LeftKeys.SHARED.drainPermits();
+        try {
+            play(keys + ",last copy -last " + keys + (missed ? "" : ",last") + " x200 x201");
+            copyFor(10);
+        } finally {
+            LeftKeys.SHARED.release(taken);
+        }
+        assertThat(host.progress().stopped()).isEqualTo(missed);
+        assertThat(host.progress().caughtUp()).isEqualTo(!missed);
+    }
+
+    @Test
+    void copyInUseStopsBeforeAGapInsideATransaction() {
+        caughtUpEnds = List.of(1L);
+        keepTombstonesBriefly();
+        play("t:a copy abort t:b commit x0 x1 copy");
+        assertThat(host.progress()).extracting("logEnd", "stop.cause").containsExactly(1L, Cause.LATE);
     }
 
     /** The bytes belong to the base offset, the length, the leader epoch, the format, and a record. */

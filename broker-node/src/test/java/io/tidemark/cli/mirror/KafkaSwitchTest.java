@@ -73,6 +73,7 @@ class KafkaSwitchTest {
 
             copy.run(0, "mirror switch old --admin", kafka.clientFile("admin"));
             app.run(1, "produce orders", "a record that the fence refuses");
+            admin.run(1, "produce orders", "a record of a super user, to whom no ACL applies");
             copy.run(0, "topic delete prices --yes");
             copy.run(0, "mirror undo old --admin", kafka.clientFile("admin"));
             assertThat(settingsAndAcls(admin, secure)).isEqualTo(before);

@@ -12,9 +12,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -133,6 +136,21 @@ class MirrorCommandsTest {
         west.run(0, "mirror start single --replication-factor 3");
         westCluster.awaitSameMetadata();
         assertThat(west.run(0, "mirror status --wait 30 single").out()).containsPattern("only one replica.*: single");
+
+        east.run(0, "topic create --partitions 1 single-later");
+        eastCluster.awaitSameMetadata();
+        west.run(0, "mirror start single --topics single*");
+        try (Admin admin = Admin.create(west.client())) {
+            var three = Optional.of(new NewPartitionReassignment(List.of(1, 2, 3)));
+            assertThat(admin.alterPartitionReassignments(Map.of(new TopicPartition("single", 0), three))
+                            .all())
+                    .succeedsWithin(BrokerCluster.PATIENCE);
+        }
+        westCluster.awaitIsr("single", 0, 3);
+        westCluster.awaitSameMetadata();
+        assertThat(west.run(0, "mirror status --wait 30 single").out())
+                .contains("2 topics")
+                .doesNotContain("one replica");
     }
 
     @Test
@@ -318,7 +336,9 @@ class MirrorCommandsTest {
         assertThat(east.run(0, "mirror rejoin gone --after gone --yes --from", westFile)
                         .out())
                 .containsPattern("no copy of gone.*mirror unseal");
-        assertThat(east.values("gone")).containsExactly("a", "b");
+        east.run(0, "mirror unseal gone --yes");
+        east.run(0, "produce gone", "c");
+        assertThat(east.values("gone")).containsExactly("a", "b", "c");
     }
 
     @Test
@@ -403,5 +423,7 @@ class MirrorCommandsTest {
                                 west.run(1, "mirror status taken --wait 1").err())
                         .contains("waiting, but this is in the way: topic taken"));
         west.run(0, "mirror drop taken taken --yes");
+        westCluster.awaitSameMetadata();
+        west.run(0, "mirror status taken --wait 30");
     }
 }

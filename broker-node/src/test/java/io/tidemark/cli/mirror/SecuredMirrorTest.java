@@ -3,12 +3,8 @@ package io.tidemark.cli.mirror;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.google.common.base.Joiner;
-import io.tidemark.backup.restore.LoginCluster;
-import io.tidemark.backup.restore.Shell;
 import io.tidemark.broker.app.BrokerCluster;
 import io.tidemark.cli.common.OwnCalls;
-import io.tidemark.model.metadata.Acl;
 import io.tidemark.model.metadata.CopyState;
 import io.tidemark.model.metadata.MirrorView;
 import io.tidemark.model.metadata.OwnResource;
@@ -18,18 +14,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.ScramCredentialInfo;
-import org.apache.kafka.clients.admin.ScramMechanism;
-import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.acl.AccessControlEntry;
-import org.apache.kafka.common.acl.AclBinding;
-import org.apache.kafka.common.acl.AclOperation;
-import org.apache.kafka.common.acl.AclPermissionType;
-import org.apache.kafka.common.resource.PatternType;
-import org.apache.kafka.common.resource.ResourcePattern;
-import org.apache.kafka.common.resource.ResourceType;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -47,91 +33,10 @@ class SecuredMirrorTest {
     private static Side east;
     private static Side west;
 
-    /** A cluster of one broker. Its shell and its admin client may do everything. */
-    private static final class Side implements AutoCloseable {
-        final BrokerCluster cluster;
-        final Shell shell;
-        final Admin admin;
-        final Path reader;
-        final Path switcher;
-
-        Side(String name) throws Exception {
-            cluster = LoginCluster.start(root.resolve(name), 1, LoginCluster.ONE_BROKER);
-            shell = Shell.of(cluster);
-            admin = Admin.create(shell.client());
-            reader = user(
-                    "reader",
-                    "READ TOPIC *",
-                    "DESCRIBE_CONFIGS TOPIC *",
-                    "DESCRIBE GROUP *",
-                    "DESCRIBE_CONFIGS GROUP *",
-                    "DESCRIBE CLUSTER kafka-cluster",
-                    "DESCRIBE_CONFIGS CLUSTER kafka-cluster");
-            switcher = user(
-                    "switcher",
-                    "ALTER CLUSTER kafka-cluster",
-                    "DESCRIBE TOPIC *",
-                    "ALTER_CONFIGS TOPIC *",
-                    "DESCRIBE TRANSACTIONAL_ID *");
-        }
-
-        /** Returns a file with the properties of the new user. */
-        Path user(String name, String... rights) throws Exception {
-            admin.alterUserScramCredentials(List.of(new UserScramCredentialUpsertion(
-                            name, new ScramCredentialInfo(ScramMechanism.SCRAM_SHA_256, 4096), name)))
-                    .all()
-                    .get();
-            for (String right : rights) {
-                add(name + " ALLOW " + right);
-            }
-            return Files.writeString(
-                    Files.createTempFile(root, name, ".properties"),
-                    Joiner.on('\n').withKeyValueSeparator('=').join(as(name).client()));
-        }
-
-        Shell as(String user) {
-            return LoginCluster.login(cluster, user, user);
-        }
-
-        void add(String acl) throws Exception {
-            admin.createAcls(List.of(binding(acl))).all().get();
-        }
-
-        void revoke(String acl) throws Exception {
-            admin.deleteAcls(List.of(binding(acl).toFilter())).all().get();
-        }
-
-        List<String> resourcesOf(String user) {
-            return cluster.image().access().acls().values().stream()
-                    .filter(acl -> acl.principal().equals("User:" + user))
-                    .map(Acl::name)
-                    .toList();
-        }
-
-        @Override
-        public void close() {
-            admin.close();
-            cluster.close();
-            assertThat(cluster.fatal()).isEmpty();
-        }
-    }
-
-    /** @param acl user, permission, operation, type and name; a name that ends with a dash is a prefix */
-    private static AclBinding binding(String acl) {
-        String[] words = acl.split(" ", -1);
-        return new AclBinding(
-                new ResourcePattern(
-                        ResourceType.valueOf(words[3]),
-                        words[4],
-                        acl.endsWith("-") ? PatternType.PREFIXED : PatternType.LITERAL),
-                new AccessControlEntry(
-                        "User:" + words[0], "*", AclOperation.valueOf(words[2]), AclPermissionType.valueOf(words[1])));
-    }
-
     @BeforeAll
     static void start() throws Exception {
-        east = new Side("east");
-        west = new Side("west");
+        east = new Side(root, "east", Map.of());
+        west = new Side(root, "west", Map.of());
     }
 
     @AfterAll
@@ -231,6 +136,12 @@ class SecuredMirrorTest {
                         .run(0, "mirror start fenced --topics fenced* --dry-run --from", east.reader)
                         .err())
                 .contains("earlier switch", "fenced-a, fenced-b");
+        east.set("fenced-a", "max.message.bytes", null);
+        east.revoke("* DENY WRITE TOPIC fenced-b");
+        assertThat(west.shell
+                        .run(0, "mirror start fenced --topics fenced* --dry-run --from", east.reader)
+                        .err())
+                .doesNotContain("earlier switch");
     }
 
     @Test
@@ -289,6 +200,8 @@ class SecuredMirrorTest {
                         () -> assertThat(west.shell.run(1, "mirror status typo").out())
                                 .contains("cannot connect"));
         assertThat(west.shell.run(1, "mirror status typo").out()).doesNotContain("sesame");
+        west.shell.run(0, "mirror start typo --from", east.reader);
+        west.shell.run(0, "mirror status --wait 30 typo");
     }
 
     /** Strimzi's issue 3375: a wiped target got its topics, but not their old records. */
@@ -296,7 +209,7 @@ class SecuredMirrorTest {
     void wipedClusterGetsTheOldRecordsAgain() throws Exception {
         mirror("wiped");
         east.shell.run(0, "produce wiped", "c");
-        try (Side empty = new Side("empty")) {
+        try (Side empty = new Side(root, "empty", Map.of())) {
             empty.shell.run(0, "mirror start wiped --topics wiped* --from", east.reader);
             empty.shell.run(0, "mirror status --wait 30 wiped");
             assertThat(empty.shell.values("wiped")).containsExactly("a", "b", "c");

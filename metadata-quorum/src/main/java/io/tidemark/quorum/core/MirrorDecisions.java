@@ -33,9 +33,6 @@ import java.util.List;
  * </pre>
  */
 public final class MirrorDecisions {
-    /** The note may name every topic, and must leave room in an entry for a record about each. */
-    private static final int MAX_FENCE_LENGTH = 3_000_000;
-
     private final MirrorChange change;
     private final Mirror mirror;
 
@@ -109,7 +106,7 @@ public final class MirrorDecisions {
         } else if (order instanceof MirrorOrder.BeginSwitch begin) {
             change.requirePhase(Phase.COPYING, Phase.SWITCHING);
             require(
-                    begin.fence().length() <= MAX_FENCE_LENGTH,
+                    begin.fence().length() <= Mirror.MAX_FENCE_LENGTH,
                     "the note of the fence is too long; use several mirrors");
             change.enter(Phase.SWITCHING, mirror.settings(), begin.fence(), mirror.dropped());
         } else if (order instanceof MirrorOrder.Complete complete) {

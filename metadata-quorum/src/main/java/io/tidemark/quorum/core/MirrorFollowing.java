@@ -11,6 +11,7 @@ import io.tidemark.model.metadata.ConfigResource;
 import io.tidemark.model.metadata.CopyState;
 import io.tidemark.model.metadata.CopyState.Mode;
 import io.tidemark.model.metadata.ErrorCode;
+import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.Mirror;
 import io.tidemark.model.metadata.Mirror.Phase;
@@ -26,12 +27,15 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * Decides the orders of a mirror's driver, which keep the copies in line with the source: topics, partitions, leader epochs,
  * settings and ACLs (M5, M6, M11, M20). They leave the mirror's version as it is. Lives for one command.
  */
 final class MirrorFollowing {
+    private static final String TOMBSTONES_MS = "delete.retention.ms";
+
     private final MirrorChange change;
     private final ClusterImage image;
     private final Mirror mirror;
@@ -116,7 +120,8 @@ final class MirrorFollowing {
 
     private void create(SourceTopic source, TopicId sourceId, int epoch) {
         String name = source.name();
-        require(mirror.matches(name), "the mirror %s does not copy %s", mirror.name(), name);
+        // A driver of 0.4 also orders the topics of providers.
+        require(mirror.mayHave(name), "the mirror %s does not copy %s", mirror.name(), name);
         require(topics < MirrorChange.MAX_TOPICS, "the mirror has %s topics; start a second one", topics);
         Mirror.Settings settings = mirror.settings();
         int replicas = settings.replicationFactor() == -1
@@ -153,6 +158,16 @@ final class MirrorFollowing {
         MirrorChange.refuse(ProtectionRules.problem(image, source.name(), before, after));
         ConfigChanges.differing(before, after)
                 .forEach(key -> change.records.add(new MetadataRecord.ConfigSet(resource, key, after.get(key))));
+        keepLate(change.tie(image.topic(source.name())), before.get(TOMBSTONES_MS), after.get(TOMBSTONES_MS));
+    }
+
+    /** A longer delete.retention.ms brings back no tombstone, so a copy that may be late stays so until it has caught up. */
+    private void keepLate(MirroredTopic tie, String before, String after) {
+        if (image.level() >= MetadataLevel.LATE_COPIES
+                && !Objects.equals(before, after)
+                && (before == null || change.context.now().ms() - tie.caughtUpMs() > Long.parseLong(before.trim()))) {
+            change.set(tie.withCaughtUp(MirroredTopic.LATE, tie.caughtUpEnds()));
+        }
     }
 
     static void note(MirrorChange change, MirrorOrder.CaughtUp order) {

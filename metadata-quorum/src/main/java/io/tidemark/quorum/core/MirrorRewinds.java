@@ -63,7 +63,8 @@ final class MirrorRewinds {
             change.requireOnce(name);
             moveAside(change.topic(name));
         }
-        change.enter(Phase.COPYING);
+        Mirror mirror = change.mirror;
+        change.enter(Phase.COPYING, mirror.settings().keeping(order.anew()), mirror.fence(), mirror.dropped());
     }
 
     private void cut(MirrorOrder.CutBack cut) {
@@ -144,9 +145,9 @@ final class MirrorRewinds {
                 change.set(topic, Mode.WRITABLE);
                 change.records.add(Undo.delete(change.image, topic, change.client, change.context.now()));
             } else {
-                require(mirror.settings().matches(name), "the mirror %s has no topic %s", mirror.name(), name);
+                require(mirror.settings().fits(name), "the mirror %s has no topic %s", mirror.name(), name);
             }
-            if (mirror.settings().matches(name)) {
+            if (mirror.settings().fits(name)) {
                 dropped.add(name);
             }
         }

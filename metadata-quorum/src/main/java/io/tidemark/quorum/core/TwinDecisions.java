@@ -16,6 +16,7 @@ import io.tidemark.model.metadata.MirroredTopic;
 import io.tidemark.model.metadata.QuorumReply;
 import io.tidemark.model.metadata.TopicState;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -85,7 +86,12 @@ final class TwinDecisions {
             change.requirePhase(Phase.SWITCHED, Phase.FORCED);
             change.records.add(new MetadataRecord.MirrorRemoved(order.name()));
         }
-        change.enter(Phase.COPYING, order.settings(), "", List.of());
+        List<String> copies = order.topics().stream()
+                .map(successor -> change.image.topic(MirrorChange.id(successor.localId())))
+                .filter(Objects::nonNull)
+                .map(TopicState::name)
+                .toList();
+        change.enter(Phase.COPYING, order.settings().keeping(copies), "", List.of());
         MirrorRewinds rewinds = new MirrorRewinds(change);
         long caughtUpMs = Math.min(order.caughtUpMs(), change.context.now().ms());
         for (MirrorOrder.Successor successor : order.topics()) {

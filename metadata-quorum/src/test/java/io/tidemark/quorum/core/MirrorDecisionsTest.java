@@ -314,6 +314,54 @@ class MirrorDecisionsTest {
     }
 
     @Test
+    void m20_lateCopyStaysLateWhenItsTombstonesAreKeptLonger() {
+        c.wall = new WallTime(c.image.mirrors().topic(a().id()).caughtUpMs() + 1_000);
+        keepTombstones(100);
+        give(new MirrorOrder.CaughtUp(OLD, version(), List.of(new MirrorOrder.Reached("a", List.of(8L))), c.wall.ms()));
+        keepTombstones(200);
+        assertThat(c.image.mirrors().topic(a().id()).caughtUpMs()).isEqualTo(c.wall.ms());
+
+        c.wall = new WallTime(c.wall.ms() + 201);
+        keepTombstones(86_400_000);
+        assertThat(c.image.mirrors().topic(a().id()).caughtUpMs()).isEqualTo(MirroredTopic.LATE);
+        assertThat(c.image.mirrors().topic(a().id()).caughtUpEnds()).containsExactly(8L);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "*, __amazon_msk_canary, false",
+        "_*, _confluent-metrics, false",
+        "*Metrics, __CruiseControlMetrics, false",
+        "*, _schemas, true",
+        "_confluent-metrics, _confluent-metrics, true",
+        "_confluent-ksql*, _confluent-ksql-default__command_topic, true",
+        "_confluent-ksql*, _confluent-metrics, false",
+        "__amazon_msk_*, __amazon_msk_canary, true"
+    })
+    void m5_topicOfAProviderMustBeNamed(String pattern, String topic, boolean matches) {
+        assertThat(settings("east", pattern).matches(topic)).isEqualTo(matches);
+    }
+
+    @Test
+    void m5_topicOfAProviderThatHasACopyIsCopiedAnewAfterARewind() {
+        String topic = "_confluent-command";
+        start("*");
+        assertThat(give(new MirrorOrder.Follow(OLD, version(), List.of(source(topic, 1, 0)))))
+                .isEqualTo(NONE);
+        assertThat(give(new MirrorOrder.Rewind(OLD, version(), List.of(), List.of(topic))))
+                .isEqualTo(NONE);
+        assertThat(mirror().matches(topic)).isTrue();
+        assertThat(give(new MirrorOrder.Drop(OLD, version(), List.of("_confluent-metrics"))))
+                .isEqualTo(NONE);
+    }
+
+    private void keepTombstones(long ms) {
+        Map<String, String> configs = Map.of("delete.retention.ms", String.valueOf(ms));
+        assertThat(give(new MirrorOrder.Follow(OLD, version(), List.of(configured(configs)))))
+                .isEqualTo(NONE);
+    }
+
+    @Test
     void m2_m26_switchThatWasGivenUpCannotCompleteAndItsFenceIsNotCopied() {
         MirrorOrder late = switching();
         step(Kind.GIVE_UP);

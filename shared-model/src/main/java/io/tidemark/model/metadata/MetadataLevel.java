@@ -125,6 +125,9 @@ public final class MetadataLevel {
     /** States of share groups with the leader epoch of their last record, which an older broker would take for records. */
     public static final int STAMPED_SHARE_STATES = 6;
 
+    /** Late copies that go on and compare their keys with the source (M20). An older leader would not finish that. */
+    public static final int LATE_COPIES = 6;
+
     private MetadataLevel() {}
 
     /** Explains why a cluster of that level can be neither backed up nor restored into; null if it can. */

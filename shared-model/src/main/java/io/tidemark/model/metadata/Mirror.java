@@ -2,6 +2,8 @@ package io.tidemark.model.metadata;
 
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.Maps;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -34,6 +36,9 @@ public record Mirror(
 
     /** The {@link #fence} of a source of Tidemark, whose topics are sealed. */
     public static final String SEALED = "sealed";
+
+    /** The {@link #fence} may name every topic, and must leave room in an entry for a record about each. */
+    public static final int MAX_FENCE_LENGTH = 3_000_000;
 
     /** The name of a mirror is also that of a file on every broker. */
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,99}");
@@ -91,9 +96,23 @@ public record Mirror(
             configs = ImmutableSortedMap.copyOf(configs);
         }
 
-        /** True if a pattern matches the topic, and it is none of the brokers' internal ones. */
+        /** True if the topic gets a copy: it {@link #fits}, and if it is one of the {@link ProviderTopics}, a pattern names it. */
         public boolean matches(String topic) {
+            return ProviderTopics.include(topic)
+                    ? patterns.stream().anyMatch(pattern -> ProviderTopics.include(pattern) && matches(pattern, topic))
+                    : fits(topic);
+        }
+
+        /** True if a pattern matches the topic, and it is none of the brokers' internal ones. Version 0.4 copies all these. */
+        public boolean fits(String topic) {
             return !BROKERS_TOPICS.contains(topic) && patterns.stream().anyMatch(pattern -> matches(pattern, topic));
+        }
+
+        /** Returns these settings with a pattern for each of these copies that only {@link #fits}, so that it can be copied anew. */
+        public Settings keeping(Collection<String> copies) {
+            List<String> all = new ArrayList<>(patterns);
+            copies.stream().filter(topic -> fits(topic) && !matches(topic)).forEach(all::add);
+            return new Settings(sourceClusterId, all, rate, replicationFactor, configs, acls);
         }
 
         /** A regular expression with many stars could take hours. */
@@ -153,6 +172,11 @@ public record Mirror(
     /** True if the mirror copies a source topic of this name. */
     public boolean matches(String topic) {
         return settings.matches(topic) && !dropped.contains(topic);
+    }
+
+    /** True if the mirror may have a copy of this name: version 0.4 also copies the {@link ProviderTopics}. */
+    public boolean mayHave(String topic) {
+        return settings.fits(topic) && !dropped.contains(topic);
     }
 
     /** True while new topics, settings and ACLs are copied. They rest while a fence may stand, or it would be copied (M26). */

@@ -37,12 +37,20 @@ public record MirrorProgress(
      * @param waitsFor the reason for a pause that needs no rewind, in words that follow "waits for"; or null
      */
     public record Source(
-            long highWatermark,
-            long pendingStart,
-            long delayMs,
-            long contactAgoMs,
-            long lostOffsets,
-            String waitsFor) {}
+            long highWatermark, long pendingStart, long delayMs, long contactAgoMs, long lostOffsets, String waitsFor) {
+        private static final String COMPARISON =
+                "a second reading of the source, which shows whether compaction there has removed a tombstone too early";
+
+        /** Returns the {@link #waitsFor} of a copy that may have missed a tombstone, and has this other reason or null. */
+        public static String withComparison(String other) {
+            return other == null ? COMPARISON : other + ", and for " + COMPARISON;
+        }
+
+        /** True until the leader knows whether the copy has missed a tombstone or a marker (M20). */
+        public boolean doubted() {
+            return waitsFor != null && waitsFor.endsWith(COMPARISON);
+        }
+    }
 
     /**
      * Says why a partition is not copied, and what a rewind would do about it (M18).
@@ -80,7 +88,7 @@ public record MirrorProgress(
 
     /** True if the copy has committed all that the source had at the last contact. */
     public boolean caughtUp() {
-        return stop == null && source != null && source.highWatermark() >= 0 && behind() == 0;
+        return stop == null && source != null && source.highWatermark() >= 0 && behind() == 0 && !source.doubted();
     }
 
     /** False if the leader does not know where the source's log ends. The copy may then lack more than it reports. */

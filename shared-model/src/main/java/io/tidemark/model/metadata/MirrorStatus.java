@@ -125,6 +125,7 @@ public record MirrorStatus(
                 && rows.size() >= count
                 && delayMs <= CAUGHT_UP_MS
                 && copied.stream().allMatch(MirrorProgress::knowsDelay)
+                && copied.stream().noneMatch(row -> row.source().doubted())
                 && driver != null
                 && driver.offsetsMs() > 0
                 && driver.offsetsHeldBy().isEmpty();
@@ -192,7 +193,10 @@ public record MirrorStatus(
 
     private static String remedy(MirrorProgress.Stop stop, String mirror) {
         String rewind = "; 'tidemark mirror rewind " + mirror + "' ";
-        if (stop.anew()) {
+        if (stop.cause() == MirrorProgress.Cause.LATE) {
+            return rewind + "keeps the copy under another name, and copies the topic anew;"
+                    + " if that stops too, first raise delete.retention.ms at the source";
+        } else if (stop.anew()) {
             return rewind + "keeps the copy under another name, and 'drop' deletes it";
         }
         return stop.cutAt() >= 0 ? rewind + "sets them aside, and copies on" : "";

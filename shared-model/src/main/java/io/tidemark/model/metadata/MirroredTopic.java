@@ -24,6 +24,9 @@ public record MirroredTopic(
         List<Long> caughtUpEnds,
         List<Long> forks,
         List<Finding> findings) {
+    /** The {@link #caughtUpMs} of a copy that is late whatever its delete.retention.ms is. */
+    public static final long LATE = 0;
+
     /**
      * The losses that a leader has found in one partition. The next leader could not find them again once the source has
      * deleted those offsets.

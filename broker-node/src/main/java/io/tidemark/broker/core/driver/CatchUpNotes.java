@@ -97,6 +97,7 @@ final class CatchUpNotes {
             return row != null
                     && !row.stopped()
                     && row.source() != null
+                    && !row.source().doubted()
                     && row.source().highWatermark() >= 0
                     && row.highWatermark() >= goal.ends().get(i).offset();
         });

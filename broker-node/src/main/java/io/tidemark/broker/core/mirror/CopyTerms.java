@@ -10,6 +10,7 @@ import io.tidemark.model.metadata.MirroredTopic;
  * @param caughtUpMs the wall-clock time at which the topic last had all records of the source
  * @param caughtUpEnd the offset that the partition had reached by that time
  * @param tombstonesMs the delete.retention.ms of a compacted topic; {@link #NOT_COMPACTED} for any other
+ * @param compares true if the leader may take a gap late, and then look for a miss. A leader of 0.4 would not go on with that
  * @param earlier the losses that earlier leaders of the partition have found
  */
 public record CopyTerms(
@@ -18,6 +19,7 @@ public record CopyTerms(
         long caughtUpMs,
         long caughtUpEnd,
         long tombstonesMs,
+        boolean compares,
         MirroredTopic.Finding earlier) {
     public static final long NOT_COMPACTED = -1;
 
@@ -27,7 +29,7 @@ public record CopyTerms(
 
     /** True if the source may have removed a tombstone or a marker that the copy has not seen (M20). */
     boolean late(long wallMs) {
-        return compacted() && wallMs - caughtUpMs > tombstonesMs;
+        return compacted() && (caughtUpMs == MirroredTopic.LATE || wallMs - caughtUpMs > tombstonesMs);
     }
 
     /** True if the copy has lost the records from that offset on, so that their tombstones and markers may be of any age (M20). */

@@ -10,6 +10,7 @@ import io.tidemark.model.metadata.MirrorProgress.Stop;
 import io.tidemark.model.metadata.PartitionState;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /**
  * Decides how the leader of a mirrored partition copies its source: what it asks, what it appends, and when it stops. It reads
@@ -19,7 +20,8 @@ import java.util.List;
  *   Records   --batches--------------------------------&gt; Records, at the new end (M9)
  *   Records   --the epoch changes inside a gap---------&gt; EpochEnd, then the same Records (M12)
  *   Records   --the logs diverge-----------------------&gt; EpochEnd until the offset is exact, then stopped (M16)
- *   Records   --damage, or a gap in a late copy--------&gt; stopped (M20)
+ *   Records   --a gap in a late copy-------------------&gt; Records, in turns with those of a {@link Doubt} (M20)
+ *   Records   --damage, or a missed tombstone----------&gt; stopped
  *   Records   --OFFSET_OUT_OF_RANGE--------------------&gt; Bounds
  *   Bounds    --the source starts above this log-------&gt; Records, at that start once it is believed (M13)
  *   Bounds    --the source ends below this log---------&gt; stopped
@@ -40,6 +42,8 @@ public final class MirrorCopy {
     private final SourceEpochs epochs = new SourceEpochs();
     private final SourceDelay delay = new SourceDelay();
     private final SourceGap gap = new SourceGap();
+    private final Doubt doubt = new Doubt();
+    private final BooleanSupplier hasOpenTransaction;
     private CopyTerms terms;
 
     /** The question that comes before the next fetch, or null. */
@@ -72,12 +76,19 @@ public final class MirrorCopy {
     private long aheadFromMs;
     private long aheadToMs;
 
-    public MirrorCopy(Replica replica, CopyLimits limits, CopyTerms terms) {
+    /** @param hasOpenTransaction tells whether the log has one at its end */
+    public MirrorCopy(
+            Replica replica, BooleanSupplier hasOpenTransaction, CopyLimits limits, CopyTerms terms, long wallMs) {
+        this.hasOpenTransaction = hasOpenTransaction;
         this.replica = replica;
         this.limits = limits;
         this.terms = terms;
         this.lostOffsets = terms.earlier().lostOffsets();
         this.start = new SourceStart(limits.believeStartMs());
+        long noted = Math.max(replica.logStart(), terms.caughtUpEnd());
+        if (terms.compares() && terms.late(wallMs) && replica.stagedEnd() > noted) {
+            doubt.probe(noted, replica.stagedEnd());
+        }
     }
 
     /** Takes the current terms, and the time of the last response of a fetch session, which omits idle partitions. */
@@ -88,6 +99,7 @@ public final class MirrorCopy {
         if (follows() && localObstacle() == null && replica.stagedEnd() >= delay.sourceHighWatermark()) {
             start.heldUntil(contactMs);
         }
+        resumeDoubt();
     }
 
     // ---- questions ----
@@ -96,7 +108,8 @@ public final class MirrorCopy {
     public SourceQuestion next(long nowMs) {
         boolean ahead = replica.highWatermark() < replica.stagedEnd()
                 && (aheadBytes >= limits.aheadBytes() || aheadToMs - aheadFromMs >= AHEAD_MS);
-        return ahead || nowMs < notBeforeMs || localObstacle() != null ? null : open();
+        boolean held = doubt.missed() || doubt.stretch() != null;
+        return ahead || held || nowMs < notBeforeMs || localObstacle() != null ? null : open();
     }
 
     /** Returns the only question whose answer counts now. */
@@ -104,6 +117,8 @@ public final class MirrorCopy {
         long end = replica.stagedEnd();
         if (question != null) {
             return question;
+        } else if (doubt.question() != null) {
+            return doubt.question();
         }
         return skipTo > end
                 ? new SourceQuestion.Records(skipTo, -1)
@@ -131,7 +146,7 @@ public final class MirrorCopy {
     private boolean accepts(SourceQuestion asked, long nowMs) {
         contactMs = nowMs;
         trouble = null;
-        if (!asked.equals(open())) {
+        if (!asked.equals(open()) || doubt.missed() || doubt.stretch() != null) {
             return false;
         }
         question = null;
@@ -151,6 +166,9 @@ public final class MirrorCopy {
             long nowMs,
             long wallMs) {
         if (!accepts(asked, nowMs) || !isPossible(logStart, highWatermark, nowMs)) {
+            return List.of();
+        } else if (doubt.question() != null) {
+            readAgain(highWatermark, batches, nowMs);
             return List.of();
         } else if (knownCut() >= 0 && (asked.lastEpoch() < 0 || logStart >= asked.offset())) {
             // The source had nothing to compare, so its consent proves nothing.
@@ -183,6 +201,10 @@ public final class MirrorCopy {
                 skipped = asked.offset();
             }
             countAhead(pieces, nowMs);
+        }
+        long nextEnd = pieces.isEmpty() ? end : pieces.get(pieces.size() - 1).to();
+        if (doubt.exists() && follows() && question == null && nextEnd == highWatermark) {
+            doubt.resume(replica.logStart(), nextEnd);
         }
         return pieces;
     }
@@ -248,9 +270,7 @@ public final class MirrorCopy {
                 awaitedUntilMs = nowMs + limits.retryMs();
                 break;
             }
-            if ((terms.late(wallMs) || terms.hasLost(end))
-                    && (batch.thinned() || batch.from() > Math.max(end, offset))) {
-                stopAsLate(end, nowMs);
+            if ((batch.thinned() || batch.from() > Math.max(end, offset)) && !takesGap(end, nowMs, wallMs)) {
                 break;
             }
             if (batch.from() > end) {
@@ -266,6 +286,23 @@ public final class MirrorCopy {
             epoch = batch.epoch();
         }
         return pieces;
+    }
+
+    /**
+     * Returns false, and stops, if the copy must not pass the offsets from {@code at} on, which the source has compacted (M20).
+     * A missed tombstone or marker matters only to records of earlier responses, since one response shows one state of the log.
+     */
+    private boolean takesGap(long at, long nowMs, long wallMs) {
+        if (replica.stagedEnd() == replica.logStart() || !(terms.late(wallMs) || terms.hasLost(at))) {
+            return true;
+        }
+        // A copy that has caught up may have readers, who would take a later marker for that of the open transaction.
+        if (!terms.compares() || terms.hasLost(at) || (terms.caughtUpEnd() > 0 && hasOpenTransaction.getAsBoolean())) {
+            stopAsLate(at, nowMs);
+            return false;
+        }
+        doubt.raise(replica.stagedEnd());
+        return true;
     }
 
     private void countAhead(List<Piece> pieces, long nowMs) {
@@ -327,6 +364,7 @@ public final class MirrorCopy {
     public void outOfRange(SourceQuestion.Records asked, long nowMs) {
         if (accepts(asked, nowMs)) {
             skipTo = 0;
+            doubt.pause();
             question = new SourceQuestion.Bounds();
         }
     }
@@ -344,7 +382,7 @@ public final class MirrorCopy {
             start.named(earliest, nowMs);
             delay.named(latest, replica.highWatermark(), nowMs);
             overtaken(end, earliest, nowMs);
-        } else {
+        } else if (!doubt.skipTo(earliest)) {
             // Converted batches have the epoch 0, and their source may have no history of epochs at all (M14).
             incomparable = lastEpoch() == 0 ? end : -1;
             askAgain(
@@ -359,11 +397,58 @@ public final class MirrorCopy {
             notBeforeMs = nowMs + REPEAT_MS;
         } else if (end > 0 && terms.protectedTopic()) {
             String reason = "the source has deleted the offsets " + end + " to " + (earliest - 1)
-                    + " before they were copied, and a topic with deletion.protection does not skip them";
+                    + " before they were copied, and a topic with deletion.protection does not skip them;"
+                    + " set that to false here to go on without them";
             stop(new Stop(Cause.OVERTAKEN, reason, -1, false), nowMs);
         } else {
             skipTo = earliest;
         }
+    }
+
+    // ---- the second reading (M20) ----
+
+    /** Takes the answer to the question of the {@link Doubt}. New records of the source come first. */
+    private void readAgain(long highWatermark, List<Piece> batches, long nowMs) {
+        delay.named(highWatermark, replica.highWatermark(), nowMs);
+        doubt.pause();
+        if (!batches.isEmpty()) {
+            doubt.answered(batches, highWatermark);
+        }
+        resumeDoubt();
+    }
+
+    /** Gives the next fetch to the second reading, if one is due and the copy has all that the source has named. */
+    public void resumeDoubt() {
+        if (doubt.exists() && follows() && question == null && replica.stagedEnd() == delay.sourceHighWatermark()) {
+            doubt.resume(replica.logStart(), replica.stagedEnd());
+        }
+    }
+
+    /** Returns the offsets that must be compared with the last response before anything else is asked; or null. */
+    public Doubt.Stretch stretch() {
+        return doubt.stretch();
+    }
+
+    /** Takes the result for the {@link #stretch}; null if the copy could not be read. */
+    public void compared(Doubt.Compared found, long nowMs) {
+        if (doubt.compared(found)) {
+            resumeDoubt();
+        }
+        if (doubt.missed()) {
+            String reason = "the source has removed a tombstone or a transaction marker before it was copied,"
+                    + " so the copy keeps records that the source has deleted";
+            stop(new Stop(Cause.LATE, reason, -1, true), nowMs);
+        }
+    }
+
+    /** True if a later {@link #stretch} may need the keys of the last one. */
+    public boolean comparesKeys() {
+        return doubt.isInPass();
+    }
+
+    /** True while the copy may have missed a tombstone or a marker. It must not compact then, or it would blur the traces. */
+    public boolean isDoubted() {
+        return doubt.exists();
     }
 
     // ---- stops ----
@@ -412,6 +497,7 @@ public final class MirrorCopy {
 
     private void stop(Stop reason, long nowMs) {
         stop = reason;
+        doubt.pause();
         notBeforeMs = nowMs + limits.retryMs();
     }
 
@@ -461,6 +547,9 @@ public final class MirrorCopy {
         String waitsFor = lacksRoom ? "room on the disk of its leader" : localObstacle();
         if (waitsFor == null && follows() && start.latest() > Math.max(skipTo, replica.stagedEnd())) {
             waitsFor = "the source to confirm that it has deleted the records below offset " + start.latest();
+        }
+        if (doubt.exists() && stop == null) {
+            waitsFor = MirrorProgress.Source.withComparison(waitsFor);
         }
         return new MirrorProgress.Source(
                 diverging || hasDiverged() ? -1 : delay.sourceHighWatermark(),
