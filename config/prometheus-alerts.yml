@@ -129,15 +129,18 @@ groups:
           summary: "Writes on {{ $labels.instance }} take at least {{ $value | humanizeDuration }} on average."
           description: "tidemark latency names the cause, such as a follower, a disk, garbage collection or a quota."
 
+      # Brokers before 0.5 report only the average of their loops.
       - alert: TidemarkBrokerBusy
-        expr: kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent < 0.3
+        expr: >-
+          tidemark_server_eventloops_busiestidle_percent < 0.3
+          or kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent < 0.3
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "The event loops of {{ $labels.instance }} are idle for only {{ $value | humanizePercentage }} of their time."
+          summary: "An event loop of {{ $labels.instance }} is idle for only {{ $value | humanizePercentage }} of its time."
           description: >-
-            Move partitions to other brokers, or raise num.network.threads if the machine has more cores. Compression by
-            the broker costs most: compression.type=producer avoids it.
+            Move partitions to other brokers, give a busy topic more partitions, or raise num.network.threads if the machine
+            has more cores. Compression by the broker costs most: compression.type=producer avoids it.
 
       - alert: TidemarkGroupLags
         expr: max by (job, consumergroup, topic) (tidemark_consumergroup_lag_seconds) > 600
