@@ -19,7 +19,7 @@ final class RequestRules {
         } else if (known == null) {
             return new Decision.Unchanged(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
         } else if (request instanceof Request.End end && isRetry(known, end)) {
-            return endAgain(known, end, freeId, wallMs);
+            return endAgain(known, end, epochsInDoubt, freeId, wallMs);
         }
         ErrorCode error = known.check(request.producer());
         if (error != ErrorCode.NONE) {
@@ -132,16 +132,18 @@ final class RequestRules {
     }
 
     /** T2.12, for a new client whose transaction has been decided: by its own request, or by the timeout. */
-    private static Decision endAgain(Transaction known, Request.End request, long freeId, long wallMs) {
+    private static Decision endAgain(
+            Transaction known, Request.End request, boolean epochsInDoubt, long freeId, long wallMs) {
         if (known.state().commits() != request.commit()) {
             // T0.12: an application can recover from PRODUCER_FENCED with a new producer.
             return new Decision.Unchanged(request.commit() ? ErrorCode.PRODUCER_FENCED : ErrorCode.INVALID_TXN_STATE);
-        } else if (known.holder().epoch() <= Producer.LAST_EPOCH) {
+        } else if (known.holder().epoch() <= Producer.LAST_EPOCH && (request.commit() || !epochsInDoubt)) {
             return Decision.REPEAT;
         } else if (known.state().ending()) {
             return Decision.WAIT;
         }
-        // The timeout has used the last epoch. It does not wait for a producer id, so the client gets one now.
+        // The timeout has used the last epoch, or one that a lost record may have given out (T2.29). A timeout does not
+        // wait for a producer id, so the client gets one now.
         return freeId == Transaction.NO_ID
                 ? Decision.NEEDS_ID
                 : new Decision.Write(known.completed(Producer.first(freeId), wallMs));

@@ -310,6 +310,29 @@ class InitProducerIdTest {
         assertThat(coordinator.call(end(NEW, NEXT, commit)).producer()).isEqualTo(NEXT.next());
     }
 
+    /** The timeout raises the epoch without asking for a producer id, and the client learns that epoch when it aborts. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void t2_29_newClientGetsNoLostEpochAfterATimeout(boolean markersWritten) {
+        int kept = coordinator.log.size();
+        assertThat(coordinator.callAndSettle(init(Producer.NONE)).producer()).isEqualTo(epoch(6));
+        coordinator.electUncleanly(kept);
+        coordinator.call(register(epoch(5), A));
+        coordinator.pass(TIMEOUT_MS);
+        if (markersWritten) {
+            coordinator.settle();
+        }
+
+        assertThat(coordinator.callAndSettle(end(NEW, epoch(5), ABORT)).producer())
+                .isEqualTo(NEXT);
+
+        coordinator.elect();
+        assertThat(coordinator.call(end(NEW, epoch(5), ABORT)).producer())
+                .as("a retry")
+                .isEqualTo(NEXT);
+        assertThat(coordinator.call(register(NEXT, A)).error()).isEqualTo(NONE);
+    }
+
     /** A restart of the whole cluster is such an election. Programs catch PRODUCER_FENCED to learn of a successor. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
