@@ -19,9 +19,9 @@ import java.util.stream.Stream;
  *   they diverge, and both or neither have             the later last epoch, then the longer one
  * </pre>
  *
- * An outsider's records are committed below its high watermark. All records of a member count as committed: it had every
- * committed record, so no other one can be committed in the place of one that it still has. Only a member whose disk was
- * set back can be wrong in that.
+ * An outsider's records are committed below its high watermark. All records of a member count as committed: it had
+ * every committed record, so no other one can be committed in the place of one that it still has. Only a member whose
+ * disk was set back can be wrong in that.
  */
 final class BestLog {
     private static final Comparator<SeatReport> LATER_THEN_LONGER =

@@ -17,8 +17,8 @@ import java.util.function.Predicate;
 
 /**
  * Decides when a balanced election goes ahead without the reports of some outsiders (R7.73): when none of them is live,
- * or after {@link #LIMIT_MS}. The image alone cannot tell that, because a broker that is starting is fenced like one that
- * has died. A new active controller begins every wait anew.
+ * or after {@link #LIMIT_MS}. The image alone cannot tell that, because a broker that is starting is fenced like one
+ * that has died. A new active controller begins every wait anew.
  *
  * <p>Not thread-safe; its owner serializes the calls. Times are monotonic.
  */

@@ -26,8 +26,8 @@ final class UncleanRecovery {
 
     /**
      * Returns the replica with the best reported log, if all members of the last ISR and ELR have reported. Returns
-     * {@link PartitionState#NO_LEADER} if the report of a member is missing, or if the best replica is not live now: the
-     * partition waits for it.
+     * {@link PartitionState#NO_LEADER} if the report of a member is missing, or if the best replica is not live now:
+     * the partition waits for it.
      *
      * <p>If no reported replica has the log, any other replica has more, however long it was out of sync. The
      * first live one of these is elected. Until there is one, the partition waits: a leader with no log would truncate

@@ -122,7 +122,9 @@ public final class MetadataLevel {
      */
     public static final int LASTING_LOSS = 6;
 
-    /** States of share groups with the leader epoch of their last record, which an older broker would take for records. */
+    /**
+     * States of share groups with the leader epoch of their last record, which an older broker would take for records.
+     */
     public static final int STAMPED_SHARE_STATES = 6;
 
     /** Late copies that go on and compare their keys with the source (M20). An older leader would not finish that. */

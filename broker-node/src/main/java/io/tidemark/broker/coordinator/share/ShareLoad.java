@@ -124,8 +124,8 @@ final class ShareLoad {
     }
 
     /**
-     * Erases what the stored state says about the offsets from {@code end} on, and reads it again (Q4.16). A log that may
-     * still give way to a longer one says nothing about the state (B26).
+     * Erases what the stored state says about the offsets from {@code end} on, and reads it again (Q4.16). A log that
+     * may still give way to a longer one says nothing about the state (B26).
      */
     private void rewind(long end) {
         if (place.partition().replica().mayGiveWay()) {

@@ -47,7 +47,10 @@ final class StateCodec {
 
     private StateCodec() {}
 
-    /** Returns batches with these records, in order, for a cluster of that metadata level. Their base offsets are not set. */
+    /**
+     * Returns batches with these records, in order, for a cluster of that metadata level. Their base offsets are not
+     * set.
+     */
     static List<ByteBuffer> batches(List<StateRecord> records, long timestampMs, int level) {
         List<ByteBuffer> batches = new ArrayList<>(1);
         List<SimpleRecord> batch = new ArrayList<>();

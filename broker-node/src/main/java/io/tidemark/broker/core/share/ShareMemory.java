@@ -38,8 +38,9 @@ public record ShareMemory(long start, List<Stored> runs) {
     }
 
     /**
-     * Returns the leader epoch of the last record of this state. If that record is deleted, the log's first epoch stands
-     * for it: an epoch that is too low would look like a loss. Returns {@link #NO_EPOCH} if the log has no epochs.
+     * Returns the leader epoch of the last record of this state. If that record is deleted, the log's first epoch
+     * stands for it: an epoch that is too low would look like a loss. Returns {@link #NO_EPOCH} if the log has no
+     * epochs.
      */
     public int lastEpochIn(EpochHistory log) {
         return log.isEmpty() ? NO_EPOCH : Math.max(log.entries().get(0).epoch(), log.epochAt(end() - 1));

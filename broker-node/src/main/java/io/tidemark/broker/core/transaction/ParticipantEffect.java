@@ -7,7 +7,10 @@ public sealed interface ParticipantEffect {
     /** Send a request to the producer's coordinator, and report {@link ParticipantEvent.Answered}. */
     record Ask(long number, Request request) implements ParticipantEffect {}
 
-    /** Read the outcome of a transaction from the cold tier until that succeeds, and report {@link ParticipantEvent.StoreAnswered}. */
+    /**
+     * Read the outcome of a transaction from the cold tier until that succeeds, and report
+     * {@link ParticipantEvent.StoreAnswered}.
+     */
     record AskStore(long producerId) implements ParticipantEffect {}
 
     /** Refuse a waiting batch with this error. With NONE, check the batch again, and append it if it passes. */
@@ -20,6 +23,9 @@ public sealed interface ParticipantEffect {
      */
     record Abort(Marker marker, boolean copied) implements ParticipantEffect {}
 
-    /** Write this marker, which has the outcome of the uploaded records. Then report {@link ParticipantEvent.OwnMarkerDone}. */
+    /**
+     * Write this marker, which has the outcome of the uploaded records. Then report
+     * {@link ParticipantEvent.OwnMarkerDone}.
+     */
     record Restore(Marker marker) implements ParticipantEffect {}
 }

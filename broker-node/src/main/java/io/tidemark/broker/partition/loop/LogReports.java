@@ -16,8 +16,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 
 /**
- * Tells the controllers what this broker's logs hold, for the partitions that want to know it before an unclean election
- * (R7.73). The metadata shows which reports are missing, so one that is lost or left out follows with the next
+ * Tells the controllers what this broker's logs hold, for the partitions that want to know it before an unclean
+ * election (R7.73). The metadata shows which reports are missing, so one that is lost or left out follows with the next
  * {@link #send}. May be called on any thread.
  */
 public final class LogReports {

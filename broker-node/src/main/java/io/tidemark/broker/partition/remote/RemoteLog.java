@@ -194,9 +194,9 @@ public final class RemoteLog {
     }
 
     /**
-     * Returns the outcome that consumers get from the store for a producer's transaction which is open at the remote end
-     * (H8). A footer lists only aborts, so the transaction's last batch must be there to prove a commit: {@code tidemark
-     * tier skip} may have given it up together with its footer.
+     * Returns the outcome that consumers get from the store for a producer's transaction which is open at the remote
+     * end (H8). A footer lists only aborts, so the transaction's last batch must be there to prove a commit:
+     * {@code tidemark tier skip} may have given it up together with its footer.
      */
     public UploadedOutcome outcomeOfOpen(long producerId) throws NotLoaded {
         TierPointer current = pointer.get();

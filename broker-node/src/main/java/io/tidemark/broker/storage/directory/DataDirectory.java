@@ -455,12 +455,12 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * Removes partitions whose logs were closed or abandoned, and returns the new paths of their folders. On return their
-     * names are free. Pass the folder of a deleted log to {@link #deleteRemoved} later; otherwise the next start deletes
-     * it. The other folders stay until an operator, or for an old copy the broker, deletes them.
+     * Removes partitions whose logs were closed or abandoned, and returns the new paths of their folders. On return
+     * their names are free. Pass the folder of a deleted log to {@link #deleteRemoved} later; otherwise the next start
+     * deletes it. The other folders stay until an operator, or for an old copy the broker, deletes them.
      *
-     * <p>All renames share one sync, without the lock. Files and entries of a log go only after that sync: a loss of power
-     * before it can bring the log back, which must then be whole.
+     * <p>All renames share one sync, without the lock. Files and entries of a log go only after that sync: a loss of
+     * power before it can bring the log back, which must then be whole.
      *
      * @param oldCopies receives the folders that are kept for {@link Removal#OLD_COPY}
      */

@@ -13,9 +13,10 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * Removes the logs of one {@link LogStore} on one thread, so that the deletion of a large topic leaves the other threads
- * to rolls and new logs (R9.26). The logs that are waiting give up their names together, with one sync. That comes before the
- * deletion of files, which takes long for large logs, because a new log may be waiting for a name. Thread-safe.
+ * Removes the logs of one {@link LogStore} on one thread, so that the deletion of a large topic leaves the other
+ * threads to rolls and new logs (R9.26). The logs that are waiting give up their names together, with one sync. That
+ * comes before the deletion of files, which takes long for large logs, because a new log may be waiting for a name.
+ * Thread-safe.
  */
 final class LogRemovals {
     /** The most logs that give up their names together. Renames of other logs wait for so long. */

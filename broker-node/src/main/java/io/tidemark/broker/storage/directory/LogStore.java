@@ -197,8 +197,8 @@ public final class LogStore {
     }
 
     /**
-     * Closes the files of the log, and deletes its directory or sets it aside. All removals share one of these threads. If
-     * {@code log} is null, its creation has failed, and this deletes what was left behind.
+     * Closes the files of the log, and deletes its directory or sets it aside. All removals share one of these threads.
+     * If {@code log} is null, its creation has failed, and this deletes what was left behind.
      *
      * @param done receives what the removal has thrown, or null; called on that thread
      */

@@ -290,7 +290,10 @@ class InitProducerIdTest {
         assertThat(coordinator.call(init(Producer.NONE)).producer().id()).isNotEqualTo(NEXT.id());
     }
 
-    /** The loss makes a fenced producer the holder again. The end of its transaction would give it its successor's epoch. */
+    /**
+     * The loss makes a fenced producer the holder again. The end of its transaction would give it its successor's
+     * epoch.
+     */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void t2_29_newClientGetsNoLostEpochAtTheEndOfATransaction(boolean commit) {
@@ -310,7 +313,7 @@ class InitProducerIdTest {
         assertThat(coordinator.call(end(NEW, NEXT, commit)).producer()).isEqualTo(NEXT.next());
     }
 
-    /** The timeout raises the epoch without asking for a producer id, and the client learns that epoch when it aborts. */
+    /** A timeout raises the epoch without a new producer id, and the client learns that epoch when it aborts. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void t2_29_newClientGetsNoLostEpochAfterATimeout(boolean markersWritten) {
