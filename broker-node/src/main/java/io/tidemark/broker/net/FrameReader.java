@@ -128,11 +128,21 @@ public final class FrameReader {
             // Happens only if the client half-closes the connection while its requests are held back: the channel then
             // reads all that the kernel holds. The spare room saves copying everything again after each small read.
             int bytes = pending.readableBytes() + read.readableBytes();
-            ByteBuf joined = pool.overdraw(bytes + Math.min(bytes, MAX_PROVEN), budget);
+            ByteBuf joined = overdrawOrRelease(bytes + Math.min(bytes, MAX_PROVEN), read);
             joined.writeBytes(pending).writeBytes(read);
             pending.release();
             read.release();
             pending = joined;
+        }
+    }
+
+    /** Returns a new buffer. If memory is short, it releases {@code held}, which would stay reserved for ever. */
+    private ByteBuf overdrawOrRelease(int bytes, ByteBuf held) {
+        try {
+            return pool.overdraw(bytes, budget);
+        } catch (OutOfMemoryError e) {
+            held.release();
+            throw e;
         }
     }
 
@@ -154,6 +164,7 @@ public final class FrameReader {
         }
         if (pending != null) {
             decrypted.addFirst(pending);
+            pending = null; // If the allocation fails, close() must not release it twice.
         }
         int bytes = decrypted.stream().mapToInt(ByteBuf::readableBytes).sum();
         pending = pool.overdraw(Math.max(MIN_READ, bytes), budget);
@@ -220,7 +231,7 @@ public final class FrameReader {
         if (!pending.isReadable()) {
             dropPending();
         } else if (source != budget) {
-            ByteBuf rest = pool.overdraw(Math.max(MIN_READ, pending.readableBytes()), budget);
+            ByteBuf rest = overdrawOrRelease(Math.max(MIN_READ, pending.readableBytes()), frame);
             rest.writeBytes(pending);
             pending.release();
             pending = rest;

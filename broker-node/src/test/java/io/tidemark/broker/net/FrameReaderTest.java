@@ -1,6 +1,7 @@
 package io.tidemark.broker.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -222,6 +223,40 @@ class FrameReaderTest {
             assertThat(receive(reader, bytes)).containsExactly(4096, bytes);
         }
         pool.close();
+    }
+
+    @Test
+    void shortageAtTheEndOfDecryptedInputLeavesNothingReserved() throws InvalidFrameException {
+        FrameBudget budget = new FrameBudget(1 << 20);
+        FrameReader reader = new FrameReader(poolWithoutLargeBuffers(), LIMIT, budget);
+        reader.receivedDecrypted(Unpooled.buffer().writeInt(1 << 20));
+        assertThat(reader.next()).isNull();
+        ByteBuf rest = Unpooled.buffer().writeZero(200_000);
+        reader.receivedDecrypted(rest);
+
+        assertThatThrownBy(reader::reserveDecrypted).isInstanceOf(OutOfMemoryError.class);
+        reader.close();
+        assertThat(rest.refCnt()).isZero();
+        assertThat(budget.used()).isZero();
+    }
+
+    @Test
+    void shortageAtTheEndOfPlainInputLeavesNothingReserved() {
+        FrameBudget budget = new FrameBudget(1 << 20);
+        FrameReader reader = new FrameReader(poolWithoutLargeBuffers(), LIMIT, budget);
+        assertThatThrownBy(() -> {
+                    for (int i = 0; i < 100; i++) {
+                        ByteBuf buffer = handle(reader).allocate(null);
+                        reader.received(buffer.writeZero(buffer.writableBytes()));
+                    }
+                })
+                .isInstanceOf(OutOfMemoryError.class);
+        reader.close();
+        assertThat(budget.used()).isZero();
+    }
+
+    private static FramePool poolWithoutLargeBuffers() {
+        return new FramePool(new NetworkMemory(new MemoryBudget(1 << 10), 1), () -> true);
     }
 
     /** Returns the size of the buffer of each read that a frame of so many bytes takes. */
