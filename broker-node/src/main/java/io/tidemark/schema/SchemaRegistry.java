@@ -152,8 +152,8 @@ public final class SchemaRegistry {
         }
 
         /**
-         * Adds a text after those that it refers to, and returns its type. As in Confluent's clients, the first reference
-         * with a name counts, and a reference without a context lies in that of its schema.
+         * Adds a text after those that it refers to, and returns its type. As in Confluent's clients, the first
+         * reference with a name counts, and a reference without a context lies in that of its schema.
          *
          * @param asked the subject of the request, for an answer that names none
          */

@@ -70,7 +70,9 @@ public final class RecordedRegistry implements AutoCloseable {
         call.close();
     }
 
-    /** Like Confluent's registry, prefers the context in which the subject has that id, and else ignores the subject. */
+    /**
+     * Like Confluent's registry, prefers the context in which the subject has that id, and else ignores the subject.
+     */
     private String resolve(String address) {
         return answers.containsKey(address) || limitsToSubject ? address : address.replaceFirst("\\?subject=.*", "");
     }

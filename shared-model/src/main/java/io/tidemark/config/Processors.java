@@ -27,7 +27,9 @@ public final class Processors {
         return Math.max(1, usable() / FOR_A_LOOP);
     }
 
-    /** Returns the largest default number of event loops for a heap. It is rounded, because Java reports less than -Xmx. */
+    /**
+     * Returns the largest default number of event loops for a heap. It is rounded, because Java reports less than -Xmx.
+     */
     public static long loopsThatFit(long heapBytes) {
         return Math.max(1, Math.round((double) heapBytes / (FOR_A_LOOP * HEAP_BYTES_EACH)));
     }

@@ -12,7 +12,9 @@ import java.util.function.Supplier;
  * @param bytes Java's limit for direct buffers
  */
 public record MemoryBudget(long bytes) {
-    /** Java copies a heap buffer through a direct one of equal size, and keeps that for the thread. So files get pieces. */
+    /**
+     * Java copies a heap buffer through a direct one of equal size, and keeps that for the thread. So files get pieces.
+     */
     public static final int FILE_PIECE_BYTES = 128 << 10;
 
     private static final Supplier<MemoryBudget> OF_PROCESS = Suppliers.memoize(MemoryBudget::read);
@@ -59,7 +61,9 @@ public record MemoryBudget(long bytes) {
         return bytes / 16;
     }
 
-    /** No large buffer may take the last bytes, so that a broker that lacks memory still sends heartbeats and says so. */
+    /**
+     * No large buffer may take the last bytes, so that a broker that lacks memory still sends heartbeats and says so.
+     */
     public long reserve() {
         return bytes / 16;
     }

@@ -18,7 +18,10 @@ import java.util.regex.Pattern;
  * @param endMs end of the minute, second or day that the time names; equal to {@code timeMs} if it is more exact
  */
 public record Moment(long timeMs, long endMs) {
-    /** A minus and one of the {@link Durations}. A command line can turn it into {@code now-5m}, which no option resembles. */
+    /**
+     * A minus and one of the {@link Durations}. A command line can turn it into {@code now-5m}, which no option
+     * resembles.
+     */
     private static final Pattern AGO = Pattern.compile("(?i)(?:now\\s*)?-\\s*([\\dp].*[a-z])");
 
     private static final Pattern DAY = Pattern.compile("(?i)(\\d{4})-(\\d\\d?)-(\\d\\d?)(?:(?:T|\\s+)(.+))?");

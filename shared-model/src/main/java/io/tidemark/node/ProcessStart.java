@@ -7,10 +7,10 @@ public final class ProcessStart {
     private ProcessStart() {}
 
     /**
-     * Sets the filter for serialised Java objects, and the {@link LibraryLimits}. Also makes sure that the process ends if the calling thread, that of
-     * {@code main}, throws an uncaught exception: it then prints the reason on standard error and exits with status 1.
-     * Otherwise the threads that are already running would keep the process alive, although it would never become
-     * ready.
+     * Sets the filter for serialised Java objects, and the {@link LibraryLimits}. Also makes sure that the process ends
+     * if the calling thread, that of {@code main}, throws an uncaught exception: it then prints the reason on standard
+     * error and exits with status 1. Otherwise the threads that are already running would keep the process alive,
+     * although it would never become ready.
      */
     public static void begin() {
         SerialFilter.set();

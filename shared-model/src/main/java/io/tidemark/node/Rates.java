@@ -7,8 +7,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Reads bytes per second as people type them: 500K, 1.5G, 50Mi, 50 MiB or 50MB/s. Every unit is a power of 1,024, however
- * it is spelled. The methods throw IllegalArgumentException with a message for the user.
+ * Reads bytes per second as people type them: 500K, 1.5G, 50Mi, 50 MiB or 50MB/s. Every unit is a power of 1,024,
+ * however it is spelled. The methods throw IllegalArgumentException with a message for the user.
  */
 public final class Rates {
     private static final Pattern RATE =

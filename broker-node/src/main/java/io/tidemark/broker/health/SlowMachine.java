@@ -8,8 +8,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Says why this broker is slow, as far as it can tell by itself: its disk, a lack of memory, or pauses of its process. Other brokers only
- * see that it is late (B24). May be called on any thread; work that is fast takes no lock.
+ * Says why this broker is slow, as far as it can tell by itself: its disk, a lack of memory, or pauses of its process.
+ * Other brokers only see that it is late (B24). May be called on any thread; work that is fast takes no lock.
  */
 public final class SlowMachine {
     /** The time between two calls of {@link #beat}. */

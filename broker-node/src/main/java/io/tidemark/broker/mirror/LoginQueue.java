@@ -13,8 +13,8 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.requests.AbstractRequest;
 
 /**
- * Lets only a few connections to one broker of a source log in at once (M8). Each event loop has connections of its own.
- * Hundreds of handshakes at the same time would all be too slow, and be repeated for ever. Thread-safe.
+ * Lets only a few connections to one broker of a source log in at once (M8). Each event loop has connections of its
+ * own. Hundreds of handshakes at the same time would all be too slow, and be repeated for ever. Thread-safe.
  */
 final class LoginQueue {
     static final int AT_ONCE = 8;

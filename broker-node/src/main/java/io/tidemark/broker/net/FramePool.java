@@ -11,9 +11,9 @@ import java.util.concurrent.ForkJoinPool;
 import java.util.function.BooleanSupplier;
 
 /**
- * Supplies the frame buffers of one event loop. It reuses memory, because new direct buffers are zeroed, which costs more
- * than all parsing. The loop keeps a few small pieces for itself, and all others come from the {@link FreeBuffers} of the
- * broker. Buffers are taken on the event loop and may be released on any thread.
+ * Supplies the frame buffers of one event loop. It reuses memory, because new direct buffers are zeroed, which costs
+ * more than all parsing. The loop keeps a few small pieces for itself, and all others come from the {@link FreeBuffers}
+ * of the broker. Buffers are taken on the event loop and may be released on any thread.
  */
 public final class FramePool {
     private final NetworkMemory shared;

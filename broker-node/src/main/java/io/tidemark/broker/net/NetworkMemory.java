@@ -80,14 +80,17 @@ public final class NetworkMemory {
         return budget.idle() / 8 / loops;
     }
 
-    /** The largest read of encrypted bytes. Every loop may have a few such buffers at once, and their decrypted copies. */
+    /**
+     * The largest read of encrypted bytes. Every loop may have a few such buffers at once, and their decrypted copies.
+     */
     long tlsReadBytes() {
         return budget.tls() / 4 / loops;
     }
 
     /**
-     * Allocates new memory, and frees idle buffers first if it is scarce. Throws OutOfMemoryError if a large piece would
-     * take the reserve. Java itself would refuse only at its limit, after it has blocked the thread for half a second.
+     * Allocates new memory, and frees idle buffers first if it is scarce. Throws OutOfMemoryError if a large piece
+     * would take the reserve. Java itself would refuse only at its limit, after it has blocked the thread for half a
+     * second.
      */
     Memory allocate(int size) {
         if (size > SMALL_BYTES && !fits(size)) {

@@ -7,8 +7,8 @@ import io.netty.channel.DefaultMaxMessagesRecvByteBufAllocator;
 import io.netty.channel.RecvByteBufAllocator;
 
 /**
- * Sizes the reads of a channel's encrypted bytes: up to sixteen TLS records, but only one while the budget of its frames
- * is tight. A connection that then has to wait holds few decrypted bytes, which no budget counts.
+ * Sizes the reads of a channel's encrypted bytes: up to sixteen TLS records, but only one while the budget of its
+ * frames is tight. A connection that then has to wait holds few decrypted bytes, which no budget counts.
  */
 public final class TlsReads extends DefaultMaxMessagesRecvByteBufAllocator {
     static final int RECORD_BYTES = 16 << 10;

@@ -23,7 +23,9 @@ public record MirrorProgress(
         int openTransactions,
         Source source,
         Stop stop) {
-    /** The source answers even an idle copy twice a second. After this long without an answer it may have any records. */
+    /**
+     * The source answers even an idle copy twice a second. After this long without an answer it may have any records.
+     */
     private static final long FRESH_MS = 5_000;
 
     /**

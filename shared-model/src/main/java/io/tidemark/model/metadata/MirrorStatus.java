@@ -17,7 +17,8 @@ import java.util.stream.Collectors;
  *
  * @param partitionCount also counts the partitions whose leaders have not answered
  * @param caughtUp true if nothing is in the way, and records and group offsets are at most a few seconds behind
- * @param recordsBehind like {@code delayMs} only a lower bound unless {@link #knowsDelay}; users get both through {@link #shown}
+ * @param recordsBehind like {@code delayMs} only a lower bound unless {@link #knowsDelay}; users get both through
+ *     {@link #shown}
  * @param delayMs that of the partition which is furthest behind its source
  * @param obstacles sentences about everything that needs a remedy
  * @param notes sentences about everything else that a user should know before the switch
@@ -148,7 +149,9 @@ public record MirrorStatus(
                 rows);
     }
 
-    /** False if a leader has not reported, or does not know where its source's log ends, or if no topic is copied yet. */
+    /**
+     * False if a leader has not reported, or does not know where its source's log ends, or if no topic is copied yet.
+     */
     public boolean knowsDelay() {
         return phase.switched()
                 || ((partitionCount > 0 || caughtUp)
@@ -156,7 +159,9 @@ public record MirrorStatus(
                         && partitions.stream().allMatch(MirrorProgress::knowsDelay));
     }
 
-    /** Returns a delay or a number of records as users get it: -1 in place of a 0 that only means that nothing is known. */
+    /**
+     * Returns a delay or a number of records as users get it: -1 in place of a 0 that only means that nothing is known.
+     */
     public static long shown(long lowerBound, boolean known) {
         return known || lowerBound > 0 ? lowerBound : -1;
     }

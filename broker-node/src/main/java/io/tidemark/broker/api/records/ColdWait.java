@@ -1,8 +1,8 @@
 package io.tidemark.broker.api.records;
 
 /**
- * Finds out whether a fetch of cold records waits mainly for the store, or for a limit of this broker: the cache's size or the
- * quota. Every such wait ends with a call to the store, so the last reason alone would always blame the store.
+ * Finds out whether a fetch of cold records waits mainly for the store, or for a limit of this broker: the cache's size
+ * or the quota. Every such wait ends with a call to the store, so the last reason alone would always blame the store.
  */
 final class ColdWait {
     /** The key of the last limit that has delayed the fetch. */
@@ -27,7 +27,10 @@ final class ColdWait {
         sinceNanos = nowNanos;
     }
 
-    /** Ends the wait, and returns the main reason so far. The store is to blame while it is loading any of the partitions. */
+    /**
+     * Ends the wait, and returns the main reason so far. The store is to blame while it is loading any of the
+     * partitions.
+     */
     String ends(long nowNanos) {
         if (sinceNanos != 0) {
             limitedNanos += limited && !ofStore ? nowNanos - sinceNanos : sinceNanos - nowNanos;

@@ -5,8 +5,8 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Supplier;
 
 /**
- * Lends costly tools to any number of threads. It creates only as many as are in use at the same time, up to a limit, and
- * keeps them. Thread-safe, without a lock.
+ * Lends costly tools to any number of threads. It creates only as many as are in use at the same time, up to a limit,
+ * and keeps them. Thread-safe, without a lock.
  */
 final class Lender<T> {
     private final Supplier<T> create;

@@ -7,8 +7,8 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Finds out with tiny reads whether the store answers. Other calls show a frozen store only at their deadlines, which must
- * leave time for large objects, and an idle broker makes no call at all. Thread-safe, and no method blocks.
+ * Finds out with tiny reads whether the store answers. Other calls show a frozen store only at their deadlines, which
+ * must leave time for large objects, and an idle broker makes no call at all. Thread-safe, and no method blocks.
  */
 public final class StoreProbe {
     /** Calls to the store have failed for {@code ms}. */

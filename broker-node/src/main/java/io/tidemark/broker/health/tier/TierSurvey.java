@@ -22,7 +22,8 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
- * Joins the pointers in the metadata with the reports of all brokers. Each of them probes the store first. No method blocks.
+ * Joins the pointers in the metadata with the reports of all brokers. Each of them probes the store first. No method
+ * blocks.
  *
  * @param store this broker's location of the store; empty if it has none
  */

@@ -30,7 +30,10 @@ final class HeldResponses {
         held.remove(partition);
     }
 
-    /** @param tight true if the mirrors of all loops have nearly used up their memory; one held response is too many then */
+    /**
+     * @param tight true if the mirrors of all loops have nearly used up their memory; one held response is too many
+     *     then
+     */
     boolean tooMany(boolean tight) {
         Set<PeerResponse> distinct = Sets.newIdentityHashSet();
         distinct.addAll(held.values());

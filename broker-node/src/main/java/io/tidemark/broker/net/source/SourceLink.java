@@ -93,7 +93,9 @@ public final class SourceLink {
         return current != null;
     }
 
-    /** Returns the present connection, which knows how much memory its responses may take. The link must be connected. */
+    /**
+     * Returns the present connection, which knows how much memory its responses may take. The link must be connected.
+     */
     PeerLink connection() {
         return connection;
     }

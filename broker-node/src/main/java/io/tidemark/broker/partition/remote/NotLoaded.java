@@ -12,7 +12,9 @@ public final class NotLoaded extends Exception {
     /** The read is repeated within this time, even if nothing arrives. */
     public final long retryMs;
 
-    /** The key of the broker's setting that keeps the bytes from being loaded; empty if the reader waits for the store. */
+    /**
+     * The key of the broker's setting that keeps the bytes from being loaded; empty if the reader waits for the store.
+     */
     public final String limit;
 
     NotLoaded(ErrorCode error, String reason, long retryMs) {

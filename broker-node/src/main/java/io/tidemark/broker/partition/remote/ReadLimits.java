@@ -6,7 +6,8 @@ import io.tidemark.broker.core.tier.ReadAhead;
  * The sizes and times of cold reads. Tests and the simulation choose small ones.
  *
  * @param mostGets the calls that may be under way; read-ahead uses half of them
- * @param patienceMs for this long a block waits for its reader unless another needs the room, and a reader for its block (H17, H19)
+ * @param patienceMs for this long a block waits for its reader unless another needs the room, and a reader for its
+ *     block (H17, H19)
  * @param retryMs the pause after a failed call, and the time that a reader has to come back for a block in a full cache
  */
 public record ReadLimits(long cacheBytes, ReadAhead.Window ahead, int mostGets, long patienceMs, long retryMs) {

@@ -248,8 +248,9 @@ public final class RemoteCache {
     }
 
     /**
-     * Takes the room of a block whose reader has not come for it: that reader may have closed, paused or moved. It may also just
-     * be slow, and one of its own fetches would then displace all of its blocks. So only one gives way in the time of a poll.
+     * Takes the room of a block whose reader has not come for it: that reader may have closed, paused or moved. It may
+     * also just be slow, and one of its own fetches would then displace all of its blocks. So only one gives way in the
+     * time of a poll.
      */
     private boolean displace(long most, long nowMs) {
         if (nowMs < displacesFromMs || !blocks.shrinkTo(most, limits.retryMs(), nowMs)) {
