@@ -1,6 +1,6 @@
 {{- /* Refuses the combinations of values that the schema cannot explain. */}}
 {{- $values := .Values }}
-{{- range $name, $value := omit $values "global" }}{{ include "tidemark.refuseRounded" (list $name $value) }}{{ end }}
+{{- range $name, $value := omit $values "global" }}{{ $_ := include "tidemark.checkNumbers" (list $name $value) }}{{ end }}
 {{- if not (regexMatch "^[a-z][^.]*$" .Release.Name) }}
 {{- fail "the release's name becomes that of a Service, so it must begin with a letter and have no dot" }}
 {{- else if and $values.combined (or $values.pools (ne (int $values.brokers) 3)) }}

@@ -113,12 +113,26 @@ class HelmChartTest {
     }
 
     @ParameterizedTest
+    @CsvSource({
+        "10000000000000000, 10000000000000000",
+        "9000000000000000000, 9000000000000000000",
+        "-123456789012345000, -123456789012345000",
+        "1.0e+18, 1000000000000000000",
+        "1.7976931348623157e+308, 1.7976931348623157e+308"
+    })
+    void largeNumberThatHelmKeepsIsTaken(String written, String rendered) throws Exception {
+        assertThat(objects("StatefulSet", "brokers=3", values("config: {a: " + written + "}")))
+                .map(set -> variables(set).get("KAFKA_A"))
+                .containsExactly(rendered, rendered);
+    }
+
+    @ParameterizedTest
     @CsvSource(
             delimiter = '|',
             value = {
                 "config: {log.retention.ms: 9007199254740993}|config.log.retention.ms",
-                "config: {log.retention.ms: 100000000000000000000000}|config.log.retention.ms",
-                "env: [{name: A, value: -999999999999999999}]|env[0].value"
+                "config: {log.retention.bytes: 1152921504606846976}|config.log.retention.bytes",
+                "env: [{name: A, value: -123456789012345678}]|env[0].value"
             })
     void numberThatHelmHasRoundedIsRefused(String file, String name) throws Exception {
         assertRefused(helm("template", "brokers=3", values(file)), name + " has more digits");
