@@ -417,7 +417,8 @@ await_ready() {
   echo "node $id (${role[$id]}) is ready on ${host[$id]}:${port[$id]}"
 }
 
-# Prints why the node with the logs in $1 has ended with the status $2. Java reports its own failures on the standard output.
+# Prints why the node with the logs in $1 has ended with the status $2. Java reports its own failures on the standard
+# output.
 reason_of_end() {
   local reason
   reason=$(awk '
@@ -427,7 +428,7 @@ reason_of_end() {
     /^# An error report file/ { next_is = "; its report is "; next }
     /^Terminating due to / { printf "%s", $0 }
     next_is != "" && sub(/^[# ]*/, "") && $0 != "" { printf "%s%s", next_is, $0; next_is = "" }' "$1/stdout.log")
-  if [[ -z $reason && $2 -gt 128 ]]; then
+  if [[ -z $reason && $2 -gt 128 && $2 -le 192 ]]; then
     reason="it was ended by SIG$(kill -l "$2")"
     [[ $2 -ne 137 ]] || reason+=", which Linux also sends when memory runs out"
   fi

@@ -30,9 +30,9 @@ import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.TimeoutException;
 
 /**
- * Reads the {@link ClusterDefaults} of a cluster as a client. The description of a topic does not suffice, because it has
- * the values of whichever broker answers. A Tidemark broker tells what the metadata knows of all brokers, and the running
- * brokers that it does not know are asked one by one, as are those of Kafka. Blocks, and is used by one thread.
+ * Reads the {@link ClusterDefaults} of a cluster as a client. The description of a topic does not suffice, because it
+ * has the values of whichever broker answers. A Tidemark broker tells what the metadata knows of all brokers, and the
+ * running brokers that it does not know are asked one by one, as are those of Kafka. Blocks, and is used by one thread.
  */
 public final class DefaultsSurvey {
     private static final ObjectMapper JSON = new ObjectMapper()

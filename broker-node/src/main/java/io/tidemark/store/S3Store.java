@@ -255,7 +255,9 @@ final class S3Store implements Store {
         }
     }
 
-    /** False also if the server does not tell. Suspended versioning still keeps the earlier versions, and adds markers. */
+    /**
+     * False also if the server does not tell. Suspended versioning still keeps the earlier versions, and adds markers.
+     */
     private boolean hasVersioning() {
         try {
             BucketVersioningStatus status = call(

@@ -64,7 +64,9 @@ public interface Store extends AutoCloseable {
         return Locations.bucket(location, environment, Patience.USUAL);
     }
 
-    /** Returns one text, with a slash at its end, for the spellings of a location and for this machine's links to it. */
+    /**
+     * Returns one text, with a slash at its end, for the spellings of a location and for this machine's links to it.
+     */
     static String place(String location) throws StoreException {
         return Locations.place(location);
     }
@@ -95,7 +97,9 @@ public interface Store extends AutoCloseable {
      */
     void put(String name, ByteBuffer content) throws StoreException;
 
-    /** Writes an empty file that this process will delete soon. That leaves no version behind, if the store allows it. */
+    /**
+     * Writes an empty file that this process will delete soon. That leaves no version behind, if the store allows it.
+     */
     default void putBriefly(String name) throws StoreException {
         put(name, ByteBuffer.allocate(0));
     }

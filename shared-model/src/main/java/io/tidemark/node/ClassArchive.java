@@ -13,8 +13,8 @@ import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 
 /**
- * Warns if a node runs without the classes that {@code tidemark cache} has recorded for it. Java ignores an archive that
- * does not fit, and has no API that says so. But Linux lists the files that a process has mapped.
+ * Warns if a node runs without the classes that {@code tidemark cache} has recorded for it. Java ignores an archive
+ * that does not fit, and has no API that says so. But Linux lists the files that a process has mapped.
  */
 public final class ClassArchive {
     /** The scripts set this property to the node's role if the installation has an archive for that role. */

@@ -196,7 +196,8 @@ final class Lineage {
     }
 
     /**
-     * W8: describes the damaged records of the last backup that these copies lack, because the cluster has deleted them.
+     * W8: describes the damaged records of the last backup that these copies lack, because the cluster has deleted
+     * them.
      *
      * @param excluded tests the name of a topic
      */

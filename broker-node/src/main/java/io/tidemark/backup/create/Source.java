@@ -14,7 +14,9 @@ public interface Source {
     /** Returns the controllers' image, with at least this index. */
     ClusterImage image(long leastIndex) throws IOException;
 
-    /** Returns the cluster's value of each setting for a topic that does not set it (W13), through any of these topics. */
+    /**
+     * Returns the cluster's value of each setting for a topic that does not set it (W13), through any of these topics.
+     */
     Map<String, String> topicDefaults(List<String> topics) throws IOException;
 
     /** Returns the bytes of each leader's log, as far as the brokers answer. */

@@ -174,8 +174,8 @@ public final class Backups implements Archive {
     }
 
     /**
-     * Returns the first piece of each partition that is missing or damaged. It reads only the packs that {@code verify} has
-     * marked, so their other pieces stay in use, and so does a pack that the user has put back from a copy.
+     * Returns the first piece of each partition that is missing or damaged. It reads only the packs that {@code verify}
+     * has marked, so their other pieces stay in use, and so does a pack that the user has put back from a copy.
      */
     public Map<PartitionId, Piece> broken(Catalog catalog, Listing files) throws IOException {
         Map<PartitionId, Piece> broken = files.missing(catalog.pieces(), catalog.runs());

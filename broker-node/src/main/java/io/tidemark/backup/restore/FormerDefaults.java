@@ -10,8 +10,8 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Corrects the defaults for topics in a backup of release 0.4, which took them from one broker (W13). Such a backup also
- * has the settings that requests gave to single brokers, so it reveals which defaults were one of those.
+ * Corrects the defaults for topics in a backup of release 0.4, which took them from one broker (W13). Such a backup
+ * also has the settings that requests gave to single brokers, so it reveals which defaults were one of those.
  */
 public final class FormerDefaults {
     private FormerDefaults() {}

@@ -77,7 +77,9 @@ public final class Verifier {
         return verdicts;
     }
 
-    /** Marks the damaged packs in the store, so that the next backup does not build on their damage. It needs no lock. */
+    /**
+     * Marks the damaged packs in the store, so that the next backup does not build on their damage. It needs no lock.
+     */
     public void markDamage() throws IOException {
         if (damagedPacks.isEmpty()) {
             return;

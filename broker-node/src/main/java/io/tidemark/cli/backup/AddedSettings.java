@@ -17,7 +17,9 @@ import java.util.TreeSet;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.ConfigResource.Type;
 
-/** Collects the settings that a restore adds to topics, groups and the cluster, and describes them to the user (W10). */
+/**
+ * Collects the settings that a restore adds to topics, groups and the cluster, and describes them to the user (W10).
+ */
 final class AddedSettings {
     private record Setting(Type type, String key, String value) {
         boolean canDelete() {

@@ -30,9 +30,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * No setting of a single broker becomes that of a topic (W13). In the source, the files of the three brokers keep records
- * for an hour, ten days and twenty days, and a request has given broker 1 a small limit of messages. In the target, a
- * request has given one of two brokers a short retention of tombstones.
+ * No setting of a single broker becomes that of a topic (W13). In the source, the files of the three brokers keep
+ * records for an hour, ten days and twenty days, and a request has given broker 1 a small limit of messages. In the
+ * target, a request has given one of two brokers a short retention of tombstones.
  */
 @Tag("long")
 class UnequalBrokersTest {

@@ -179,7 +179,9 @@ public final class BlankStart {
         }
     }
 
-    /** Returns the id of more than half of the answers: an outdated address may lead to another cluster's controller. */
+    /**
+     * Returns the id of more than half of the answers: an outdated address may lead to another cluster's controller.
+     */
     private static Optional<String> mostOf(Collection<String> ids) {
         return ids.stream()
                 .filter(id -> 2 * Collections.frequency(ids, id) > ids.size())

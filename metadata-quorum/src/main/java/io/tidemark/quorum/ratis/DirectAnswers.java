@@ -26,9 +26,9 @@ import org.apache.ratis.util.LifeCycle;
  * Answers two queries without Ratis, on the thread that receives them. Every other request goes on to Ratis, so all
  * refusals come from there.
  *
- * <p>Ratis would pass each <b>heartbeat</b> through two more pools of threads and add the progress of all controllers to
- * the answer, which is much of the work of an idle cluster. This class answers only if Ratis would: the request is for
- * this group, and this controller runs, leads and is ready. Brokers of any version read both kinds of answer.
+ * <p>Ratis would pass each <b>heartbeat</b> through two more pools of threads and add the progress of all controllers
+ * to the answer, which is much of the work of an idle cluster. This class answers only if Ratis would: the request is
+ * for this group, and this controller runs, leads and is ready. Brokers of any version read both kinds of answer.
  *
  * <p>Ratis would refuse a blank node's <b>question for the cluster's id</b>, because that node cannot name the group.
  */

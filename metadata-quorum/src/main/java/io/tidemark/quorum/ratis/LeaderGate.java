@@ -14,8 +14,8 @@ import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
 import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 
 /**
- * Drops the active controller's messages while this controller stops. Ratis closes its port last, and logs an error with
- * a stack trace for each entry, heartbeat or snapshot that arrives before. Raft tolerates lost messages.
+ * Drops the active controller's messages while this controller stops. Ratis closes its port last, and logs an error
+ * with a stack trace for each entry, heartbeat or snapshot that arrives before. Raft tolerates lost messages.
  */
 final class LeaderGate implements ServerInterceptor {
     /** A message may wait for a disk that hangs, and a stop must not. */

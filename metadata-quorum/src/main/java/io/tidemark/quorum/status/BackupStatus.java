@@ -18,7 +18,10 @@ import java.util.stream.Stream;
  * @param nowMs the time on the wall clock
  */
 public record BackupStatus(ClusterImage image, long nowMs) {
-    /** Returns the age of the last backup with its share of the topics, and a line about the topics that a restore still hides. */
+    /**
+     * Returns the age of the last backup with its share of the topics, and a line about the topics that a restore still
+     * hides.
+     */
     List<String> lines() {
         List<String> lines = new ArrayList<>();
         last().ifPresent(last -> lines.add("last backup: " + ago(last.timeMs())

@@ -4,8 +4,8 @@ import com.google.common.collect.ImmutableSortedMap;
 import java.util.Map;
 
 /**
- * The defaults for topics that a broker's file sets. The broker registers them, so that {@link ClusterDefaults} does not
- * depend on which brokers run.
+ * The defaults for topics that a broker's file sets. The broker registers them, so that {@link ClusterDefaults} does
+ * not depend on which brokers run.
  *
  * @param known false if the broker has registered below {@link MetadataLevel#FILE_DEFAULTS}
  * @param values by the keys of topics

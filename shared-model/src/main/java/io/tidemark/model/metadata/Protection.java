@@ -10,7 +10,9 @@ public final class Protection {
     /** A protected topic has its own values of these, so that no change of a default reaches it. */
     public static final List<String> PINNED = List.of("cleanup.policy", "retention.bytes", "retention.ms");
 
-    /** A broker adds the default that the brokers' files give each pinned key under this prefix, for the controllers. */
+    /**
+     * A broker adds the default that the brokers' files give each pinned key under this prefix, for the controllers.
+     */
     public static final String DEFAULT_OF = KEY + ".default.";
 
     private Protection() {}

@@ -10,7 +10,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/** Serves the resource {@link OwnResource#DEFAULTS}: tells the defaults for topics of all brokers, also of stopped ones. */
+/**
+ * Serves the resource {@link OwnResource#DEFAULTS}: tells the defaults for topics of all brokers, also of stopped ones.
+ */
 public record DefaultsHandler(Supplier<ClusterImage> image, TopicConfigs topics) implements OwnHandler {
     @Override
     public CompletionStage<ClusterDefaults> describe(Rights rights, Map<String, String> parameters) {
