@@ -84,6 +84,7 @@ class MirroredPartitionTest {
     private String fence = Mirror.SEALED;
     private int leaderEpoch = 1_000;
     private int level = MetadataLevel.LATEST;
+    private Map<String, String> mirrorConfigs = Map.of();
     private PartitionLoop loop;
     private PartitionHost host;
     private List<Long> caughtUpEnds = List.of();
@@ -134,7 +135,7 @@ class MirroredPartitionTest {
     private void configure(Mirror.Phase phase, Map<String, String> configs, MirroredTopic.Finding... findings) {
         ImageBuilder image = new ImageBuilder(ClusterImage.EMPTY, 1);
         image.restore(1, 0, 1, level, 0);
-        Mirror.Settings choices = new Mirror.Settings("source", List.of("*"), 0, 1, Map.of(), false);
+        Mirror.Settings choices = new Mirror.Settings("source", List.of("*"), 0, 1, mirrorConfigs, false);
         image.restoreMirrors(new MetadataRecord.MirrorSet(new Mirror("m", 1, 1, choices, phase, 0, fence, List.of())));
         image.restoreMirrors(new MetadataRecord.TopicMirrored(new MirroredTopic(
                 ID.topicId(),
@@ -656,6 +657,19 @@ class MirroredPartitionTest {
         assertThat(host.progress().caughtUp()).isEqualTo(!missed);
         assertThat(host.progress().stop())
                 .matches(stop -> missed ? stop.cause() == Cause.LATE && stop.anew() : stop == null);
+    }
+
+    /** The value of {@code --config} says nothing about the time for which the source keeps its tombstones. */
+    @ParameterizedTest
+    @CsvSource({"a copy a a b x0 x1, false", "a copy -a b x0 x1, true"})
+    void longLocalDeleteRetentionLetsASoundCopyGoOnAndHidesNoMiss(String history, boolean missed) {
+        mirrorConfigs = Map.of("delete.retention.ms", String.valueOf(DAY_MS));
+        configure(
+                Mirror.Phase.COPYING,
+                Map.of("cleanup.policy", "compact", "delete.retention.ms", String.valueOf(DAY_MS)));
+        play(history + " copy copy");
+        assertThat(host.progress().caughtUp()).isEqualTo(!missed);
+        assertThat(host.progress().stopped()).isEqualTo(missed);
     }
 
     @Test

@@ -19,8 +19,15 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -87,6 +94,46 @@ class KafkaSwitchTest {
                             .out()
                             .lines())
                     .containsExactly("c", "d", "a record that the copy takes");
+        }
+    }
+
+    /** Version 0.4 needs no AlterConfigs on a topic with ACLs, and scripts rely on that. */
+    @Test
+    void userWhoMayNotLimitATopicFencesItByTheAclAndIsWarned() throws Exception {
+        try (var kafka = new SourceKafka("4.4", 1, true, root.resolve("kafka"));
+                var cluster = LoginCluster.start(root.resolve("copy"), 1, LoginCluster.ONE_BROKER)) {
+            kafka.up(settings -> {});
+            Shell admin = new Shell(Map.copyOf(kafka.client("admin")));
+            Shell copy = Shell.of(cluster);
+            allowReader(admin, AclOperation.ALTER, ResourceType.CLUSTER, "kafka-cluster");
+            allowReader(admin, AclOperation.ALTER_CONFIGS, ResourceType.TOPIC, "prices");
+            admin.run(0, "topic create orders --partitions 1");
+            admin.run(0, "topic create prices --partitions 1");
+            List<Object> before = settingsAndAcls(admin, true);
+            copy.run(0, "mirror start old --from", kafka.clientFile("reader"));
+
+            String command = "mirror switch old --admin";
+            assertThat(copy.run(0, command, kafka.clientFile("reader")).out())
+                    .containsPattern("(?m)^warning: .*super users.*AlterConfigs.*: orders$");
+            new Shell(Map.copyOf(kafka.client("app"))).run(1, "produce orders", "a record that the ACL refuses");
+            admin.run(1, "produce prices", "a record that the limit refuses");
+            copy.run(0, "mirror undo old --admin", kafka.clientFile("reader"));
+            assertThat(settingsAndAcls(admin, true)).isEqualTo(before);
+
+            allowReader(admin, AclOperation.ALTER_CONFIGS, ResourceType.TOPIC, "orders");
+            assertThat(copy.run(0, command, kafka.clientFile("reader")).out()).doesNotContain("super users");
+            admin.run(1, "produce orders", "a record that the limit refuses");
+        }
+    }
+
+    private static void allowReader(Shell side, AclOperation operation, ResourceType type, String name)
+            throws Exception {
+        try (Admin admin = Admin.create(side.client())) {
+            admin.createAcls(List.of(new AclBinding(
+                            new ResourcePattern(type, name, PatternType.LITERAL),
+                            new AccessControlEntry("User:reader", "*", operation, AclPermissionType.ALLOW))))
+                    .all()
+                    .get();
         }
     }
 

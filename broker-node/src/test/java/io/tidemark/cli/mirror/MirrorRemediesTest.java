@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.tidemark.backup.restore.LoginCluster;
 import io.tidemark.backup.restore.Shell;
 import io.tidemark.broker.app.BrokerCluster;
+import io.tidemark.broker.coordinator.share.QueueClients;
 import io.tidemark.cli.common.OwnCalls;
 import io.tidemark.model.metadata.ConfigResource;
 import io.tidemark.model.metadata.MirrorOrder;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.admin.NewPartitions;
+import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -283,6 +285,78 @@ class MirrorRemediesTest {
         east.shell.run(0, "mirror switch return --admin", west.switcher);
         east.shell.run(0, "produce back", "c");
         assertThat(east.shell.values("back")).containsExactly("a", "b", "c");
+    }
+
+    @Test
+    void rejoinWorksWithTheNameOfTheTwinsMirrorAndAFreeNameOfItsOwn() {
+        for (String name : List.of("first", "second")) {
+            mirror(name);
+            west.shell.run(0, "mirror switch " + name + " --admin", east.switcher);
+        }
+        assertThat(east.shell
+                        .run(1, "mirror rejoin home --yes --from", west.reader)
+                        .err())
+                .contains("name one with --after", "first", "second");
+        east.shell.run(0, "mirror rejoin home --after first --yes --from", west.reader);
+
+        assertThat(east.shell
+                        .run(1, "mirror rejoin home --after second --yes --from", west.reader)
+                        .err())
+                .contains("choose another name");
+        east.shell.run(0, "mirror rejoin home2 --after second --yes --from", west.reader);
+        west.shell.run(0, "produce second", "c");
+        east.shell.run(0, "mirror status home2 --wait 60");
+        assertThat(east.shell.values("second")).containsExactly("a", "b", "c");
+    }
+
+    @Test
+    void switchWorksOnceTheLocalMembersOfAShareGroupHaveStopped() {
+        mirror("jobs");
+        QueueClients here = new QueueClients(west.admin, west.shell.client());
+        try (var member = here.member("jobs", Map.of())) {
+            await().atMost(BrokerCluster.PATIENCE)
+                    .pollInSameThread()
+                    .ignoreExceptions()
+                    .until(() -> {
+                        member.poll(QueueClients.POLL);
+                        return !west.admin
+                                .describeShareGroups(List.of("jobs"))
+                                .all()
+                                .get()
+                                .get("jobs")
+                                .members()
+                                .isEmpty();
+                    });
+            new QueueClients(east.admin, east.shell.client()).seek("jobs", 1);
+            assertThat(west.shell
+                            .run(1, "mirror switch jobs --admin", east.switcher)
+                            .err())
+                    .contains("the share group jobs has members here, which must stop");
+        }
+        west.shell.run(0, "mirror switch jobs --admin", east.switcher);
+        assertThat(QueueClients.values(here.workOff("jobs", 1))).containsExactly("b");
+    }
+
+    @Test
+    void recordsThatTheSourceDeletedJustBeforeTheSwitchCanBeDeletedHere() throws Exception {
+        mirror("trimmed");
+        beginOldSwitch("trimmed", "trimmed");
+        var first = Map.of(new TopicPartition("trimmed", 0), RecordsToDelete.beforeOffset(1));
+        east.admin.deleteRecords(first).all().get();
+        await().atMost(BrokerCluster.PATIENCE)
+                .until(() -> west.shell
+                                .run(1, "mirror status trimmed --json")
+                                .json()
+                                .findPath("pendingStart")
+                                .asLong()
+                        == 1);
+        assertThat(west.shell
+                        .run(0, "mirror switch trimmed --admin", east.switcher)
+                        .out())
+                .contains("delete-records' removes them: trimmed-0 below offset 1");
+        assertThat(west.shell.values("trimmed")).containsExactly("a", "b");
+        west.admin.deleteRecords(first).all().get();
+        assertThat(west.shell.values("trimmed")).containsExactly("b");
     }
 
     /** Leaves the mirror as a tool of 0.4 does that is killed after it has fenced a Kafka with ACLs. */

@@ -503,6 +503,104 @@ class MirrorDecisionsTest {
         assertThat(List.of(start("*"), follow(source("a", 3, 0)))).containsOnly(NONE);
     }
 
+    private String refusal(MirrorOrder order) {
+        return c.run(new QuorumCommand.OrderMirror(order, "me")).toString();
+    }
+
+    private static MirrorOrder another(String name, String source, String... patterns) {
+        return new MirrorOrder.Start(name, Mirror.NO_VERSION, settings(source, patterns));
+    }
+
+    private long versionOf(String name) {
+        return c.image.mirrors().named(name).version();
+    }
+
+    /** Returns names that together exceed the limit for the patterns, and that for the dropped topics. */
+    private static List<String> longNames() {
+        return IntStream.range(0, MirrorChange.MAX_TEXT / 200)
+                .mapToObj(i -> "x".repeat(200) + i)
+                .toList();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, WRITABLE", "false, COPIED"})
+    void haltedMirrorIsForcedOrStartedAgain(boolean hadSwitched, Mode mode) {
+        c.fold(MirrorDecisions.halt(c.image));
+        assertThat(refusal(new MirrorOrder.BeginSwitch(OLD, version(), "a fence")))
+                .contains("repeat 'tidemark mirror start'", "switch --force");
+        assertThat(hadSwitched ? step(Kind.FORCE) : start("*")).isEqualTo(NONE);
+        assertThat(a().mode()).isEqualTo(mode);
+        assertThat(hadSwitched ? step(Kind.FINISH) : give(switching())).isEqualTo(NONE);
+    }
+
+    @Test
+    void mirrorOfAnotherSourceStartsUnderAnotherName() {
+        assertThat(refusal(new MirrorOrder.Start(OLD, version(), settings("north", "n*"))))
+                .contains("choose another name");
+        assertThat(give(another("north", "north", "n*"))).isEqualTo(NONE);
+    }
+
+    @Test
+    void finishedMirrorMakesRoomForAnother() {
+        IntStream.range(1, 100).forEach(i -> give(another("m" + i, "east", "m" + i)));
+        assertThat(refusal(another("last", "east", "last"))).contains("at most 100 mirrors; finish one");
+        give(new MirrorOrder.Step("m1", versionOf("m1"), Kind.FINISH));
+        assertThat(give(another("last", "east", "last"))).isEqualTo(NONE);
+    }
+
+    @Test
+    void starReplacesTooManyPatterns() {
+        assertThat(refusal(new MirrorOrder.Start(
+                        OLD, version(), settings("east", longNames().toArray(String[]::new)))))
+                .contains("too long; use *");
+        assertThat(start("x*")).isEqualTo(NONE);
+        assertThat(longNames()).allMatch(mirror()::matches);
+    }
+
+    @Test
+    void narrowerPatternsMakeRoomForADrop() {
+        List<String> names = longNames();
+        give(new MirrorOrder.Drop(OLD, version(), names.subList(0, 1_000)));
+        List<String> rest = names.subList(1_000, names.size());
+        follow(rest.stream().map(name -> source(name, 1, 0)).toArray(SourceTopic[]::new));
+        assertThat(refusal(new MirrorOrder.Drop(OLD, version(), rest))).contains("narrower patterns");
+        assertThat(List.of(start("a"), give(new MirrorOrder.Drop(OLD, version(), rest))))
+                .containsOnly(NONE);
+        assertThat(c.image.mirrors().topicsOf(OLD)).hasSize(1);
+    }
+
+    @Test
+    void secondMirrorTakesTheTopicsThatTheFirstHasNoRoomFor() {
+        SourceTopic[] many = IntStream.range(1, MirrorChange.MAX_TOPICS)
+                .mapToObj(i -> source("s" + i, 1, 0))
+                .toArray(SourceTopic[]::new);
+        ErrorCode result;
+        do {
+            result = follow(many);
+        } while (result == ErrorCode.UNFINISHED);
+        List<SourceTopic> last = List.of(source("last", 1, 0));
+        assertThat(refusal(new MirrorOrder.Follow(OLD, version(), last))).contains("start a second one");
+        give(another("second", "east", "last"));
+        assertThat(give(new MirrorOrder.Follow("second", versionOf("second"), last)))
+                .isEqualTo(NONE);
+        assertThat(c.image.mirrors().of(c.topicId("last")).name()).isEqualTo("second");
+    }
+
+    @Test
+    void severalMirrorsShareANoteThatIsTooLongForOne() {
+        String half = "x".repeat(Mirror.MAX_FENCE_LENGTH / 2 + 1);
+        follow(source("b", 1, 0));
+        assertThat(refusal(new MirrorOrder.BeginSwitch(OLD, version(), half + half)))
+                .contains("use several mirrors");
+        assertThat(List.of(
+                        drop("b"),
+                        give(another("second", "east", "b")),
+                        give(new MirrorOrder.Follow("second", versionOf("second"), List.of(source("b", 1, 0)))),
+                        give(new MirrorOrder.BeginSwitch(OLD, version(), half)),
+                        give(new MirrorOrder.BeginSwitch("second", versionOf("second"), half))))
+                .containsOnly(NONE);
+    }
+
     @Test
     void m27_lateOrForeignOrdersNeitherLiftNorSetASeal() {
         seal("t", "west", 1, true);

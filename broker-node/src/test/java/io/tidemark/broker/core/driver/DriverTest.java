@@ -26,6 +26,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the driver round by round. The group {@code g} reads the topic {@code in} and writes {@code out}. */
 @Tag("core")
@@ -424,6 +426,30 @@ class DriverTest {
         source.acls.clear();
         roundAfter(TIMES.settingsMs());
         assertThat(copy.image().access().acls().values()).containsExactly(local);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void deniedRangeHoldsNewTopicsUntilItIsReplacedOrNoAclsAreCopied(boolean replaced) {
+        Function<String, Acl> denial =
+                host -> new Acl(Acl.TOPIC, "other", Acl.LITERAL, "User:a", host, (byte) 3, Acl.DENY);
+        source.acls.add(denial.apply("192.0.2.0/31"));
+        source.ends("other", 0);
+        assertThat(round().obstacles()).singleElement().asString().contains("replace these ACLs", "--no-acls");
+        assertThat(copy.image().topic("other")).isNull();
+
+        List<Acl> single = Stream.of("192.0.2.0", "192.0.2.1").map(denial).toList();
+        if (replaced) {
+            source.acls.clear();
+            source.acls.addAll(single);
+        } else {
+            order(new MirrorOrder.Start(
+                    "old", version(), new Mirror.Settings(ScriptedSource.ID, ALL.patterns(), 0, -1, Map.of(), false)));
+        }
+        assertThat(round().obstacles()).isEmpty();
+        assertThat(copy.image().topic("other")).isNotNull();
+        assertThat(copy.image().access().acls().values())
+                .containsExactlyInAnyOrderElementsOf(replaced ? single : List.of());
     }
 
     @Test

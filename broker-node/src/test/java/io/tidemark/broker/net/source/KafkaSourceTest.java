@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.common.primitives.Bytes;
 import com.google.common.util.concurrent.Futures;
+import io.tidemark.backup.restore.LoginCluster;
+import io.tidemark.backup.restore.Shell;
 import io.tidemark.broker.app.BrokerCluster;
 import io.tidemark.broker.app.StoredLog;
 import io.tidemark.drill.run.SourceKafka;
@@ -13,6 +15,7 @@ import io.tidemark.model.metadata.MirrorProgress.Cause;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -20,12 +23,15 @@ import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -76,6 +82,46 @@ class KafkaSourceTest {
                         .batches())
                 .extracting(batch -> batch.baseOffset() + "@" + batch.partitionLeaderEpoch())
                 .containsExactly("0@0", "1@0", "5@1");
+    }
+
+    @Test
+    void kafka28IsCopiedOnceItsProtocolAndItsFormatAreRaised() throws Exception {
+        kafka = new SourceKafka("2.8", 1, false, root.resolve("kafka"));
+        kafka.up(all -> all.put("inter.broker.protocol.version", "2.7"));
+        Shell source = new Shell(Map.copyOf(kafka.client("admin")));
+        admin = Admin.create(source.client());
+        var format = new ConfigEntry("message.format.version", "2.8");
+        admin.createTopics(List.of(new NewTopic("orders", 1, (short) 1).configs(Map.of(format.name(), "0.10.2"))))
+                .all()
+                .get();
+        try (var producer = producer(Map.of("enable.idempotence", "false"));
+                var cluster = LoginCluster.start(root.resolve("copy"), 1, LoginCluster.ONE_BROKER)) {
+            producer.send(new ProducerRecord<>("orders", Utils.utf8("old"))).get();
+            Shell here = Shell.of(cluster);
+            String start = "mirror start old --from";
+            Path file = kafka.clientFile("reader");
+            assertThat(here.run(1, start, file).err()).contains("inter.broker.protocol.version", "orders");
+
+            shutKafkaDown();
+            Files.writeString(
+                    root.resolve("kafka/broker-1.properties"),
+                    "\ninter.broker.protocol.version=2.8\n",
+                    StandardOpenOption.APPEND);
+            kafka.start(1);
+            await().atMost(BrokerCluster.PATIENCE)
+                    .untilAsserted(() -> assertThat(here.run(1, start, file).err())
+                            .contains("raise message.format.version", "orders"));
+
+            admin.incrementalAlterConfigs(Map.of(
+                            new ConfigResource(ConfigResource.Type.TOPIC, "orders"),
+                            List.of(new AlterConfigOp(format, AlterConfigOp.OpType.SET))))
+                    .all()
+                    .get();
+            await().atMost(BrokerCluster.PATIENCE).untilAsserted(() -> here.run(0, start, file));
+            source.run(0, "produce orders", "new");
+            here.run(0, "mirror status old --wait 60");
+            assertThat(here.values("orders")).containsExactly("old", "new");
+        }
     }
 
     private void copies(String release, boolean secure, Map<String, String> settings) throws Exception {

@@ -17,6 +17,7 @@ import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
@@ -27,6 +28,8 @@ import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.ApiVersionsResponse;
 import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.FetchResponse;
+import org.apache.kafka.common.requests.ListOffsetsRequest;
+import org.apache.kafka.common.requests.ListOffsetsResponse;
 import org.apache.kafka.common.requests.MetadataResponse;
 
 /** A source of two brokers whose partition 0 has records, on the time of a loop. A test changes its fields. Broker N has the port N. */
@@ -49,6 +52,7 @@ final class ScriptedSource implements SourceLinks {
     int newestFetch = 17;
     int leader = 1;
     int leaderEpoch = 5;
+    long start;
     long end;
     /** The offsets behind {@link #end} that compaction has emptied. */
     long gap;
@@ -120,6 +124,16 @@ final class ScriptedSource implements SourceLinks {
         return new MetadataResponse(data, version);
     }
 
+    private AbstractResponse bound(ListOffsetsRequest request) {
+        long time = request.topics().get(0).partitions().get(0).timestamp();
+        var row = new ListOffsetsResponseData.ListOffsetsPartitionResponse()
+                .setOffset(time == ListOffsetsRequest.EARLIEST_TIMESTAMP ? start : end);
+        return new ListOffsetsResponse(new ListOffsetsResponseData()
+                .setTopics(List.of(new ListOffsetsResponseData.ListOffsetsTopicResponse()
+                        .setName("t")
+                        .setPartitions(List.of(row)))));
+    }
+
     /** One connection, with the fetch session that was opened on it. */
     final class Link implements PeerLink {
         private final int broker;
@@ -163,6 +177,7 @@ final class ScriptedSource implements SourceLinks {
                             switch (request.apiKey()) {
                                 case API_VERSIONS -> versions();
                                 case METADATA -> metadata(request.version());
+                                case LIST_OFFSETS -> bound((ListOffsetsRequest) request);
                                 default -> garbled ? versions() : fetch(request.version());
                             }));
                 }
@@ -180,11 +195,13 @@ final class ScriptedSource implements SourceLinks {
             }
             var row = new FetchResponseData.PartitionData()
                     .setHighWatermark(end + gap)
-                    .setLogStartOffset(0)
+                    .setLogStartOffset(start)
                     .setPreferredReadReplica(preferredReplica)
                     .setErrorCode(rowError.code());
             if (topicId == null || (version >= SourceSession.WITH_IDS && !topicId.equals(TOPIC))) {
                 row.setErrorCode(Errors.UNKNOWN_TOPIC_ID.code());
+            } else if (offset < start) {
+                row.setErrorCode(Errors.OFFSET_OUT_OF_RANGE.code());
             } else if (hasRecords()) {
                 row.setRecords(MemoryRecords.withRecords(
                         offset, Compression.NONE, leaderEpoch, new SimpleRecord(new byte[RECORD_BYTES])));

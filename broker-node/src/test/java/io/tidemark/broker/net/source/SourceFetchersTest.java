@@ -267,10 +267,45 @@ class SourceFetchersTest {
         copiesNewRecordsWithin(1_500);
     }
 
+    /** The source takes ten records a second, and at first keeps twenty. */
+    @ParameterizedTest
+    @CsvSource({"5, 20, true", "50, 20, false", "5, 10000, false"})
+    void overtakenCopyLosesNoMoreWithAHigherRateOrRetention(long perSecond, long kept, boolean losesMore) {
+        mirror(Mirror.Phase.COPYING, 5L * ScriptedSource.RECORD_BYTES);
+        writeForThreeMinutes(20);
+        assertThat(host.progress().source().lostOffsets()).isPositive();
+
+        mirror(Mirror.Phase.COPYING, perSecond * ScriptedSource.RECORD_BYTES);
+        writeForThreeMinutes(kept);
+        long lost = host.progress().source().lostOffsets();
+        long reached = host.highWatermark();
+        writeForThreeMinutes(kept);
+        assertThat(host.progress().source().lostOffsets() > lost).isEqualTo(losesMore);
+        assertThat(host.highWatermark()).isGreaterThan(reached);
+    }
+
+    private void writeForThreeMinutes(long kept) {
+        for (int second = 0; second < 180; second++) {
+            source.end += 10;
+            source.start = Math.max(source.start, source.end - kept);
+            run(1_000);
+        }
+    }
+
     @Test
-    void referralToAFollowerIsReported() {
+    void sourceWithoutTopicIdsIsCopiedOnceItHasThem() {
+        source.topicId = TopicId.ZERO;
+        copiesNothing(Cause.SOURCE_FAILS, "inter.broker.protocol.version");
+        source.topicId = ScriptedSource.TOPIC;
+        copiesNewRecordsWithin(600);
+    }
+
+    @Test
+    void referralToAFollowerIsReportedUntilTheLeaderAnswers() {
         source.preferredReplica = 2;
         copiesNothing(Cause.SOURCE_FAILS, "replica.selector.class");
+        source.preferredReplica = -1;
+        copiesNewRecordsWithin(600);
     }
 
     @Test
