@@ -19,6 +19,11 @@ public interface Fence {
         return mirror.fence();
     }
 
+    /** Returns a sentence for each weakness of the fence that the mirror's note describes. */
+    default List<String> warnings(Mirror mirror, List<MirrorView.Topic> topics) throws IOException {
+        return List.of();
+    }
+
     void raise(Mirror mirror, List<MirrorView.Topic> topics) throws IOException;
 
     /** True if the fence holds at every leader of this layout of the source. */

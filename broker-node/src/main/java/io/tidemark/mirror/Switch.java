@@ -141,6 +141,7 @@ public final class Switch {
         if (local.topics().size() != planned.size()) {
             giveUp(local.mirror(), "the source has a new topic");
         }
+        warn(fence.warnings(local.mirror(), planned));
         return local.mirror();
     }
 

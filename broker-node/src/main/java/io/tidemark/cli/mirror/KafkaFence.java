@@ -10,18 +10,24 @@ import io.tidemark.mirror.Leaders;
 import io.tidemark.mirror.Patience;
 import io.tidemark.mirror.Site;
 import io.tidemark.model.metadata.Mirror;
+import io.tidemark.model.metadata.MirrorStatus;
 import io.tidemark.model.metadata.MirrorView;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.AlterConfigsOptions;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
@@ -32,6 +38,7 @@ import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.PolicyViolationException;
+import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.DescribeAclsRequest;
@@ -45,8 +52,9 @@ import org.apache.kafka.common.resource.ResourceType;
 
 /**
  * Fences a source that cannot seal its topics (M28). Every topic gets a size limit that only markers and tiny records
- * fit. It also stops super users, and the IAM users of Amazon MSK, to whom no ACL applies. A topic that has ACLs also gets one that
- * denies Write to everyone. No other topic does: its first ACL could lock its readers out.
+ * fit. It also stops super users, and the IAM users of Amazon MSK, to whom no ACL applies. A topic that has ACLs also
+ * gets one that denies Write to everyone, and only that if the source refuses the limit. No other topic gets this ACL,
+ * because its first ACL could lock its readers out.
  */
 record KafkaFence(LiveSite source) implements Fence {
     private static final String LIMIT = TopicConfig.MAX_MESSAGE_BYTES_CONFIG;
@@ -102,24 +110,77 @@ record KafkaFence(LiveSite source) implements Fence {
                                         new ResourcePatternFilter(ResourceType.TOPIC, name, PatternType.MATCH)
                                                 ::matches))
                 .toList();
-        Map<String, String> limits = ownLimits(names);
+        Set<String> guarded = Set.copyOf(denied);
+        Map<String, String> limits =
+                ownLimits(limitable(names, name -> guarded.contains(name) || acls.contains(denial(name))));
         String note = new Note(limits, denied).text();
         // Thousands of very long names fit only once, and the limit is the fence that stops every user.
-        return note.length() <= Mirror.MAX_FENCE_LENGTH ? note : new Note(limits, List.of()).text();
+        return note.length() <= Mirror.MAX_FENCE_LENGTH
+                ? note
+                : new Note(
+                                limits,
+                                denied.stream()
+                                        .filter(name -> !limits.containsKey(name))
+                                        .toList())
+                        .text();
     }
 
-    /** A tool of 0.4 gives no limit to a topic with ACLs. Such a topic still has its own value, which the note then keeps. */
+    /** A tool of 0.4 gives no limit to a topic with ACLs. Such a topic still has its own value for the note. */
     @Override
     public String replan(Mirror mirror, List<MirrorView.Topic> topics) throws IOException {
         Note earlier = Note.of(mirror);
         Set<String> present = source.topics().keySet();
         Map<String, String> limits = new TreeMap<>(earlier.limits());
-        limits.putAll(ownLimits(topics.stream()
+        List<String> missing = topics.stream()
                 .map(MirrorView.Topic::name)
                 .filter(name -> !limits.containsKey(name) && present.contains(name))
-                .toList()));
+                .toList();
+        limits.putAll(ownLimits(limitable(missing, name -> true)));
         String note = new Note(limits, earlier.denied()).text();
         return note.length() <= Mirror.MAX_FENCE_LENGTH ? note : mirror.fence();
+    }
+
+    /** Leaves out each topic that the ACL fences, if the source would refuse its limit. Changes nothing. */
+    private List<String> limitable(List<String> topics, Predicate<String> getsAcl) {
+        Set<String> refused = new HashSet<>();
+        for (List<String> some :
+                Iterables.partition(topics.stream().filter(getsAcl).toList(), PER_REQUEST)) {
+            source.admin()
+                    .incrementalAlterConfigs(
+                            changes(some, topic -> MARKER_BYTES), new AlterConfigsOptions().validateOnly(true))
+                    .values()
+                    .forEach((topic, answer) -> {
+                        if (isRefusal(answer)) {
+                            refused.add(topic.name());
+                        }
+                    });
+        }
+        return topics.stream().filter(topic -> !refused.contains(topic)).toList();
+    }
+
+    private boolean isRefusal(KafkaFuture<Void> answer) {
+        try {
+            source.await(answer);
+            return false;
+        } catch (RetriableException e) {
+            throw e;
+        } catch (ApiException e) {
+            return true;
+        }
+    }
+
+    @Override
+    public List<String> warnings(Mirror mirror, List<MirrorView.Topic> topics) throws IOException {
+        Set<String> limited = Note.of(mirror).limits().keySet();
+        List<String> others = topics.stream()
+                .map(MirrorView.Topic::name)
+                .filter(name -> !limited.contains(name))
+                .toList();
+        return others.isEmpty()
+                ? List.of()
+                : List.of("super users and the IAM users of Amazon MSK pass the fence of topics that get no size limit;"
+                        + " stop those producers, or give the user of --admin AlterConfigs on: "
+                        + MirrorStatus.some(others));
     }
 
     private Map<String, String> ownLimits(List<String> topics) {
@@ -183,14 +244,25 @@ record KafkaFence(LiveSite source) implements Fence {
 
     private void setLimits(Map<String, String> limits) {
         for (List<String> some : Iterables.partition(limits.keySet(), PER_REQUEST)) {
-            Map<ConfigResource, Collection<AlterConfigOp>> changes = new HashMap<>();
-            some.forEach(topic -> changes.put(
+            source.await(source.admin()
+                    .incrementalAlterConfigs(changes(some, limits::get))
+                    .all());
+        }
+    }
+
+    /** @param limit gives the new value of a topic, or an empty text to remove its own */
+    private static Map<ConfigResource, Collection<AlterConfigOp>> changes(
+            List<String> topics, UnaryOperator<String> limit) {
+        Map<ConfigResource, Collection<AlterConfigOp>> changes = new HashMap<>();
+        for (String topic : topics) {
+            String value = limit.apply(topic);
+            changes.put(
                     new ConfigResource(ConfigResource.Type.TOPIC, topic),
                     List.of(new AlterConfigOp(
-                            new ConfigEntry(LIMIT, limits.get(topic)),
-                            limits.get(topic).isEmpty() ? AlterConfigOp.OpType.DELETE : AlterConfigOp.OpType.SET))));
-            source.await(source.admin().incrementalAlterConfigs(changes).all());
+                            new ConfigEntry(LIMIT, value),
+                            value.isEmpty() ? AlterConfigOp.OpType.DELETE : AlterConfigOp.OpType.SET)));
         }
+        return changes;
     }
 
     /** Returns those of the denying ACLs that the broker has. */

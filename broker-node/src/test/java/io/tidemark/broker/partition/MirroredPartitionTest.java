@@ -672,6 +672,16 @@ class MirroredPartitionTest {
         assertThat(host.progress().stopped()).isEqualTo(missed);
     }
 
+    @ParameterizedTest
+    @CsvSource({"a b copy -b x1 x2, true", "a -b copy -b x1 x2, false", "a copy -a x0 x1, true"})
+    void secondReadingEndsAlthoughTheSourcesLogEndsInAGap(String history, boolean missed) {
+        keepTombstonesBriefly();
+        play(history);
+        copyFor(200);
+        assertThat(host.progress().caughtUp()).isEqualTo(!missed);
+        assertThat(host.progress().stopped()).isEqualTo(missed);
+    }
+
     @Test
     void missInAThinnedBatchIsFound() {
         keepTombstonesBriefly();

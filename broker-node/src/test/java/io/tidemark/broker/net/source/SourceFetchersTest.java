@@ -112,7 +112,7 @@ class SourceFetchersTest {
         Mirror.Settings choices = new Mirror.Settings("source", List.of("*"), rate, 1, Map.of(), false);
         builder.restoreMirrors(new MetadataRecord.MirrorSet(new Mirror("m", 1, 1, choices, phase, 0, "", List.of())));
         builder.restoreMirrors(new MetadataRecord.TopicMirrored(
-                new MirroredTopic(ID.topicId(), "m", ScriptedSource.TOPIC, 0, List.of())));
+                new MirroredTopic(ID.topicId(), "m", ScriptedSource.TOPIC, 1, List.of())));
         image = builder.build();
     }
 
