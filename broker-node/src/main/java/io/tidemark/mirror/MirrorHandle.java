@@ -168,7 +168,9 @@ public final class MirrorHandle {
         return rows;
     }
 
-    /** Returns a sentence for each partition whose leader has yet to find out whether it has missed a tombstone (M20). */
+    /**
+     * Returns a sentence for each partition whose leader has yet to find out whether it has missed a tombstone (M20).
+     */
     public static List<String> doubts(Collection<MirrorProgress> rows) {
         return rows.stream()
                 .filter(row -> row.source() != null && row.source().doubted())

@@ -15,8 +15,8 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Gives all addresses of a host name, and puts those last that have failed lately. A name may have one for each zone or for
- * each version of IP, and any of them can be down. Thread-safe.
+ * Gives all addresses of a host name, and puts those last that have failed lately. A name may have one for each zone or
+ * for each version of IP, and any of them can be down. Thread-safe.
  */
 public final class HostAddresses {
     /** Looks a name up; may block. */
@@ -77,7 +77,10 @@ public final class HostAddresses {
         throw first;
     }
 
-    /** Returns an address that has accepted a connection, for a library that opens its own. A single address is not tried. */
+    /**
+     * Returns an address that has accepted a connection, for a library that opens its own. A single address is not
+     * tried.
+     */
     public InetSocketAddress reachable(String host, int port, int timeoutMs) throws IOException {
         List<InetSocketAddress> all = of(host, port);
         if (all.size() == 1) {

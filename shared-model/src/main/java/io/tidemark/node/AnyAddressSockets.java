@@ -9,8 +9,8 @@ import java.net.SocketAddress;
 import javax.net.ssl.SSLSocketFactory;
 
 /**
- * Lets an HttpsURLConnection reach any address of its host, and still check the certificate against the name. That class
- * connects the plain socket of {@link #createSocket()} to the first address only, and then has TLS put on top.
+ * Lets an HttpsURLConnection reach any address of its host, and still check the certificate against the name. That
+ * class connects the plain socket of {@link #createSocket()} to the first address only, and then has TLS put on top.
  */
 final class AnyAddressSockets extends SSLSocketFactory {
     private final SSLSocketFactory tls;

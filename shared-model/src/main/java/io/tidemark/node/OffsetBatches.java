@@ -16,7 +16,9 @@ public final class OffsetBatches {
 
     private OffsetBatches() {}
 
-    /** True for the errors of a request that exceeds a batch. Kafka 4's coordinator reports that as an unknown error. */
+    /**
+     * True for the errors of a request that exceeds a batch. Kafka 4's coordinator reports that as an unknown error.
+     */
     public static boolean mayBeTooLarge(Errors error) {
         return error == Errors.INVALID_COMMIT_OFFSET_SIZE || error == Errors.UNKNOWN_SERVER_ERROR;
     }

@@ -23,7 +23,10 @@ public enum PortLanguage {
     private static final int ALERT = 0x15;
     private static final int HANDSHAKE = 0x16;
 
-    /** Sends the first message of a handshake and looks at the first byte of the answer. Blocks for up to a second for each address. */
+    /**
+     * Sends the first message of a handshake and looks at the first byte of the answer. Blocks for up to a second for
+     * each address.
+     */
     public static PortLanguage of(String host, int port) {
         try (Socket socket = new HostAddresses().connect(host, port, TIMEOUT_MS)) {
             SSLEngine engine = SSLContext.getDefault().createSSLEngine();

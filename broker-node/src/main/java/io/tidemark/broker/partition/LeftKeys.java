@@ -13,13 +13,15 @@ import java.util.Set;
 import java.util.concurrent.Semaphore;
 
 /**
- * Compares a compacted copy with its source during one pass of a {@link Doubt}. It keeps the keys whose last record so far
- * is a value that only the copy still has. One thread at a time.
+ * Compares a compacted copy with its source during one pass of a {@link Doubt}. It keeps the keys whose last record so
+ * far is a value that only the copy still has. One thread at a time.
  */
 final class LeftKeys {
     /** Each pass may keep this many keys, and takes further room in steps of this size. */
     private static final int STEP = 64;
-    /** The steps that the passes of one process share, about 32 MB. A pass that finds none left reads the log once more. */
+    /**
+     * The steps that the passes of one process share, about 32 MB. A pass that finds none left reads the log once more.
+     */
     static final Semaphore SHARED = new Semaphore(8_192);
 
     private final Set<Long> keys = new HashSet<>();

@@ -48,8 +48,8 @@ public final class LogCompaction implements Cleanable {
 
     /**
      * True if this replica compacts. Before the first metadata a partition has the broker's default policy, which may not
-     * be that of its topic. A log that is being restored waits (M22), and so does a copy that may have missed a tombstone
-     * (M20). Only the leader compacts a tiered log (H20). Called on the partition loop only.
+     * be that of its topic. A log that is being restored waits (M22), and so does a copy that may have missed a
+     * tombstone (M20). Only the leader compacts a tiered log (H20). Called on the partition loop only.
      */
     public boolean wanted() {
         return partition.replica() != null

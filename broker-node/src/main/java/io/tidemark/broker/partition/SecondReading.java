@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Carries out the comparisons of one leader's {@link Doubt}. It reads the copy as a consumer with read_committed does, so also
- * from the cold tier, and unpacks the records on another thread. Called on the partition loop only.
+ * Carries out the comparisons of one leader's {@link Doubt}. It reads the copy as a consumer with read_committed does,
+ * so also from the cold tier, and unpacks the records on another thread. Called on the partition loop only.
  */
 final class SecondReading {
     private static final int READ_BYTES = 1 << 20;

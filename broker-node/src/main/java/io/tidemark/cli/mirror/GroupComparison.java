@@ -9,8 +9,9 @@ import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Compares the offsets of groups for {@code verify} (M32). A copied offset lies between the source's earlier and later one,
- * but not beyond the log. A share group may also start behind records that it has finished, which only the driver knows (M36).
+ * Compares the offsets of groups for {@code verify} (M32). A copied offset lies between the source's earlier and later
+ * one, but not beyond the log. A share group may also start behind records that it has finished, which only the driver
+ * knows (M36).
  *
  * @param driver null if it has not reported
  */

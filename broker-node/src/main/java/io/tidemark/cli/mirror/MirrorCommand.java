@@ -59,7 +59,10 @@ abstract class MirrorCommand extends ClientCommand {
         stream.flush();
     }
 
-    /** A topic that left the mirror while a fence stands would stay fenced at the source. No undo follows a forced switch. */
+    /**
+     * A topic that left the mirror while a fence stands would stay fenced at the source. No undo follows a forced
+     * switch.
+     */
     static void requireNoFence(Mirror mirror) {
         if (!mirror.fence().isEmpty() && mirror.phase() != Mirror.Phase.FORCED) {
             throw new Failure(

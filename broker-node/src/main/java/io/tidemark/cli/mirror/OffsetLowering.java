@@ -23,8 +23,8 @@ import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Sets the offsets of many groups back, for {@code rewind} and {@code rejoin}. It divides the offsets of a group into steps that
- * fit a batch of its coordinator. A group that fails does not keep the others from their offsets. Used once.
+ * Sets the offsets of many groups back, for {@code rewind} and {@code rejoin}. It divides the offsets of a group into
+ * steps that fit a batch of its coordinator. A group that fails does not keep the others from their offsets. Used once.
  */
 final class OffsetLowering {
     /** The admin client sends one request at a time to each broker, and a step's timeout runs while it waits. */
@@ -50,7 +50,10 @@ final class OffsetLowering {
         this.cluster = cluster;
     }
 
-    /** Blocks. Throws a KafkaException that names the failed groups and the reasons; a retriable one if all of them may pass. */
+    /**
+     * Blocks. Throws a KafkaException that names the failed groups and the reasons; a retriable one if all of them may
+     * pass.
+     */
     void commit(Map<Site.Reader, Long> offsets) {
         Multimaps.index(offsets.keySet(), Site.Reader::group)
                 .asMap()
@@ -127,7 +130,9 @@ final class OffsetLowering {
         };
     }
 
-    /** After a disaster, dead members stay for their session timeout. Living ones join again, and read the new offsets. */
+    /**
+     * After a disaster, dead members stay for their session timeout. Living ones join again, and read the new offsets.
+     */
     private String removeMembers(String group) {
         try {
             cluster.await(cluster.admin

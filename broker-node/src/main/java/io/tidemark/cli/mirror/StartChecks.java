@@ -102,7 +102,9 @@ record StartChecks(LiveSite site, LiveSite source, Mirror.Settings settings, Map
         return warnings;
     }
 
-    /** Names the topics of providers that stay behind: some hold the state of an application, such as those of ksqlDB. */
+    /**
+     * Names the topics of providers that stay behind: some hold the state of an application, such as those of ksqlDB.
+     */
     static List<String> leftOut(Mirror.Settings settings, Set<String> atSource, MirrorView local) {
         Set<String> names =
                 new TreeSet<>(Sets.filter(atSource, topic -> settings.fits(topic) && !settings.matches(topic)));

@@ -44,11 +44,12 @@ import org.apache.kafka.common.requests.ListGroupsResponse;
 import org.apache.kafka.common.requests.OffsetFetchRequest;
 
 /**
- * Reads the offsets of all groups of a cluster, again and again. A group or broker that fails is reported, and the others
- * are read all the same. One that hangs delays only the first reading, and then belongs to the {@link Stragglers}.
+ * Reads the offsets of all groups of a cluster, again and again. A group or broker that fails is reported, and the
+ * others are read all the same. One that hangs delays only the first reading, and then belongs to the
+ * {@link Stragglers}.
  *
- * <p>Kafka's admin client does not serve here. It pauses after each group of a broker before 3.0, retries a failing group until
- * its timeout, and hides the errors of a share group's partitions. Used by one thread.
+ * <p>Kafka's admin client does not serve here. It pauses after each group of a broker before 3.0, retries a failing
+ * group until its timeout, and hides the errors of a share group's partitions. Used by one thread.
  */
 public final class GroupReader implements AutoCloseable {
     private static final int GROUPS_PER_REQUEST = 50;

@@ -7,7 +7,8 @@ import org.apache.kafka.common.protocol.Errors;
 /**
  * The offsets of the groups of a cluster.
  *
- * @param problems the groups and brokers that are missing, each as "offsets of group a: reason" or "groups of broker 1: reason"
+ * @param problems the groups and brokers that are missing, each as "offsets of group a: reason" or "groups of broker 1:
+ *     reason"
  */
 public record GroupReading(List<Group> groups, List<String> problems) {
     /** @param offsets the committed offsets, or the start offsets of a share group */

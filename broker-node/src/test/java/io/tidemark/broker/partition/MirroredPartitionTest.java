@@ -584,9 +584,9 @@ class MirroredPartitionTest {
     }
 
     /**
-     * Changes the source, word by word. "a" appends a value of that key, "-a" a tombstone, "a,b" one batch with both. A "t" and
-     * a colon in front put the batch into a transaction, which "commit" or "abort" ends. "x3" removes the batch that ends at
-     * offset 3, and "copy" lets the leader fetch.
+     * Changes the source, word by word. "a" appends a value of that key, "-a" a tombstone, "a,b" one batch with both. A
+     * "t" and a colon in front put the batch into a transaction, which "commit" or "abort" ends. "x3" removes the batch
+     * that ends at offset 3, and "copy" lets the leader fetch.
      */
     private void play(String words) {
         for (String word : words.split(" ")) {

@@ -30,7 +30,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Provokes the messages of a mirror that name a remedy, and follows it. Each test has a mirror for the topics that begin with its name. */
+/**
+ * Provokes the messages of a mirror that name a remedy, and follows it. Each test has a mirror for the topics that
+ * begin with its name.
+ */
 @Tag("long")
 class MirrorRemediesTest {
     private static final String LIMIT = "max.message.bytes";

@@ -161,7 +161,10 @@ final class MirrorFollowing {
         keepLate(change.tie(image.topic(source.name())), before.get(TOMBSTONES_MS), after.get(TOMBSTONES_MS));
     }
 
-    /** A longer delete.retention.ms brings back no tombstone, so a copy that may be late stays so until it has caught up. */
+    /**
+     * A longer delete.retention.ms brings back no tombstone, so a copy that may be late stays so until it has caught
+     * up.
+     */
     private void keepLate(MirroredTopic tie, String before, String after) {
         if (image.level() >= MetadataLevel.LATE_COPIES
                 && !Objects.equals(before, after)

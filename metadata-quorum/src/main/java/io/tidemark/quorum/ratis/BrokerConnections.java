@@ -58,7 +58,10 @@ final class BrokerConnections implements AutoCloseable {
     private final Map<Integer, IdleConnection> successors = new HashMap<>();
 
     private final HostAddresses addresses = new HostAddresses();
-    /** The brokers that have accepted a connection. They keep their address, because a refusal at another one would prove no death. */
+    /**
+     * The brokers that have accepted a connection. They keep their address, because a refusal at another one would
+     * prove no death.
+     */
     private final Set<BrokerRef> reached = new HashSet<>();
 
     private final ByteBuffer heard = ByteBuffer.allocate(4096);

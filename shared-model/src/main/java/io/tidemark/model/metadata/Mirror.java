@@ -96,19 +96,28 @@ public record Mirror(
             configs = ImmutableSortedMap.copyOf(configs);
         }
 
-        /** True if the topic gets a copy: it {@link #fits}, and if it is one of the {@link ProviderTopics}, a pattern names it. */
+        /**
+         * True if the topic gets a copy: it {@link #fits}, and if it is one of the {@link ProviderTopics}, a pattern
+         * names it.
+         */
         public boolean matches(String topic) {
             return ProviderTopics.include(topic)
                     ? patterns.stream().anyMatch(pattern -> ProviderTopics.include(pattern) && matches(pattern, topic))
                     : fits(topic);
         }
 
-        /** True if a pattern matches the topic, and it is none of the brokers' internal ones. Version 0.4 copies all these. */
+        /**
+         * True if a pattern matches the topic, and it is none of the brokers' internal ones. Version 0.4 copies all
+         * these.
+         */
         public boolean fits(String topic) {
             return !BROKERS_TOPICS.contains(topic) && patterns.stream().anyMatch(pattern -> matches(pattern, topic));
         }
 
-        /** Returns these settings with a pattern for each of these copies that only {@link #fits}, so that it can be copied anew. */
+        /**
+         * Returns these settings with a pattern for each of these copies that only {@link #fits}, so that it can be
+         * copied anew.
+         */
         public Settings keeping(Collection<String> copies) {
             List<String> all = new ArrayList<>(patterns);
             copies.stream().filter(topic -> fits(topic) && !matches(topic)).forEach(all::add);

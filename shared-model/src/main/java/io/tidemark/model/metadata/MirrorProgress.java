@@ -43,7 +43,9 @@ public record MirrorProgress(
         private static final String COMPARISON =
                 "a second reading of the source, which shows whether compaction there has removed a tombstone too early";
 
-        /** Returns the {@link #waitsFor} of a copy that may have missed a tombstone, and has this other reason or null. */
+        /**
+         * Returns the {@link #waitsFor} of a copy that may have missed a tombstone, and has this other reason or null.
+         */
         public static String withComparison(String other) {
             return other == null ? COMPARISON : other + ", and for " + COMPARISON;
         }

@@ -240,7 +240,9 @@ public record MirrorStatus(
                 .toList();
     }
 
-    /** Takes a reason for each group, and returns one line for each reason: "group a: reason" or "groups b, c: reason". */
+    /**
+     * Takes a reason for each group, and returns one line for each reason: "group a: reason" or "groups b, c: reason".
+     */
     public static List<String> ofGroups(Map<String, String> reasons) {
         Map<String, List<String>> groups = new LinkedHashMap<>();
         reasons.forEach((group, reason) ->

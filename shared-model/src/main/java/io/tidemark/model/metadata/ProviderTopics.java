@@ -3,8 +3,8 @@ package io.tidemark.model.metadata;
 import java.util.List;
 
 /**
- * Recognizes the topics that a provider or a tool keeps for the operation of the source itself. A copy is of no use, and a
- * fence would break the source's monitoring, so a mirror takes one only if a pattern names it (M5).
+ * Recognizes the topics that a provider or a tool keeps for the operation of the source itself. A copy is of no use,
+ * and a fence would break the source's monitoring, so a mirror takes one only if a pattern names it (M5).
  */
 public final class ProviderTopics {
     private static final List<String> PREFIXES =

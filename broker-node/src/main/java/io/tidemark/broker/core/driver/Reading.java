@@ -44,7 +44,9 @@ record Reading(
                 : topic.ends().get(partition).offset();
     }
 
-    /** True if the source has lost a topic or records since the older reading, so that no copy may ever reach that one. */
+    /**
+     * True if the source has lost a topic or records since the older reading, so that no copy may ever reach that one.
+     */
     boolean fallsShortOf(Reading older) {
         return older.topics.entrySet().stream().anyMatch(entry -> {
             SourceCluster.Topic now = topics.get(entry.getKey());

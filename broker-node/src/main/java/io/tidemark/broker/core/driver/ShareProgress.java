@@ -2,8 +2,8 @@ package io.tidemark.broker.core.driver;
 
 /**
  * Works out where a share group stands in one partition of the source (M36). Kafka tells a start offset and a lag. The
- * start offset can trail the finished records for ever, and the lag only counts the unfinished ones, up to a high watermark
- * that lies between those read before and after it.
+ * start offset can trail the finished records for ever, and the lag only counts the unfinished ones, up to a high
+ * watermark that lies between those read before and after it.
  *
  * @param start the start offset at the source
  * @param resumeAt all records from the start offset to this one are known to be finished

@@ -56,8 +56,8 @@ public interface SourceCluster {
     Map<String, Map<String, String>> groupSettings();
 
     /**
-     * Returns a sentence for each topic or group, by its name, that the last call of {@link #topics}, {@link #settings} or
-     * {@link #groupSettings} has left out because of an error.
+     * Returns a sentence for each topic or group, by its name, that the last call of {@link #topics}, {@link #settings}
+     * or {@link #groupSettings} has left out because of an error.
      */
     default Map<String, String> leftOut() {
         return Map.of();

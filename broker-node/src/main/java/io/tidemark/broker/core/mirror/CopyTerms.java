@@ -10,7 +10,8 @@ import io.tidemark.model.metadata.MirroredTopic;
  * @param caughtUpMs the wall-clock time at which the topic last had all records of the source
  * @param caughtUpEnd the offset that the partition had reached by that time
  * @param tombstonesMs the delete.retention.ms of a compacted topic; {@link #NOT_COMPACTED} for any other
- * @param compares true if the leader may take a gap late, and then look for a miss. A leader of 0.4 would not go on with that
+ * @param compares true if the leader may take a gap late, and then look for a miss. A leader of 0.4 would not go on
+ *     with that
  * @param earlier the losses that earlier leaders of the partition have found
  */
 public record CopyTerms(

@@ -4,10 +4,10 @@ import java.util.List;
 
 /**
  * Finds out whether a compacted copy has missed a tombstone or a marker, after it has taken a gap late (M20). The time
- * alone cannot tell, and neither can the gap. A miss always leaves a trace, though: the source removes a tombstone only after
- * the older records of its key, and a marker only after the records of its transaction. So the leader reads the source a
- * second time, in a <i>pass</i>. Each record that only the copy still has needs a later one of its key in the copy, and no
- * transaction may stay open below an offset that the source has compacted.
+ * alone cannot tell, and neither can the gap. A miss always leaves a trace, though: the source removes a tombstone only
+ * after the older records of its key, and a marker only after the records of its transaction. So the leader reads the
+ * source a second time, in a <i>pass</i>. Each record that only the copy still has needs a later one of its key in the
+ * copy, and no transaction may stay open below an offset that the source has compacted.
  *
  * <pre>
  *   none     --a new leader of a late copy------------------&gt; probing
@@ -72,7 +72,9 @@ public final class Doubt {
     /** Every successor and every marker that the pass looks for lies below this offset. */
     private long awaitedEnd;
 
-    /** Begins with the offsets that earlier leaders have copied since the last note. They may have taken a gap there. */
+    /**
+     * Begins with the offsets that earlier leaders have copied since the last note. They may have taken a gap there.
+     */
     void probe(long from, long to) {
         phase = Phase.PROBING;
         offset = from;
@@ -97,7 +99,9 @@ public final class Doubt {
         return phase == Phase.MISSED;
     }
 
-    /** Lets the next fetch read again. The copy must have all that the source has named, or it would fall behind anew. */
+    /**
+     * Lets the next fetch read again. The copy must have all that the source has named, or it would fall behind anew.
+     */
     void resume(long logStart, long logEnd) {
         if (stretch != null || missed()) {
             return;
@@ -168,7 +172,9 @@ public final class Doubt {
         }
     }
 
-    /** Takes the result for {@link #stretch}, or null if the copy could not be read. Returns true if the pass has moved. */
+    /**
+     * Takes the result for {@link #stretch}, or null if the copy could not be read. Returns true if the pass has moved.
+     */
     boolean compared(Compared found) {
         long to = stretch.to();
         stretch = null;

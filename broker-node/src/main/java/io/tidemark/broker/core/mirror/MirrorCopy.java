@@ -289,8 +289,9 @@ public final class MirrorCopy {
     }
 
     /**
-     * Returns false, and stops, if the copy must not pass the offsets from {@code at} on, which the source has compacted (M20).
-     * A missed tombstone or marker matters only to records of earlier responses, since one response shows one state of the log.
+     * Returns false, and stops, if the copy must not pass the offsets from {@code at} on, which the source has
+     * compacted (M20). A missed tombstone or marker matters only to records of earlier responses, since one response
+     * shows one state of the log.
      */
     private boolean takesGap(long at, long nowMs, long wallMs) {
         if (replica.stagedEnd() == replica.logStart() || !(terms.late(wallMs) || terms.hasLost(at))) {
@@ -446,7 +447,10 @@ public final class MirrorCopy {
         return doubt.isInPass();
     }
 
-    /** True while the copy may have missed a tombstone or a marker. It must not compact then, or it would blur the traces. */
+    /**
+     * True while the copy may have missed a tombstone or a marker. It must not compact then, or it would blur the
+     * traces.
+     */
     public boolean isDoubted() {
         return doubt.exists();
     }

@@ -60,9 +60,15 @@ import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.quota.ClientQuotaFilter;
 
-/** Reads the source of a mirror with Kafka's admin client and a {@link GroupReader}, and changes nothing there. Used by one thread. */
+/**
+ * Reads the source of a mirror with Kafka's admin client and a {@link GroupReader}, and changes nothing there. Used by
+ * one thread.
+ */
 final class AdminSource implements SourceCluster, AutoCloseable {
-    /** Holds unless the file has timeouts. It is shorter than Kafka's, so that a dead broker delays a round only briefly. */
+    /**
+     * Holds unless the file has timeouts. It is shorter than Kafka's, so that a dead broker delays a round only
+     * briefly.
+     */
     private static final int TIMEOUT_MS = 5_000;
 
     /** While groups cannot be read, the clients are replaced this often, since new ones load renewed key stores. */
@@ -130,7 +136,9 @@ final class AdminSource implements SourceCluster, AutoCloseable {
         timedOut = false;
     }
 
-    /** Fills in the timeouts that the file lacks. The admin client refuses a request's timeout above that of its call. */
+    /**
+     * Fills in the timeouts that the file lacks. The admin client refuses a request's timeout above that of its call.
+     */
     static Map<String, Object> withTimeouts(Map<String, String> file) {
         int callMs = number(
                 file,

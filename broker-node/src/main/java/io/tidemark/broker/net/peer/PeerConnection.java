@@ -98,7 +98,10 @@ public final class PeerConnection implements PeerLink, LoopHost.Flushable {
         this.reader = memory.reader();
     }
 
-    /** Starts to connect, to one address of the host after the other; if all fail, the requests sent fail. Called on the event loop only. */
+    /**
+     * Starts to connect, to one address of the host after the other; if all fail, the requests sent fail. Called on the
+     * event loop only.
+     */
     public static PeerConnection open(LoopHost host, Endpoint endpoint, PeerSettings settings) {
         return open(host, endpoint, settings, null);
     }
