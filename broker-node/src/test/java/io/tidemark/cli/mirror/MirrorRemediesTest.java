@@ -1,28 +1,39 @@
 package io.tidemark.cli.mirror;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.collect.Maps;
 import io.tidemark.backup.restore.LoginCluster;
 import io.tidemark.backup.restore.Shell;
 import io.tidemark.broker.app.BrokerCluster;
 import io.tidemark.broker.coordinator.share.QueueClients;
+import io.tidemark.cli.common.Cluster;
 import io.tidemark.cli.common.OwnCalls;
+import io.tidemark.cli.common.Terminal;
+import io.tidemark.mirror.Site;
 import io.tidemark.model.metadata.ConfigResource;
 import io.tidemark.model.metadata.MirrorOrder;
 import io.tidemark.model.metadata.OwnResource;
 import io.tidemark.model.metadata.Protection;
 import io.tidemark.node.OwnAdmin;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.PrintStream;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -360,6 +371,62 @@ class MirrorRemediesTest {
         assertThat(west.shell.values("trimmed")).containsExactly("a", "b");
         west.admin.deleteRecords(first).all().get();
         assertThat(west.shell.values("trimmed")).containsExactly("b");
+    }
+
+    /** Makes one attempt to set the group of that name back to the start of its topic, as a rewind does. */
+    private static void lower(String name) {
+        var quiet = new PrintStream(OutputStream.nullOutputStream());
+        try (Cluster cluster = Cluster.connect(
+                Maps.transformValues(east.shell.client(), String::valueOf),
+                "",
+                BrokerCluster.PATIENCE,
+                new Terminal(InputStream.nullInputStream(), quiet, quiet, Map.of(), false, false))) {
+            new OffsetLowering(cluster).commit(Map.of(new Site.Reader(name, false, new TopicPartition(name, 0)), 0L));
+        }
+    }
+
+    private static void consumeOne(String name) {
+        east.shell.run(0, "topic create --partitions 1 " + name);
+        east.shell.run(0, "produce " + name, "a");
+        east.shell.run(0, "consume " + name + " --group " + name + " --until end");
+    }
+
+    private static void assertLowered(String name) {
+        assertThat(east.shell
+                        .run(0, "consume " + name + " --group " + name + " --until end")
+                        .out()
+                        .lines())
+                .containsExactly("a");
+    }
+
+    @Test
+    void offsetIsLoweredOnceTheMembersOfItsGroupHaveStopped() {
+        consumeOne("joining");
+        Map<String, Object> settings = new HashMap<>(east.shell.client());
+        settings.putAll(Map.of("group.id", "joining", "enable.auto.commit", "false"));
+        try (var member = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+            member.subscribe(List.of("joining"));
+            await().atMost(BrokerCluster.PATIENCE).pollInSameThread().until(() -> {
+                member.poll(QueueClients.POLL);
+                return !member.assignment().isEmpty();
+            });
+            assertThatThrownBy(() -> lower("joining")).hasMessageContaining("that keep joining; stop them");
+        }
+        lower("joining");
+        assertLowered("joining");
+    }
+
+    @Test
+    void offsetIsLoweredOnceItFitsABatchOfItsCoordinator() throws Exception {
+        consumeOne("narrow");
+        east.set("__consumer_offsets", LIMIT, "80");
+        try {
+            assertThatThrownBy(() -> lower("narrow")).hasMessageContaining(LIMIT + " of __consumer_offsets");
+        } finally {
+            east.set("__consumer_offsets", LIMIT, null);
+        }
+        lower("narrow");
+        assertLowered("narrow");
     }
 
     /** Leaves the mirror as a tool of 0.4 does that is killed after it has fenced a Kafka with ACLs. */
