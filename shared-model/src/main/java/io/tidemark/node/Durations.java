@@ -23,6 +23,7 @@ public final class Durations {
     /** A longer wait means "for ever", and its nanoseconds would overflow. */
     private static final Duration LONGEST_WAIT = Duration.ofDays(36_500);
 
+    private static final int MOST_CHARACTERS = 100;
     private static final long HOUR_MS = 3_600_000;
 
     private Durations() {}
@@ -30,7 +31,9 @@ public final class Durations {
     /** Reads a length with units, to the millisecond. Throws IllegalArgumentException with a message for the user. */
     public static Duration parse(String text) {
         String plain = text.strip();
-        if (plain.startsWith("-")) {
+        if (plain.length() > MOST_CHARACTERS) {
+            throw unreadable(plain.substring(0, MOST_CHARACTERS) + "...");
+        } else if (plain.startsWith("-")) {
             throw wrong(text, "is negative; leave out the minus");
         } else if (plain.matches("\\d+,\\d.*")) {
             throw wrong(text, "has a comma; write a fraction with a point, such as 1.5h, and thousands without a mark");
