@@ -142,7 +142,7 @@ class CiRunTest {
             assertThat(calls()).startsWith(INSTALL, "lint", VERIFY);
             assertThat(calls().stream()
                             .filter(call -> call.startsWith("drill.sh"))
-                            .map(call -> call.replace("drill.sh run ", "")))
+                            .map(call -> call.split(" ")[2]))
                     .as(block.getKey())
                     .containsExactly(block.getValue().split(""));
         }
@@ -166,7 +166,11 @@ class CiRunTest {
         passes("--all");
         assertThat(calls())
                 .containsSubsequence(
-                        VERIFY, LONG_TESTS, "drill.sh run plain", "drill.sh run cut", "conformance.sh --ci");
+                        VERIFY,
+                        LONG_TESTS,
+                        "drill.sh run plain --seed 1",
+                        "drill.sh run cut --seed 1",
+                        "conformance.sh --ci");
         assertThat(output)
                 .containsSubsequence("100.5 s  a.SlowerTest", "20.5 s  a.SlowTest", "3.5 s  a.FastTest")
                 .containsPattern("\\d:\\d\\d  passed  mvn -B verify")
@@ -181,7 +185,7 @@ class CiRunTest {
         passes("--only", "1");
         assertThat(calls()).containsExactly(INSTALL, LONG_TESTS);
         passes("--only", "plain");
-        assertThat(calls()).containsExactly(INSTALL, "build.sh", "drill.sh run plain");
+        assertThat(calls()).containsExactly(INSTALL, "build.sh", "drill.sh run plain --seed 1");
         passes("-Drings=core");
         assertThat(calls()).containsExactly(INSTALL, VERIFY + " -Drings=core");
         for (String wrong : List.of("--part 4", "--only nothing", "--only", "--all --part 1")) {
@@ -195,7 +199,7 @@ class CiRunTest {
         for (String script : List.of(".ci/lint", "scripts/drill.sh", "scripts/dev/conformance.sh")) {
             standIn(script, "exit 3");
             fails("--all");
-            assertThat(calls()).as("the other stages run").contains("drill.sh run cut", "conformance.sh --ci");
+            assertThat(calls()).as("the other stages run").contains("drill.sh run cut --seed 1", "conformance.sh --ci");
             standIn(script, "");
         }
     }
@@ -222,7 +226,7 @@ class CiRunTest {
         standIn("scripts/dev/test-software.sh", "[[ $1 == install ]] || exit 2");
         write("broker-node/target/left-out/hosts (not allowed here)");
         passes("--part", "2");
-        assertThat(calls()).contains("drill.sh run plain").doesNotContain("drill.sh run cut");
+        assertThat(calls()).contains("drill.sh run plain --seed 1").doesNotContain("drill.sh run cut --seed 1");
         assertThat(output).contains("skipped that need: hosts (not allowed here), for the drill cut");
         assertThat(output).contains("passed  long 2: drill plain", "skipped  long 2: drill cut");
 

@@ -128,7 +128,7 @@ class KeyFolderTest {
         assertThat(certificate("nodes/1/node.pem").getNotAfter().toInstant())
                 .isBetween(Instant.now().plusSeconds(3_600), Instant.now().plusSeconds(7_200));
         assertThat(run("rotate", "RENEW", "--valid", "soon", "--reload-ms", "0"))
-                .contains("like 90d");
+                .contains("'soon' is no length of time");
     }
 
     @Test
