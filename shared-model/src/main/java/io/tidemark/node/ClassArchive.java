@@ -20,6 +20,9 @@ public final class ClassArchive {
     /** The scripts set this property to the node's role if the installation has an archive for that role. */
     private static final String ROLE = "tidemark.class.archive";
 
+    /** Linux names the target of a link, so a node may have mapped the archive of another role. */
+    private static final Pattern ARCHIVE = Pattern.compile("/(broker|controller|cli)(\\.jsa|-\\d+\\.aot)");
+
     private ClassArchive() {}
 
     public static void check() {
@@ -31,7 +34,7 @@ public final class ClassArchive {
 
     private static Optional<String> warning() {
         String role = System.getProperty(ROLE);
-        if (role == null || !isMissing(role) || sharingIsOff()) {
+        if (role == null || !isMissing() || sharingIsOff()) {
             return Optional.empty();
         }
         return Optional.of("the class archive of the " + role + " does not fit this Java or these jars, so it starts"
@@ -39,10 +42,9 @@ public final class ClassArchive {
     }
 
     /** False if the system does not tell. */
-    private static boolean isMissing(String role) {
-        Pattern archive = Pattern.compile("/" + Pattern.quote(role) + "(\\.jsa|-\\d+\\.aot)");
+    private static boolean isMissing() {
         try (Stream<String> mapped = Files.lines(Path.of("/proc/self/maps"), StandardCharsets.ISO_8859_1)) {
-            return mapped.noneMatch(archive.asPredicate());
+            return mapped.noneMatch(ARCHIVE.asPredicate());
         } catch (IOException | UncheckedIOException notLinux) {
             return false;
         }
