@@ -43,6 +43,14 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ReleasedInterfacesTest {
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
 
+    /** No key of single sign-on is valid without these. */
+    private static final Map<String, String> SINGLE_SIGN_ON = Map.of(
+            "console.oidc.issuer", "https://login.example.com",
+            "console.oidc.client.id", "console",
+            "console.listener", "SASL_PLAINTEXT",
+            "listeners", "PLAINTEXT://:9092,SASL_PLAINTEXT://:9093",
+            "sasl.enabled.mechanisms", "OAUTHBEARER");
+
     @TempDir
     Path work;
 
@@ -168,6 +176,11 @@ class ReleasedInterfacesTest {
         Build.linesOf(file).forEach(line -> put(shipped, line));
         assertThat(Files.readAllLines(file)).isNotEmpty().allSatisfy(line -> {
             Map<String, String> values = new HashMap<>(shipped);
+            if (line.startsWith("#console.oidc.")) {
+                values.putAll(SINGLE_SIGN_ON);
+            } else if (line.startsWith("#remote.log.storage.system.enable")) {
+                values.put("remote.log.storage.url", "file:///mnt/cold");
+            }
             put(values, line.replaceFirst("^#", ""));
             ConfigReader reader = new ConfigReader(file.toString(), values);
             node.accept(reader);
