@@ -247,6 +247,11 @@ class ArchitectureTest {
     }
 
     @Test
+    void scheduleOfSyncsIsPure() {
+        isPure("core.sync");
+    }
+
+    @Test
     void rulesOfCutsArePure() {
         isPure("core.cut");
     }
@@ -289,7 +294,7 @@ class ArchitectureTest {
         uses("partition.remote", "partition.traffic", "core.tier", "storage.remote", "storage.log", "storage.io")
                 .check(brokerClasses);
         uses("partition.work", "core.replica").check(brokerClasses);
-        uses("partition", with(PARTITIONS, "partition.work", "storage.scrub", "storage.compaction"))
+        uses("partition", with(PARTITIONS, "core.sync", "partition.work", "storage.scrub", "storage.compaction"))
                 .check(brokerClasses);
         uses("partition.tier", with(PARTITIONS, "storage.compaction")).check(brokerClasses);
         uses("partition.loop", with(PARTITIONS)).check(brokerClasses);

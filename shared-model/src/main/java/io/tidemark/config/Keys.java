@@ -269,6 +269,9 @@ public final class Keys {
                 choice("log.durability", LogConfig.Durability.REPLICATED)
                         .says("What an acknowledged record has reached on each replica that counts: the page cache"
                                 + " (replicated) or the disk (fsync)."),
+                number("log.unsynced.max.ms", 5_000, 0, MAX_INT)
+                        .says("Milliseconds within which a write is synced in the background, if the disk keeps up; 0"
+                                + " leaves that to the flush keys and the operating system."),
                 number("log.flush.interval.bytes", 67_108_864, 1, MAX_LONG)
                         .says("Bytes of log after which it is synced to the disk."),
                 number("log.flush.interval.messages", MAX_LONG, 1, MAX_LONG)
@@ -279,7 +282,8 @@ public final class Keys {
                         .dynamic()
                         .topics("flush.ms")
                         .says(
-                                "Longest time in milliseconds that a write waits for a sync; by default there is no limit."),
+                                "Longest time in milliseconds that a write waits for a sync; by default only log.unsynced.max.ms"
+                                        + " limits it."),
                 integer("message.max.bytes", 1_048_588, 0, MAX_INT)
                         .dynamic()
                         .topics("max.message.bytes")

@@ -13,6 +13,7 @@ package io.tidemark.config;
  * @param indexIntervalBytes bytes of log between two entries of the in-memory index
  * @param messageMaxBytes largest batch that a client may write
  * @param durability where an acknowledged record is stored on each replica that counts
+ * @param unsyncedMaxMs time within which a write is synced in the background (G2.9); 0 for no limit
  * @param flushIntervalBytes bytes of log after which it is synced and its index entries are written
  * @param flushIntervalMessages records after which it is synced; with 1, a replica acknowledges only the part of its log
  *     that is synced
@@ -33,6 +34,7 @@ public record LogConfig(
         int indexIntervalBytes,
         int messageMaxBytes,
         Durability durability,
+        long unsyncedMaxMs,
         long flushIntervalBytes,
         long flushIntervalMessages,
         long flushIntervalMs,
@@ -44,8 +46,8 @@ public record LogConfig(
     /** Values of {@code log.durability}. */
     public enum Durability {
         /**
-         * In the operating system's page cache. The record survives a crash of the process; if a machine crashes, the
-         * other replicas still have it.
+         * In the operating system's page cache, until a background sync. The record survives a crash of the process; if
+         * a machine crashes, the other replicas still have it.
          */
         REPLICATED,
         /** On disk. A replica acknowledges only the part of its log that is synced. */
@@ -67,6 +69,7 @@ public record LogConfig(
                 reader.integer("log.index.interval.bytes"),
                 reader.integer("message.max.bytes"),
                 reader.choice("log.durability", Durability.class),
+                reader.number("log.unsynced.max.ms"),
                 reader.number("log.flush.interval.bytes"),
                 reader.number("log.flush.interval.messages"),
                 reader.number("log.flush.interval.ms", Long.MAX_VALUE),

@@ -85,6 +85,7 @@ class ShippedConfigTest {
                         4_096,
                         1_048_588,
                         LogConfig.Durability.REPLICATED,
+                        5_000,
                         64 << 20,
                         Long.MAX_VALUE,
                         Long.MAX_VALUE,

@@ -22,6 +22,8 @@ final class BrokerThreads {
     /** Periodic jobs are due at multiples of this time, so that they share their thread's wake-ups. */
     private static final long STEP_NANOS = 100_000_000;
 
+    private static final ThreadLocal<Boolean> FLUSHING = ThreadLocal.withInitial(() -> false);
+
     private final String prefix;
     private final long createdNanos = System.nanoTime();
     private volatile long patienceMs = PATIENCE_MS;
@@ -59,7 +61,19 @@ final class BrokerThreads {
 
     /** No roll queues behind the syncs in the background, and no acknowledgement behind the creation of many logs. */
     LogDirectory.Workers workers() {
-        return new LogDirectory.Workers(blocking, flushes, syncs, readers);
+        return new LogDirectory.Workers(blocking, this::flush, syncs, readers);
+    }
+
+    private void flush(Runnable sync) {
+        flushes.execute(() -> {
+            FLUSHING.set(true);
+            sync.run();
+        });
+    }
+
+    /** True on a thread for the syncs that nothing waits for. However long they take, they make no broker slow. */
+    static boolean flushing() {
+        return FLUSHING.get();
     }
 
     /** Returns the same threads once more, for one of several disks (D1). */

@@ -64,7 +64,11 @@ final class LoopWiring implements Part {
         int count = broker.config().network().loops();
         List<PartitionLoop> loops = new ArrayList<>();
         for (int i = 0; i < count; i++) {
-            loops.add(new PartitionLoop(i, count, MonoClock.SYSTEM, ports));
+            PartitionLoop loop = new PartitionLoop(i, count, MonoClock.SYSTEM, ports);
+            loop.syncWithin(
+                    broker.config().log().unsyncedMaxMs(),
+                    storage.drives().all().size());
+            loops.add(loop);
         }
         this.partitions = new Partitions(loops);
         // With several directories, the metadata says which logs count.

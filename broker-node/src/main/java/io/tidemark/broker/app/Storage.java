@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -78,6 +79,11 @@ final class Storage implements Part {
 
     private DrivePorts ports(BrokerContext broker, SlowMachine machine) {
         BrokerConfig config = broker.config();
+        LongConsumer synced = ms -> {
+            if (!BrokerThreads.flushing()) {
+                machine.synced(ms);
+            }
+        };
         return new DrivePorts(
                 broker.id(),
                 config.disks(),
@@ -86,7 +92,7 @@ final class Storage implements Part {
                 config.security(),
                 broker.node(),
                 broker.sharesNode(),
-                () -> new RealDisk(machine::wrote, machine::synced, descriptors.forDirectory()),
+                () -> new RealDisk(machine::wrote, synced, descriptors.forDirectory()),
                 broker.epoch(),
                 broker.stopping(),
                 broker.fatal());

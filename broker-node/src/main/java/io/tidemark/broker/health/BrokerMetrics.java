@@ -57,11 +57,13 @@ public final class BrokerMetrics implements MetricSource {
      * @param partitions empty unless they were asked for
      * @param roster changes when a partition comes, goes, or follows another leader
      * @param neverOpened number of partitions that are out of service because their log could not be opened
+     * @param unsyncedForMs the age of the oldest unsynced write; 0 unless the partitions were asked for
      */
     private record LoopFigures(
             List<PartitionFigures> partitions,
             long roster,
             int neverOpened,
+            long unsyncedForMs,
             Tally tally,
             Map<String, Tally> topics,
             List<FetchedFrom> fetched,
@@ -154,6 +156,9 @@ public final class BrokerMetrics implements MetricSource {
         all.sort(Comparator.comparing(PartitionFigures::name));
         replicas(all, loops.stream().mapToInt(LoopFigures::neverOpened).sum(), sink);
         HeldMarks.put(all, sink);
+        sink.gauge(
+                MetricName.of("tidemark.log", "DataDirectory", "OldestUnsyncedMs"),
+                loops.stream().mapToLong(LoopFigures::unsyncedForMs).max().orElse(0));
         if (whole) {
             singles(all, roster, sink);
             exported.put(all, sink);
@@ -192,7 +197,9 @@ public final class BrokerMetrics implements MetricSource {
     private LoopFigures figures(PartitionLoop loop, boolean whole) {
         List<PartitionFigures> figures = new ArrayList<>();
         int neverOpened = 0;
+        long unsyncedForMs = 0;
         for (PartitionHost host : whole ? loop.hosts() : List.<PartitionHost>of()) {
+            unsyncedForMs = Math.max(unsyncedForMs, host.unsyncedForMs());
             if (host.hidden()) {
                 continue;
             }
@@ -207,6 +214,7 @@ public final class BrokerMetrics implements MetricSource {
                 figures,
                 loop.roster(),
                 neverOpened,
+                unsyncedForMs,
                 loop.tally().copy(),
                 loop.topicTallies(hosted),
                 loop.fetchedFrom(),

@@ -7,6 +7,7 @@ import io.tidemark.broker.partition.traffic.Counted;
 import io.tidemark.broker.partition.traffic.WriteSpeed;
 import io.tidemark.broker.partition.work.Work;
 import io.tidemark.broker.partition.work.WorkOrder;
+import io.tidemark.broker.storage.directory.LogDirectory;
 import io.tidemark.broker.storage.directory.LogStore;
 import io.tidemark.broker.storage.log.FlushTask;
 import io.tidemark.broker.storage.log.SegmentLog;
@@ -18,8 +19,8 @@ import java.util.List;
 
 /**
  * Writes the staged batches of one partition to its log and syncs them while further batches are appended. Returns how far
- * appends count: up to the last written batch, or up to the last synced one if the topic asks for that (B16). Called on the
- * partition loop only.
+ * appends count: up to the last written batch, or up to the last synced one if the topic asks for that (B16). Other logs
+ * wait in the {@link BackgroundSyncs} of their disk while they have unsynced writes. Called on the partition loop only.
  */
 final class LogWriter {
     /** Writes the staged batches and does nothing else. */
@@ -37,6 +38,7 @@ final class LogWriter {
 
     private static final long LONGEST_TIMER_MS = 60_000;
     private static final long USUAL_WRITE_MS = 20;
+    private static final long NONE = Long.MAX_VALUE;
 
     private final OpenPartition partition;
     private final WorkOrder work;
@@ -49,9 +51,23 @@ final class LogWriter {
     /** Time of the oldest write that a timer watches for {@link #overdue}; -1 if there is no timer. */
     private long unsyncedSinceMs = -1;
 
+    /** Time of the oldest write that no sync covers yet; {@link #NONE} if there is none. */
+    private long oldestWriteMs = NONE;
+    /** Time of the oldest write that the sync in progress covers; {@link #NONE} if there is none. */
+    private long oldestSyncingMs = NONE;
+    /** The directory in whose {@link BackgroundSyncs} this log waits; null if it waits in none. */
+    private LogDirectory scheduledIn;
+
     LogWriter(OpenPartition partition) {
         this.partition = partition;
         this.work = partition.work();
+    }
+
+    /** Called after recovery: a process that was killed has left its last writes in the page cache. */
+    void recovered() {
+        if (hasUnsynced()) {
+            wrote(partition.loop().now());
+        }
     }
 
     /** {@code release} is called once what is staged now is written, or never will be. */
@@ -100,6 +116,7 @@ final class LogWriter {
         partition.stamper.wrote(System::nanoTime);
         releaseWritten();
         written = true;
+        wrote(begun);
         return synced() ? new ReplicaEvent.Unsynced(log.logEndOffset()) : new ReplicaEvent.Written(log.logEndOffset());
     }
 
@@ -119,25 +136,88 @@ final class LogWriter {
      * Starts to sync what was written, while further batches are appended, if a sync is due and none is in progress.
      */
     void syncIfDue() {
-        if (written && !work.flushing()) {
-            if (synced() || overdue || partition.log().needsFlush()) {
-                sync();
-            } else {
+        if (written) {
+            if (!work.flushing() && (synced() || overdue || partition.log().needsFlush())) {
+                sync(null);
+            } else if (!synced()) {
                 syncLater();
             }
         }
         written = false;
     }
 
-    private void sync() {
+    /** @param asking is notified of the end; null if the sync has another cause */
+    private void sync(BackgroundSyncs asking) {
         overdue = false;
-        FlushTask task = partition.log().flushTask();
+        FlushTask task = beginFlush();
         work.flush(
                 synced()
                         ? partition.loop().syncs(partition.directory())
                         : partition.directory().workers().flushes(),
                 synced() ? partition.timed(Cause.SYNC, task::run) : task::run,
-                problem -> flushed(task, problem));
+                problem -> flushed(task, problem, asking));
+    }
+
+    private FlushTask beginFlush() {
+        oldestSyncingMs = oldestWriteMs;
+        oldestWriteMs = NONE;
+        return partition.log().flushTask();
+    }
+
+    private void endFlush(FlushTask task) throws IOException {
+        oldestSyncingMs = NONE;
+        partition.log().completed(task);
+    }
+
+    private boolean hasUnsynced() {
+        return partition.log().recoveryPoint() < partition.log().logEndOffset();
+    }
+
+    /** Returns the age of the oldest write that is not synced; 0 if there is none, or if the partition has stopped. */
+    long unsyncedForMs() {
+        long oldestMs = Math.min(oldestWriteMs, oldestSyncingMs);
+        return oldestMs == NONE || work.stopped() || !hasUnsynced()
+                ? 0
+                : partition.loop().now().ms() - oldestMs;
+    }
+
+    private void wrote(MonoTime time) {
+        oldestWriteMs = Math.min(oldestWriteMs, time.ms());
+        schedule();
+    }
+
+    /** G2.9: enters the log in the schedule of its disk, unless it is there already or needs no background sync. */
+    private void schedule() {
+        LogDirectory directory = partition.directory();
+        if (scheduledIn != directory && oldestWriteMs != NONE && !work.flushing() && !synced()) {
+            scheduledIn = directory;
+            BackgroundSyncs syncs = partition.loop().backgroundSyncs(directory);
+            if (syncs != null) {
+                syncs.add(this, partition.id(), oldestWriteMs);
+            }
+        }
+    }
+
+    /**
+     * Begins the sync that is due in this schedule, and returns true if it has begun. A log that is paused or being
+     * synced enters the schedule again afterwards, with the same time, so it holds up no other log meanwhile.
+     */
+    boolean syncFor(BackgroundSyncs asking) {
+        if (work.stopped() || asking != partition.loop().backgroundSyncs(partition.directory())) {
+            // A log that has moved to another disk is in the schedule of that one.
+            return false;
+        }
+        scheduledIn = null;
+        if (oldestWriteMs == NONE || work.paused() || work.flushing()) {
+            return false;
+        }
+        try {
+            sync(asking);
+            return true;
+        } catch (RuntimeException e) {
+            work.fail(e);
+            return false;
+        }
     }
 
     /** For topics that limit how long a write may wait for a sync. */
@@ -172,19 +252,26 @@ final class LogWriter {
 
     /** Starts to sync all that is written, or does so after the sync in progress. */
     void syncSoon() {
-        overdue = partition.log().recoveryPoint() < partition.log().logEndOffset();
+        overdue = hasUnsynced();
         countSynced();
     }
 
-    private void flushed(FlushTask task, Throwable problem) {
+    private void flushed(FlushTask task, Throwable problem, BackgroundSyncs asking) {
+        if (asking != null) {
+            asking.ended();
+        }
         try {
-            partition.log().completed(task);
+            endFlush(task);
         } catch (IOException e) {
             work.fail(e);
         }
         if (problem != null) {
             work.fail(problem);
         }
+        // The records that came during this sync may have reached flush.messages, and no further write need follow.
+        long waiting = partition.log().logEndOffset() - task.end();
+        overdue |= !synced()
+                && waiting >= partition.settings().log().disk().flush().records();
         countSynced();
     }
 
@@ -202,6 +289,7 @@ final class LogWriter {
             written = true;
             work.add(WRITE);
         }
+        schedule();
     }
 
     /**
@@ -245,6 +333,7 @@ final class LogWriter {
         if (!synced() && end > partition.replica().logEnd()) {
             work.tell(new ReplicaEvent.Written(end));
         }
+        schedule();
     }
 
     /**
@@ -270,14 +359,14 @@ final class LogWriter {
         SegmentLog log = partition.log();
         work.hold();
         work.onceFlushed(() -> {
-            FlushTask task = log.flushTask();
+            FlushTask task = beginFlush();
             work.elsewhere(
                             () -> {
                                 task.run();
                                 after.run();
                             },
                             () -> {
-                                log.completed(task);
+                                endFlush(task);
                                 return then.run();
                             })
                     .run();

@@ -64,6 +64,9 @@ public interface LoopServices {
     /** Runs syncs that acknowledgements wait for. Those of one turn start together, after all its writes. */
     Executor syncs(LogDirectory directory);
 
+    /** Returns the schedule of the syncs that nothing waits for; null if unsynced writes may be of any age (G2.9). */
+    BackgroundSyncs backgroundSyncs(LogDirectory directory);
+
     /** B25: notes a slow write. All partitions of the loop have waited for it, and are told so in the next turn. */
     void wroteSlowly(long tookMs);
 

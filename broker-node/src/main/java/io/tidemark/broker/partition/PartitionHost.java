@@ -114,6 +114,7 @@ public final class PartitionHost {
         PartitionHost host = new PartitionHost(new OpenPartition(
                 id, name, directory.logs().found(name, id), loop, directory, settings, replicaSettings));
         host.partition.opened(opened);
+        host.writer.recovered();
         return host;
     }
 
@@ -199,6 +200,11 @@ public final class PartitionHost {
     /** Number of offsets by which the log ends below its high watermark: a follower still has to fetch them. */
     public long offsetLag() {
         return log() == null ? 0 : Math.max(0, highWatermark() - log().logEndOffset());
+    }
+
+    /** Returns the age of the oldest write that is not synced, in milliseconds; 0 if there is none. */
+    public long unsyncedForMs() {
+        return writer.unsyncedForMs();
     }
 
     /** Passes each producer that the log remembers to {@code each}; none before the log is open. */

@@ -124,6 +124,13 @@ class HealthPortTest {
                     .isEqualTo(lead.get("kafka_log_log_size" + PARTITION));
             assertThat(lead.get("kafka_server_fetchsessioncache_numincrementalfetchsessions"))
                     .isGreaterThanOrEqualTo(2.0);
+
+            // Without the background syncs, the age would grow for ever (G2.9).
+            for (int port : ports(cluster, 1, 2, 3)) {
+                Awaitility.await("all records are synced")
+                        .atMost(BrokerCluster.PATIENCE)
+                        .until(() -> Scrape.metrics(port).get("tidemark_log_datadirectory_oldestunsyncedms") == 0);
+            }
         }
     }
 

@@ -64,6 +64,9 @@ import org.apache.kafka.common.requests.AbstractResponse;
  * loops that run in virtual time.
  */
 public final class Process {
+    /** The bound of G2.9. It is shorter than a broker's, because the crashes of a trial are only seconds apart. */
+    static final int UNSYNCED_MAX_MS = 1_500;
+
     private static final int STORED_MARKS_MS = 1_500;
     private static final int STORED_POINTS_MS = 9_000;
     private static final int RETENTION_MS = 4_000;
@@ -349,9 +352,12 @@ public final class Process {
                         alter,
                         new LogStore(directory, Machine.ROOT, new DiskRoom(0), (log, problem) -> directoryFailed()),
                         failures);
+        // Only trials from Simulation.LATE_EPOCHS_FROM on have background syncs: other runs need unsynced data to lose.
+        boolean bounded = sim.trial() != null && sim.postponesEpochs();
         List<PartitionLoop> built = new ArrayList<>();
         for (int i = 0; i < loops.size(); i++) {
             built.add(new PartitionLoop(i, loops.size(), sim.queue()::mono, ports));
+            built.get(i).syncWithin(bounded ? UNSYNCED_MAX_MS : 0, machine.volumes.size());
         }
         partitions = new Partitions(built);
         TopicSettings topics = new TopicSettings(

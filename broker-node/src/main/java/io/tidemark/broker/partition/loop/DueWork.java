@@ -1,5 +1,6 @@
 package io.tidemark.broker.partition.loop;
 
+import io.tidemark.broker.partition.BackgroundSyncs;
 import io.tidemark.broker.partition.LogCreations;
 import io.tidemark.broker.storage.directory.LogDirectory;
 import java.util.ArrayDeque;
@@ -12,7 +13,10 @@ import java.util.concurrent.Executor;
  * data directory has its own queues, so that none waits for another (D1). Called on that loop only.
  */
 final class DueWork {
-    private record Of(LogDirectory directory, ArrayDeque<Runnable> syncs, LogCreations creations) implements Executor {
+    /** @param background null if there is no bound */
+    private record Of(
+            LogDirectory directory, ArrayDeque<Runnable> syncs, LogCreations creations, BackgroundSyncs background)
+            implements Executor {
         @Override
         public void execute(Runnable sync) {
             syncs.add(sync);
@@ -20,6 +24,12 @@ final class DueWork {
     }
 
     private final List<Of> all = new ArrayList<>();
+    /** Null if unsynced writes may be of any age. */
+    private BackgroundSyncs.Settings bound;
+
+    void bound(BackgroundSyncs.Settings settings) {
+        bound = settings;
+    }
 
     private Of of(LogDirectory directory) {
         for (int i = 0; i < all.size(); i++) {
@@ -27,7 +37,8 @@ final class DueWork {
                 return all.get(i);
             }
         }
-        all.add(new Of(directory, new ArrayDeque<>(), new LogCreations()));
+        BackgroundSyncs background = bound == null ? null : new BackgroundSyncs(bound);
+        all.add(new Of(directory, new ArrayDeque<>(), new LogCreations(), background));
         return all.get(all.size() - 1);
     }
 
@@ -39,14 +50,30 @@ final class DueWork {
         return of(directory).creations;
     }
 
-    void begin() {
+    BackgroundSyncs backgroundSyncs(LogDirectory directory) {
+        return bound == null ? null : of(directory).background;
+    }
+
+    void begin(long nowMs) {
         for (int i = 0; i < all.size(); i++) {
             Of one = all.get(i);
             while (!one.syncs.isEmpty()) {
                 one.directory.workers().syncs().execute(one.syncs.remove());
             }
             one.creations.beginDue();
+            if (bound != null) {
+                one.background.beginDue(nowMs);
+            }
         }
+    }
+
+    /** Returns when a background sync is due; {@link Long#MAX_VALUE} if none waits for a time. */
+    long nextDeadlineMs() {
+        long next = Long.MAX_VALUE;
+        for (int i = 0; bound != null && i < all.size(); i++) {
+            next = Math.min(next, all.get(i).background.nextDeadlineMs());
+        }
+        return next;
     }
 
     boolean hasSyncs() {

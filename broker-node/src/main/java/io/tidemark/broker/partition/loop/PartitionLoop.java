@@ -2,6 +2,7 @@ package io.tidemark.broker.partition.loop;
 
 import io.tidemark.broker.core.replica.ReplicaSettings;
 import io.tidemark.broker.latency.LoopWatch;
+import io.tidemark.broker.partition.BackgroundSyncs;
 import io.tidemark.broker.partition.Fetchers;
 import io.tidemark.broker.partition.LogCreations;
 import io.tidemark.broker.partition.LoopServices;
@@ -48,7 +49,8 @@ import org.slf4j.LoggerFactory;
  *   2. runs the timers that are due
  *   3. writes all batches staged since the last turn, with one gathering write per partition
  *   4. runs the tasks of {@link #atTurnEnd}: waiting fetches are answered; back to step 3 if they staged something
- *   5. starts the syncs of all these writes, so that they can share one commit of the file system; creates new logs
+ *   5. starts the syncs of all these writes, so that they can share one commit of the file system; creates new logs;
+ *      starts the background syncs that are due
  *   6. lets the followers send their next fetches
  * </pre>
  *
@@ -168,6 +170,16 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
         epochsPerTurn = most;
     }
 
+    /**
+     * G2.9: syncs each write within that time; with 0, or without this call, its age causes no sync. Must be called
+     * before the loop has a partition.
+     *
+     * @param disks the number of the broker's data directories
+     */
+    public void syncWithin(long boundMs, int disks) {
+        due.bound(boundMs == 0 ? null : new BackgroundSyncs.Settings(boundMs, loops, disks));
+    }
+
     /** Must be called before the first turn. */
     public void wire(Partitions all, LoopFetchers fetcherSide) {
         this.partitions = all;
@@ -282,6 +294,11 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
     @Override
     public Executor syncs(LogDirectory directory) {
         return due.syncs(directory);
+    }
+
+    @Override
+    public BackgroundSyncs backgroundSyncs(LogDirectory directory) {
+        return due.backgroundSyncs(directory);
     }
 
     @Override
@@ -534,7 +551,7 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
             writeStaged();
             runTurnEnd();
         } while (!staged.isEmpty());
-        due.begin();
+        due.begin(now.ms());
         fetchers.endOfTurn(now);
         slices.turnEnded();
         if (!posted.isEmpty() || !staged.isEmpty() || !turnEnd.isEmpty() || due.hasSyncs()) {
@@ -596,7 +613,7 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
             cancelled--;
         }
         long next = timers.isEmpty() ? Long.MAX_VALUE : timers.peek().atMs;
-        next = Math.min(next, fetchers.nextDeadlineMs());
+        next = Math.min(next, Math.min(fetchers.nextDeadlineMs(), due.nextDeadlineMs()));
         return next == Long.MAX_VALUE ? null : new MonoTime(next);
     }
 }

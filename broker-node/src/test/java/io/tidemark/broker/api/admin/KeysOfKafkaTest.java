@@ -47,6 +47,7 @@ class KeysOfKafkaTest {
             "log.dir.reserve.bytes",
             "log.durability",
             "log.scrub.interval.ms",
+            "log.unsynced.max.ms",
             "mirror.sources.dir",
             "replica.slow.time.min.ms",
             "request.slow.ms",
