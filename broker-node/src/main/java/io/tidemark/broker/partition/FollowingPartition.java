@@ -22,6 +22,8 @@ public final class FollowingPartition {
     private ByteBuffer records;
 
     private boolean removed;
+    /** True from the request for the sync of {@link #awaitsSync} until a sync has ended. */
+    private boolean syncRequested;
 
     FollowingPartition(OpenPartition partition, LogWriter writer) {
         this.partition = partition;
@@ -45,9 +47,28 @@ public final class FollowingPartition {
 
     /** The position of the next fetch; null if this partition must not fetch now. */
     public FetchPosition position() {
-        return idle() || room.waits()
+        return idle() || room.waits() || awaitsSync()
                 ? null
                 : partition.replica().fetchPosition(partition.loop().now());
+    }
+
+    /** G2.10: returns true if a sync must come before the next fetch, and requests that sync. */
+    private boolean awaitsSync() {
+        LoopServices loop = partition.loop();
+        if (partition.log().recoveryPoint() >= partition.replica().syncedBeforeFetch()
+                || loop.backgroundSyncs(partition.directory()) == null) {
+            return false;
+        }
+        if (!syncRequested) {
+            syncRequested = true;
+            loop.post(() -> partition.work().run(() -> writer.syncSoon(this::synced)));
+        }
+        return true;
+    }
+
+    private void synced() {
+        syncRequested = false;
+        moved();
     }
 
     /** When a delayed fetch is due; {@link Long#MAX_VALUE} if none is delayed. */

@@ -57,6 +57,8 @@ final class LogWriter {
     private long oldestSyncingMs = NONE;
     /** The directory in whose {@link BackgroundSyncs} this log waits; null if it waits in none. */
     private LogDirectory scheduledIn;
+    /** Runs when the next sync has ended; null for nothing. */
+    private Runnable afterSync;
 
     LogWriter(OpenPartition partition) {
         this.partition = partition;
@@ -256,6 +258,19 @@ final class LogWriter {
         countSynced();
     }
 
+    /**
+     * Like {@link #syncSoon()}. {@code then} runs at once if all is synced, and else after the next sync, which may be
+     * an earlier one that is in progress. One call at a time.
+     */
+    void syncSoon(Runnable then) {
+        if (hasUnsynced()) {
+            afterSync = then;
+            syncSoon();
+        } else {
+            then.run();
+        }
+    }
+
     private void flushed(FlushTask task, Throwable problem, BackgroundSyncs asking) {
         if (asking != null) {
             asking.ended();
@@ -273,6 +288,11 @@ final class LogWriter {
         overdue |= !synced()
                 && waiting >= partition.settings().log().disk().flush().records();
         countSynced();
+        if (afterSync != null) {
+            Runnable then = afterSync;
+            afterSync = null;
+            then.run();
+        }
     }
 
     /** B16: tells the replica how far appends count after a sync, and syncs the rest if a sync is due. */

@@ -40,6 +40,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The background syncs of the partitions of one loop, and what a loss of power leaves of their logs (G2.9). */
 @Tag("core")
@@ -74,6 +75,12 @@ class BackgroundSyncsTest {
     /** Remembers the partition that has begun to follow. */
     private static final class Fetches extends NoFetchers {
         FollowingPartition following;
+        int moves;
+
+        @Override
+        public void positionMoved(FollowingPartition partition) {
+            moves++;
+        }
 
         @Override
         public void start(FollowingPartition partition, int leader, int leaderEpoch) {
@@ -329,6 +336,48 @@ class BackgroundSyncsTest {
         blocking.resume();
         pass(3);
         assertThat(host.log().recoveryPoint()).isEqualTo(2 * RECORDS);
+    }
+
+    /** The fetch from the end of its copy lets the reassignment delete the old replicas, which had synced the records. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void addedReplicaSyncsItsCopyBeforeItCanJoinTheIsr(boolean leaderEpochChanges) throws IOException {
+        flushes.hang = true;
+        PartitionHost host = host(followed(1, List.of(2), List.of(1)));
+        fetch(host, 3 * RECORDS);
+        fetch(host, 3 * RECORDS);
+        if (leaderEpochChanges) {
+            learn(host, followed(2, List.of(2), List.of(1)));
+        } else {
+            fetch(host, 3 * RECORDS);
+        }
+        long end = host.log().logEndOffset();
+        assertThat(fetchers.following.position()).isNull();
+        pass(3);
+        assertThat(fetchers.following.position()).isNull();
+
+        fetchers.moves = 0;
+        flushes.resume();
+        pass(3);
+
+        assertThat(fetchers.moves).as("the fetcher is notified").isPositive();
+        assertThat(fetchers.following.position().offset()).isEqualTo(end);
+        assertThat(afterLossOfPower().logEndOffset()).isEqualTo(end);
+    }
+
+    /** A wait before each fetch would keep it from catching up with a busy leader. */
+    @Test
+    void addedReplicaWaitsOnlyOnce() {
+        PartitionHost host = host(followed(1, List.of(2), List.of(1)));
+        fetch(host, RECORDS);
+        assertThat(fetchers.following.position()).isNull();
+        pass(3);
+
+        flushes.hang = true;
+        fetch(host, 2 * RECORDS);
+        fetch(host, 4 * RECORDS);
+        fetch(host, 4 * RECORDS);
+        assertThat(fetchers.following.position()).isNotNull();
     }
 
     @ParameterizedTest

@@ -83,6 +83,9 @@ final class Following {
      */
     private boolean comparing;
 
+    /** The log end offset at which a replica that is being added first reached the high watermark; 0 before that. */
+    private long copiedTo;
+
     Following(ReplicaSettings settings, LogView log, Watchers watchers, PartitionState state) {
         this.settings = settings;
         this.log = log;
@@ -133,6 +136,19 @@ final class Following {
                 comparing && epoch < 0 ? state.leaderEpoch() : epoch,
                 log.storedStart(),
                 log.settlement().settledTo());
+    }
+
+    /** See {@link Replica#syncedBeforeFetch}. */
+    long syncedBeforeFetch() {
+        if (!isAdded() || state.isr().contains(settings.self())) {
+            return 0;
+        }
+        // Until the leader has told its high watermark, any fetch may reach it.
+        return toldMark < 0 ? log.end() : Math.min(copiedTo, log.end());
+    }
+
+    private boolean isAdded() {
+        return !state.adding().isEmpty() && state.adding().contains(settings.self());
     }
 
     private long askedOffset() {
@@ -328,6 +344,9 @@ final class Following {
                 effects.add(new Effect.HighWatermarkMoved(mark));
                 watchers.markMoved(effects);
             }
+        }
+        if (copiedTo == 0 && isAdded() && hasReachedLeader()) {
+            copiedTo = log.end();
         }
         raiseLogStart(leaderStart, effects);
         leaderMark = -1;

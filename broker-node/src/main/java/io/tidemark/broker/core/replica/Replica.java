@@ -481,6 +481,14 @@ public final class Replica {
         return following == null || damage.leaving() ? null : following.position(now.ms());
     }
 
+    /**
+     * G2.10: returns the offset up to which the log must be synced before the next fetch; 0 unless that fetch could
+     * complete a reassignment. The old replicas are deleted then, and with them the synced copies of these records.
+     */
+    public long syncedBeforeFetch() {
+        return following == null ? 0 : following.syncedBeforeFetch();
+    }
+
     /** True if this replica follows, and can fetch again as soon as the records of its last fetch count (B16). */
     public boolean fetchWaitsForSync() {
         return following != null && log.end() < log.stagedEnd();
