@@ -24,6 +24,12 @@
 #                 from 13000000000 on, such a cluster mirrors a model of Kafka (even seeds) or a twin (odd seeds)
 #                 from 14000000000 on, such a cluster has a cold tier, and some have backups or mirrors;
 #                 from 15000000000 on, each cluster has all features together, except queues
+#   --strict      the same as --from 16000000000: one machine may lose power, disks and files, and a judge that knows only
+#                 what clients sent and were answered accepts no loss (docs/internals/simulation-strict.md)
+#   --loss        the same as --from 17000000000: in each seed a log loses its committed end
+#   --judge-alone ignores the violations that other checks than that judge find
+#   --schedule S  runs the saved schedule of faults with this name, or this file, with its own seed and the next ones
+#   --shrink NAME shrinks the failure of one --seed of --strict or --loss, or of a --schedule, and saves it as a test
 #   --transactions  the same as --from 4000000000
 #   --mixed       the same as --from 7000000000
 #   --each        prints a line for each seed
@@ -78,7 +84,14 @@ while [[ $# -gt 0 ]]; do
       ;;
     --transactions) options+=(--from 4000000000) ;;
     --mixed) options+=(--from 7000000000) ;;
-    --each) options+=(--each true) ;;
+    --strict) options+=(--from 16000000000) ;;
+    --loss) options+=(--from 17000000000) ;;
+    --each | --judge-alone) options+=("$1" true) ;;
+    --schedule | --shrink)
+      [[ -n ${2:-} ]] || die "$1 needs a name"
+      options+=("$1" "$2")
+      shift
+      ;;
     --no-build) build= ;;
     explore) explore=1 ;;
     mutants) mutants=1 ;;
@@ -160,6 +173,7 @@ for name in "${names[@]}"; do
   [[ -s $patch ]] || patch=$MORE_PATCHES/$name.patch
   [[ -s $patch ]] || die "unknown planted fault $name"
   from=$(sed -n 's/^from seed: *//p' "$patch")
+  read -ra own < <(sed -n 's/^options: *//p' "$patch"; echo)
   if ! plant "$patch" "$directory" > "$directory.log" 2>&1; then
     [[ -s $directory.log ]] && cat "$directory.log" >&2
     result="DOES NOT APPLY OR COMPILE"
@@ -176,7 +190,8 @@ for name in "${names[@]}"; do
         missed=$((missed + 1))
       fi
     fi
-  elif simulate "$directory/classes" --count "${count:-500}" --failures 1 --from "${from:-1}" "${options[@]}" \
+  elif simulate "$directory/classes" --count "${count:-500}" --failures 1 --from "${from:-1}" "${own[@]}" \
+    "${options[@]}" \
     > "$directory.log" 2>&1; then
     result="NOT FOUND: $(tail -1 "$directory.log")"
     missed=$((missed + 1))

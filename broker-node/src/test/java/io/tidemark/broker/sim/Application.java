@@ -100,6 +100,11 @@ final class Application {
         committedInTheEnd |= !sim.faultsGoOn();
     }
 
+    /** True once a transaction has committed after the faults. */
+    boolean committedInTheEnd() {
+        return committedInTheEnd;
+    }
+
     boolean done() {
         return committedInTheEnd && running.isEmpty();
     }

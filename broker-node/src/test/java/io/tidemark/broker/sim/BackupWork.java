@@ -85,7 +85,7 @@ final class BackupWork {
                 sim.network().trouble(ToolPorts.NODE, broker, chance.between(8, 40));
             }
         }
-        if (!sim.restoresSnapshots() && !sim.decays() && chance.oneIn(6)) {
+        if (!sim.strict() && !sim.restoresSnapshots() && !sim.decays() && chance.oneIn(6)) {
             plots.electLaggardLater();
         }
         createLater();
@@ -259,6 +259,7 @@ final class BackupWork {
 
     private void restoreUntilDone(String name) {
         CopiedTopicChecks.Origin origin = copies.origins.get(restoring);
+        sim.witness().judge(name).ifPresent(judge -> judge.deletes(name));
         if (chance.oneIn(3)) {
             plots.losePowerSoon();
         }

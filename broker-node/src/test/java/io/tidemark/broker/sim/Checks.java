@@ -4,6 +4,7 @@ import io.tidemark.broker.controllers.QuorumPort;
 import io.tidemark.broker.core.replica.Replica;
 import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.partition.loop.PartitionLoop;
+import io.tidemark.broker.sim.judge.Judge;
 import io.tidemark.broker.storage.directory.DataDirectory;
 import io.tidemark.broker.storage.log.OpenedLog;
 import io.tidemark.model.PartitionId;
@@ -48,6 +49,9 @@ final class Checks implements Controllers.Observer {
     private ClusterImage newest = ClusterImage.EMPTY;
     private RuntimeException breach;
 
+    /** True if only the violations count that the judge finds. That shows what it finds without help. */
+    boolean judgeAlone;
+
     Checks(Simulation sim) {
         this.sim = sim;
         this.replicas = new ReplicaChecks(sim, this);
@@ -64,7 +68,9 @@ final class Checks implements Controllers.Observer {
     }
 
     void breached(RuntimeException what) {
-        if (breach == null) {
+        boolean counts =
+                !judgeAlone || (what instanceof Violation found && found.check().equals(Judge.CHECK));
+        if (breach == null && counts) {
             breach = what;
             sim.trace().note("BREACH", String.valueOf(what.getMessage()));
             if (sim.mirrors() != null) {
@@ -199,6 +205,7 @@ final class Checks implements Controllers.Observer {
                                 entry.cause().kind(),
                                 entry.cause().reason(),
                                 effective);
+                metadata.changed(imageBefore, after).forEach(id -> elected(imageBefore.partition(id), after, id));
                 topics(imageBefore, after);
                 if (sim.mirrors() != null) {
                     sim.mirrors().checks.applied(sim, imageBefore, after);
@@ -227,6 +234,20 @@ final class Checks implements Controllers.Observer {
             }
         } catch (RuntimeException e) {
             breached(e);
+        }
+    }
+
+    /** Counts the elections from outside the ISR, and reports the unclean ones to the judge. */
+    private void elected(PartitionState old, ClusterImage image, PartitionId id) {
+        PartitionState state = image.partition(id);
+        String topic = image.anyTopic(id.topicId()).name();
+        if (old == null) {
+            return;
+        } else if (state.recovering() && (!old.recovering() || state.leader() != old.leader())) {
+            care.seen.add("an unclean election");
+            sim.witness().judge(topic).ifPresent(judge -> judge.electedUncleanly(topic + " " + state));
+        } else if (state.hasLeader() && !old.isr().contains(state.leader())) {
+            care.seen.add(old.elr().contains(state.leader()) ? "an election from the ELR" : "a longer log takes over");
         }
     }
 

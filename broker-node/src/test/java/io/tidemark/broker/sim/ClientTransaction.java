@@ -1,5 +1,6 @@
 package io.tidemark.broker.sim;
 
+import io.tidemark.broker.sim.judge.JudgedTransaction;
 import io.tidemark.model.PartitionId;
 import java.util.Map;
 import java.util.TreeMap;
@@ -10,6 +11,7 @@ final class ClientTransaction {
     final String id;
     final Identity producer;
     final boolean newClient;
+    final JudgedTransaction judged;
 
     /** The outcome that the client has asked for, true for a commit; null before its EndTxn. */
     Boolean asked;
@@ -25,6 +27,7 @@ final class ClientTransaction {
         this.id = id;
         this.producer = producer;
         this.newClient = newClient;
+        this.judged = new JudgedTransaction("x" + number);
     }
 
     @Override

@@ -141,6 +141,9 @@ final class CommittedReader {
         if (batches.isEmpty()) {
             return;
         }
+        sim.witness()
+                .log(scan.name.topic(), scan.history.id())
+                .ifPresent(log -> log.received(offset, (MemoryRecords) row.records(), row.abortedTransactions()));
         long from = Math.max(offset, batches.get(0).baseOffset());
         long to = batches.get(batches.size() - 1).nextOffset();
         if (to > row.lastStableOffset() || row.lastStableOffset() > row.highWatermark()) {

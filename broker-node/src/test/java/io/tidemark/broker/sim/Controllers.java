@@ -169,7 +169,7 @@ final class Controllers {
 
         private void duties() {
             if (applied.level() == 0) {
-                submitOwn(new QuorumCommand.Bootstrap(level, Map.of()));
+                submitOwn(bootstrap);
                 return;
             }
             List<QuorumCommand.BrokerRef> expired = decisions.expired(term, applied, queue.mono());
@@ -203,7 +203,7 @@ final class Controllers {
     private final Chance chance;
     private final Observer observer;
     private final String clusterId;
-    private final int level;
+    private final QuorumCommand.Bootstrap bootstrap;
     private final List<Controller> all = new ArrayList<>();
     private final List<Entry> log = new ArrayList<>();
     private final Map<Integer, Long> wallOffsetMs = new HashMap<>();
@@ -217,10 +217,16 @@ final class Controllers {
     private long slowApply = 4_000;
     private boolean paused;
 
-    /** @param level the metadata level at which the cluster begins and stays */
-    Controllers(EventQueue queue, Trace trace, Chance chance, Observer observer, String clusterId, int level) {
+    /** @param bootstrap has the metadata level at which the cluster begins and stays */
+    Controllers(
+            EventQueue queue,
+            Trace trace,
+            Chance chance,
+            Observer observer,
+            String clusterId,
+            QuorumCommand.Bootstrap bootstrap) {
         this.clusterId = clusterId;
-        this.level = level;
+        this.bootstrap = bootstrap;
         this.queue = queue;
         this.trace = trace;
         this.chance = chance;

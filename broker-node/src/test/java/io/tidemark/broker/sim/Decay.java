@@ -33,7 +33,8 @@ record Decay(Simulation sim, Machine machine, Chance chance, Scrubber scrubber) 
         List<SealedSegment> sealed = host.log()
                 .sealed(Math.min(host.highWatermark(), storedRecoveryPoint(host)))
                 .segments();
-        if (sim.faultsGoOn() && sealed.size() > 1 && chance.oneIn(6)) {
+        boolean mayRot = !sim.scheduled() || sim.operator().atlas().mayLose(machine.id());
+        if (mayRot && sim.faultsGoOn() && sealed.size() > 1 && chance.oneIn(6)) {
             SealedSegment segment = sealed.get(chance.between(0, sealed.size() - 2));
             Path file = file(machine, host, segment);
             if (machine.disk().exists(file)

@@ -52,11 +52,18 @@ record DiskFaults(Simulation sim, Chance chance, boolean slowToMend) {
             volume.ballast = volume.ballast > 0 ? 0 : SimDrive.CAPACITY * 7 / 10;
         } else if (draw == 31) {
             order(machine, orders -> orders.forget(volume.root.toString()));
-        } else if (draw < 36 && sim.operator().atlas().mayLose(machine.id())) {
-            sim.trace().note("disk fault", machine.id(), volume.root.toString(), draw);
-            switch (draw) {
-                case 32 -> volume.hangs = true;
-                case 33 -> volume.diesAfter = chance.between(1, 30);
+        } else if (draw < 36 && !sim.scheduled()) {
+            hit(draw == 32 ? Fault.DISK_HANGS : draw == 33 ? Fault.DISK_DIES : Fault.BROKEN_MOVE, machine, volume);
+        }
+    }
+
+    /** Lets a disk fail while a log moves to it, if its machine may lose data. */
+    void hit(Fault fault, Machine machine, Volume volume) {
+        if (sim.operator().atlas().mayLose(machine.id())) {
+            sim.trace().note("disk fault", machine.id(), volume.root.toString(), fault.name());
+            switch (fault) {
+                case DISK_HANGS -> volume.hangs = true;
+                case DISK_DIES -> volume.diesAfter = chance.between(1, 30);
                 default -> volume.beforeArrival = () -> betweenRenames(machine);
             }
             move(machine, volume);

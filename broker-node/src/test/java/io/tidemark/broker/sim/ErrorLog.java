@@ -48,6 +48,12 @@ final class ErrorLog implements AutoCloseable {
         return simulation;
     }
 
+    Simulation watch(Schedule schedule) {
+        Simulation simulation = new Simulation(schedule);
+        watch(simulation);
+        return simulation;
+    }
+
     void watch(Simulation simulation) {
         listener = event -> (simulation.mirrors() == null ? simulation : simulation.mirrors().running)
                 .checks()

@@ -13,6 +13,9 @@ import java.util.Set;
  * Decides which faults the cluster must survive. Network, processes and controllers may fail in any way. A machine may
  * lose its data only while, for each of its partitions, another member of the ISR or ELR keeps its own. If only synced
  * data is acknowledged, unsynced data may be lost at any time, on all machines at once.
+ *
+ * <p>A cluster with a {@link Schedule} has a simpler rule, which does not ask the cluster: one machine may lose its data
+ * at any time, and no other.
  */
 final class FaultAtlas {
     private final Simulation sim;
@@ -30,6 +33,9 @@ final class FaultAtlas {
 
     /** True if that machine may lose its data, or the cluster's trust in it. */
     boolean mayLose(int broker) {
+        if (sim.scheduled()) {
+            return broker == sim.plan().get(Setting.VICTIM);
+        }
         if (sim.checks().restores().inDoubt()) {
             // The ISR and the ELR do not say who has the records.
             return false;

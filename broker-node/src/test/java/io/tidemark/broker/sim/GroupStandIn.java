@@ -121,6 +121,8 @@ final class GroupStandIn implements ApiHandler, TransactionContext.GroupMarkers 
                 new SimpleRecord(sim.wallMs(), Utils.utf8(data.groupId()), value.value()));
         Consumer<ErrorCode> registered = error -> {
             if (error == ErrorCode.NONE) {
+                ClientTransaction transaction = sim.transactions().checks().transaction(value.transaction());
+                sim.witness().log(TOPIC, asked.id).ifPresent(log -> log.sent(records, transaction.judged));
                 write(records, TransactionWrites::appendOffsets, respond);
             } else {
                 respond.accept(error);
@@ -279,7 +281,7 @@ final class GroupStandIn implements ApiHandler, TransactionContext.GroupMarkers 
             highWatermark = offset;
             serves = serves || offset >= process.host(id).replica().logEnd();
             while (!unreplicated.isEmpty() && unreplicated.peek().offset < offset) {
-                unreplicated.poll().then.accept(ErrorCode.NONE);
+                unreplicated.poll().replicated();
             }
         }
 
@@ -294,6 +296,7 @@ final class GroupStandIn implements ApiHandler, TransactionContext.GroupMarkers 
     }
 
     private final class Write extends BuiltBatch {
+        private final MemoryRecords records;
         private final Shard owner;
         private final Appender appender;
         private final Consumer<ErrorCode> then;
@@ -301,10 +304,19 @@ final class GroupStandIn implements ApiHandler, TransactionContext.GroupMarkers 
 
         private Write(Shard owner, ByteBuffer bytes, Appender appender, Consumer<ErrorCode> then) {
             super(bytes);
+            this.records = MemoryRecords.readableRecords(bytes.duplicate());
             this.owner = owner;
             this.appender = appender;
             this.then = then;
             sim.checks().history(owner.id).sent(header().crc());
+        }
+
+        /** The coordinator is the producer of its log, so it is the client that the judge listens to. */
+        private void replicated() {
+            if (!records.firstBatch().isControlBatch()) {
+                sim.witness().log(TOPIC, owner.id).ifPresent(log -> log.acknowledged(records, offset));
+            }
+            then.accept(ErrorCode.NONE);
         }
 
         @Override

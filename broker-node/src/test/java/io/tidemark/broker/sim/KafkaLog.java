@@ -41,7 +41,10 @@ final class KafkaLog {
     private final TreeMap<Integer, Long> epochStarts = new TreeMap<>();
     private long cleanedTo;
 
-    KafkaLog(MirroredRecords records) {
+    private final KafkaClients clients;
+
+    KafkaLog(MirroredRecords records, KafkaClients clients) {
+        this.clients = clients;
         this.records = records;
         lead(1, 0);
     }
@@ -66,6 +69,7 @@ final class KafkaLog {
     }
 
     void replicate() {
+        batches.tailMap(highWatermark, false).values().forEach(clients::committed);
         for (; highWatermark < end(); highWatermark++) {
             records.history.exposes(
                     leader,
@@ -99,6 +103,7 @@ final class KafkaLog {
     }
 
     void deleteBelow(long offset) {
+        clients.deletesBelow(offset);
         start = offset;
         records.highestStart = start;
         while (epochStarts.size() > 1

@@ -47,7 +47,7 @@ final class KafkaModel implements Side, Fence {
         this.sim = work.first;
         this.chance = chance;
         this.fetchVersion = (short) (chance.oneIn(2) ? 12 : 17);
-        this.electsUncleanly = chance.oneIn(3);
+        this.electsUncleanly = chance.oneIn(3) && !sim.strict();
         sim.queue().after(1, this::step);
     }
 
@@ -59,7 +59,7 @@ final class KafkaModel implements Side, Fence {
         long now = sim.queue().now();
         logs().stream().filter(log -> log.stalledUntil <= now).forEach(KafkaLog::replicate);
         KafkaLog log = chance.of(logs());
-        if (work.writing() && (!fenced.contains(log.records.topic) || chance.oneIn(150))) {
+        if (work.writing() && (!fenced.contains(log.records.topic) || (chance.oneIn(150) && !sim.strict()))) {
             write(log, chance.between(0, PRODUCERS - 1));
         }
         if (chance.oneIn(3)) {
@@ -178,7 +178,10 @@ final class KafkaModel implements Side, Fence {
     private void grow(String topic, TopicId id, int partitions) {
         List<KafkaLog> logs = topics.get(topic);
         while (logs.size() < partitions) {
-            logs.add(new KafkaLog(work.checks.created(topic, new PartitionHistory(new PartitionId(id, logs.size())))));
+            PartitionId partition = new PartitionId(id, logs.size());
+            logs.add(new KafkaLog(
+                    work.checks.created(topic, new PartitionHistory(partition)),
+                    new KafkaClients(sim, topic, partition)));
         }
     }
 

@@ -55,6 +55,11 @@ public final class Machine {
     /** The time that a slow disk adds to all blocking work. */
     long diskMicros;
 
+    /** True while nobody starts the broker. */
+    boolean keptDown;
+
+    private int lostDisks;
+
     Machine(Simulation sim, int id, Chance chance) {
         this.sim = sim;
         this.id = id;
@@ -132,7 +137,7 @@ public final class Machine {
     }
 
     void start() {
-        if (process == null) {
+        if (process == null && !keptDown) {
             for (Volume volume : volumes) {
                 if (volume.afterFailedSync()) {
                     lostUnsynced();
@@ -245,6 +250,42 @@ public final class Machine {
         damagedAt = sim.queue().now();
         sim.trace().note("cut", id, log.toString(), end);
         disk().cut(ROOT.resolve(log), end);
+    }
+
+    /** Returns the id of the data directory of a machine with one disk. */
+    String directoryId() {
+        return "directory-" + id + (lostDisks == 0 ? "" : "-" + lostDisks);
+    }
+
+    /** Replaces the only disk of a stopped machine by an empty one. */
+    void loseDisk() {
+        lostDisks++;
+        copy = null;
+        volumes.get(0).mountAgain(true);
+        damaged("lost disk", "");
+    }
+
+    /** Deletes a folder or a file of a stopped machine. */
+    void loseFile(Chance choice) {
+        Volume volume = choice.of(volumes);
+        List<Path> paths = new ArrayList<>();
+        for (String name : names(volume.root)) {
+            Path path = volume.root.resolve(name);
+            paths.add(path);
+            names(path).forEach(file -> paths.add(path.resolve(file)));
+        }
+        if (!paths.isEmpty()) {
+            Path lost = choice.of(paths);
+            volume.disk.lose(lost);
+            damaged("lost file", lost.toString());
+        }
+    }
+
+    private void damaged(String how, String where) {
+        damagedAt = sim.queue().now();
+        sim.checks().histories().values().forEach(history -> history.replaced(id, 0));
+        sim.checks().care.seen.add(how);
+        sim.trace().note(how, id, where);
     }
 
     void pause(long micros) {

@@ -81,13 +81,18 @@ final class MirrorOperator {
             afterSwitch(mirror);
         } else if (mirror.fence().isEmpty()) {
             whileCopying(mirror);
-        } else if (sim.faultsGoOn() && chance.oneIn(6)) {
+        } else if (mayForce() && chance.oneIn(6)) {
             force();
         } else if (chance.oneIn(3)) {
             undo();
         } else {
             switchOver();
         }
+    }
+
+    /** A forced switch gives up the records that are not copied yet, so the strict mode has none. */
+    private boolean mayForce() {
+        return sim.faultsGoOn() && !sim.strict();
     }
 
     private void whileCopying(Mirror mirror) {
@@ -106,7 +111,7 @@ final class MirrorOperator {
         boolean due = sim.faultsGoOn()
                 && sim.queue().now() >= switchesFrom
                 && !work.partitions(work.copy).isEmpty();
-        if (due && chance.oneIn(work.source instanceof KafkaModel ? 25 : 8)) {
+        if (due && mayForce() && chance.oneIn(work.source instanceof KafkaModel ? 25 : 8)) {
             disaster();
         } else if (work.copy.progress(Side.CONTROLLERS, mirror.name()).stream().anyMatch(MirrorProgress::stopped)) {
             run(

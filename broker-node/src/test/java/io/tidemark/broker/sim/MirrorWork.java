@@ -60,7 +60,8 @@ final class MirrorWork {
         this.running = first;
         this.chance = chance;
         this.network = new Network(chance.fork());
-        this.tombstonesMs = chance.of(List.of(2_500, 4_000, 60_000));
+        // A copy that is late for its tombstones needs a rewind, and a rewind is an unclean election.
+        this.tombstonesMs = first.strict() ? 600_000 : chance.of(List.of(2_500, 4_000, 60_000));
         this.segmentBytes = chance.between(3, 16) << 7;
         this.limits = new CopyLimits(1_500, 1_000, chance.oneIn(2) ? 500 : 1 << 20);
     }
@@ -200,7 +201,7 @@ final class MirrorWork {
         Map<String, Site.Layout> topics = side.topics(Side.CONTROLLERS);
         int draw = chance.between(0, 11);
         first.trace().note("mirror fault", draw);
-        if (draw < 2) {
+        if (draw < 2 && !first.scheduled()) {
             cutFor(chance.between(300_000, 5_000_000));
         } else if (draw < 5) {
             int from = chance.between(1, copy.brokers());

@@ -1,9 +1,12 @@
 package io.tidemark.broker.sim;
 
+import io.tidemark.broker.sim.judge.JudgedLog;
+import io.tidemark.broker.sim.judge.JudgedTransaction;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.InitProducerIdResponseData;
@@ -38,6 +41,9 @@ final class MirrorWriter {
 
     private Identity identity = Identity.NONE;
     private boolean inTransaction;
+    /** The transaction of the next batch; null for a writer without transactions. */
+    private JudgedTransaction transaction;
+
     private boolean idle;
 
     MirrorWriter(Simulation sim, boolean transactional, Chance chance) {
@@ -86,20 +92,22 @@ final class MirrorWriter {
     }
 
     private void end() {
-        send(
-                sim,
-                coordinator(),
-                requests.end(identity, !chance.oneIn(4)),
-                response -> goOnAs(
-                        response instanceof EndTxnResponse ended && ended.error() == Errors.NONE
-                                ? new Identity(
-                                        ended.data().producerId(), ended.data().producerEpoch())
-                                : Identity.NONE));
+        boolean commit = !chance.oneIn(4);
+        transaction.asksFor(commit);
+        send(sim, coordinator(), requests.end(identity, commit), response -> {
+            if (response instanceof EndTxnResponse ended && ended.error() == Errors.NONE) {
+                transaction.told();
+                goOnAs(new Identity(ended.data().producerId(), ended.data().producerEpoch()));
+            } else {
+                goOnAs(Identity.NONE);
+            }
+        });
     }
 
     private void goOnAs(Identity next) {
         identity = next;
         inTransaction = false;
+        transaction = transactional ? new JudgedTransaction("of " + next + " in " + sim.clusterId()) : null;
         sequences.clear();
         next();
     }
@@ -120,7 +128,12 @@ final class MirrorWriter {
                         Compression.NONE, identity.id(), identity.epoch(), sequence, records)
                 : MemoryRecords.withIdempotentRecords(
                         Compression.NONE, identity.id(), identity.epoch(), sequence, records);
+        judged(target).ifPresent(log -> log.sent(batch, transaction));
         attempt(sim, target, batch.buffer(), ATTEMPTS);
+    }
+
+    private Optional<JudgedLog> judged(MirroredRecords target) {
+        return sim.witness().log(target.topic, target.history.id());
     }
 
     private void attempt(Simulation cluster, MirroredRecords target, ByteBuffer batch, int left) {
@@ -138,6 +151,7 @@ final class MirrorWriter {
                         .get(0)
                         .baseOffset();
                 target.acknowledged(offset, StoredRecord.of(batch).get(0).value());
+                judged(target).ifPresent(log -> log.acknowledged(MemoryRecords.readableRecords(batch), offset));
                 inTransaction = transactional;
                 next();
             } else if (left == 0 || !work.writing()) {

@@ -1,10 +1,13 @@
 package io.tidemark.broker.sim;
 
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 
 /**
- * The features that a seed from {@link #FIRST_SEED} on combines. Each is drawn independently of the others, whereas the
- * ranges below have fixed combinations.
+ * The features of a seed without a {@link Schedule}. From {@link #FIRST_SEED} on, each is drawn independently of the
+ * others, whereas the ranges below have fixed combinations.
  *
  * @param slow true if machines become slow, and leaders look for slow replicas
  * @param compacted true if the topics of the clients are compacted
@@ -53,24 +56,28 @@ record Mix(boolean slow, boolean transactions, boolean compacted, boolean snapsh
     }
 
     /** The divisors here and below have no common factor with each other, or with the number of ranges. */
-    static boolean hasMirrors(long seed) {
+    private static boolean hasMirrors(long seed) {
         if (seed >= EVERYTHING_FROM) {
             return seed % 3 != 0;
         }
         return seed >= MIRRORS_FROM && (seed < TIER_FROM || seed % 9 == 0);
     }
 
-    static boolean hasBackups(long seed) {
+    private static boolean hasBackups(long seed) {
         if (seed >= EVERYTHING_FROM) {
             return true;
         }
         return hasMirrors(seed) ? seed % 11 == 0 : seed >= BACKUPS_FROM && (seed < TIER_FROM || seed % 5 == 0);
     }
 
-    /** Returns null for the seeds below {@link #FIRST_SEED}. */
-    static Mix of(long seed) {
+    private static Mix of(long seed) {
         if (seed < FIRST_SEED) {
-            return null;
+            boolean transactions = seed >= Simulation.TRANSACTIONS_FROM;
+            boolean slow = !transactions && seed >= Simulation.SLOW_FROM;
+            boolean decays = seed >= Simulation.DECAY_FROM && seed < Simulation.SLOW_FROM;
+            boolean compacted =
+                    decays ? seed % 2 == 1 : seed >= Simulation.COMPACTED_FROM && seed < Simulation.DECAY_FROM;
+            return new Mix(slow, transactions, compacted, false, decays);
         }
         Chance chance = new Chance(seed * 0xD1B54A32D192ED03L).fork();
         if (seed >= EVERYTHING_FROM) {
@@ -89,14 +96,25 @@ record Mix(boolean slow, boolean transactions, boolean compacted, boolean snapsh
                 : new Mix(chance.oneIn(6), chance.oneIn(2), true, chance.oneIn(2), false);
     }
 
-    /** Returns these features for a cluster with mirrors, whose switches need transactions to be of interest. */
-    Mix underMirrors() {
-        return new Mix(slow, !decays, compacted, snapshots, decays);
-    }
-
-    /** Adapts the drawn profile to these features. Transactions replace most other clients in two of three seeds. */
-    Profile adapt(Profile drawn, Chance chance) {
-        Profile profile = slow && chance.oneIn(2) ? drawn.calmer(chance.oneIn(2)) : drawn;
-        return transactions && !chance.oneIn(3) ? profile.smaller() : profile;
+    /** Returns the features of a seed that has no {@link Schedule}. */
+    static Set<Feature> features(long seed) {
+        Mix mix = of(seed);
+        boolean mirrored = hasMirrors(seed);
+        Map<Feature, Boolean> all = new EnumMap<>(Feature.class);
+        // The switches of a mirror need transactions to be of interest.
+        all.put(Feature.TRANSACTIONS, mirrored ? !mix.decays : mix.transactions);
+        all.put(Feature.COMPACTION, mix.compacted);
+        all.put(Feature.SLOW_MACHINES, mix.slow);
+        all.put(Feature.SNAPSHOTS, mix.snapshots);
+        all.put(Feature.FLIPPED_BITS, mix.decays);
+        all.put(Feature.BALANCER, range(seed) >= TENDED_FROM);
+        all.put(Feature.DISKS, range(seed) >= DISKS_FROM);
+        all.put(Feature.FULL_DISKS, range(seed) >= FILLING_FROM);
+        all.put(Feature.BACKUPS, hasBackups(seed));
+        all.put(Feature.MIRROR, mirrored);
+        all.put(Feature.TWIN, mirrored && seed % 2 == 1);
+        all.put(Feature.TIER, seed >= TIER_FROM);
+        all.values().removeIf(has -> !has);
+        return all.keySet();
     }
 }

@@ -26,12 +26,18 @@ final class Network {
         ANSWER_LATE
     }
 
+    /** The longest delay of a late message. */
+    static final long LATEST_MICROS = 3_000_000;
+
     private record LateChanges(int count, long micros) {}
 
     private record Way(int from, int to) {}
 
     private final Chance chance;
     private final Set<Way> cuts = new HashSet<>();
+    /** The cuts that outlast {@link #heal}. */
+    private final Set<Way> severed = new HashSet<>();
+
     private final Map<Way, Integer> troubled = new HashMap<>();
     private final Map<Integer, LateChanges> lateChanges = new HashMap<>();
     private final Map<Way, Long> slow = new HashMap<>();
@@ -47,6 +53,15 @@ final class Network {
 
     void mend(int from, int to) {
         cuts.remove(new Way(from, to));
+    }
+
+    /** Cuts this way until {@link #rejoin}. */
+    void sever(int from, int to) {
+        severed.add(new Way(from, to));
+    }
+
+    void rejoin() {
+        severed.clear();
     }
 
     /** Makes one in {@code oneIn} messages fail to arrive normally. */
@@ -95,7 +110,8 @@ final class Network {
     }
 
     boolean reaches(int from, int to) {
-        return !cuts.contains(new Way(from, to));
+        Way way = new Way(from, to);
+        return !cuts.contains(way) && !severed.contains(way);
     }
 
     /** Sets the fate of the next request of this kind. */
@@ -130,6 +146,6 @@ final class Network {
 
     /** Returns how long after the sender's timeout a late message arrives, in microseconds. */
     long lateness() {
-        return chance.delay(20_000, 3_000_000);
+        return chance.delay(20_000, LATEST_MICROS);
     }
 }

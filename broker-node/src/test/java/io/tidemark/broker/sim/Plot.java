@@ -88,6 +88,10 @@ enum Plot {
         return this != ROLL && this != ABSENT_REPLICA;
     }
 
+    boolean needsSingleReplica() {
+        return this == NO_LEADER || this == LOST_MARKER;
+    }
+
     long firstSeed() {
         return FIRST_SEED + (long) ordinal() * SEEDS_EACH;
     }

@@ -377,8 +377,14 @@ public final class Process {
         }
         publisher = new MetadataPublisher(replicas, topics, partitions);
         logReports = new LogReports(id(), () -> brokerEpoch, partitions, quorum);
-        FollowerFetchers.Settings fetch =
-                new FollowerFetchers.Settings(id(), () -> brokerEpoch, SimCall.LISTENER, 500, 1, 32 << 10, 128 << 10);
+        FollowerFetchers.Settings fetch = new FollowerFetchers.Settings(
+                id(),
+                () -> brokerEpoch,
+                SimCall.LISTENER,
+                500,
+                1,
+                sim.plan().get(Setting.REPLICA_FETCH_BYTES),
+                128 << 10);
         for (PartitionLoop loop : built) {
             SimLoop driver = loops.get(loop.index());
             loop.wire(
@@ -393,8 +399,14 @@ public final class Process {
         handlers.put(ApiKeys.PRODUCE, new ProduceHandler(publisher::image, partitions));
         handlers.put(
                 ApiKeys.FETCH,
-                new FetchHandler(publisher::image, partitions, SimCall.LISTENER, 100, 256 << 10, true, () ->
-                        (int) chance.bits()));
+                new FetchHandler(
+                        publisher::image,
+                        partitions,
+                        SimCall.LISTENER,
+                        sim.plan().get(Setting.FETCH_SESSIONS),
+                        256 << 10,
+                        true,
+                        () -> (int) chance.bits()));
         handlers.put(ApiKeys.LIST_OFFSETS, new ListOffsetsHandler(publisher::image, partitions));
         handlers.put(ApiKeys.DELETE_RECORDS, new DeleteRecordsHandler(publisher::image, partitions));
         handlers.put(ApiKeys.OFFSET_FOR_LEADER_EPOCH, new EpochEndHandler(publisher::image, partitions));
@@ -435,14 +447,14 @@ public final class Process {
         quorum.submit(
                         drives != null
                                 ? QuorumCommand.RegisterBroker.of(
-                                        sim.clusterId(), id(), incarnation, endpoints, "", drives.found())
+                                        sim.clusterId(), id(), incarnation, endpoints, sim.rackOf(id()), drives.found())
                                 : new QuorumCommand.RegisterBroker(
                                         sim.clusterId(),
                                         id(),
                                         incarnation,
-                                        List.of("directory-" + id()),
+                                        List.of(machine.directoryId()),
                                         endpoints,
-                                        "",
+                                        sim.rackOf(id()),
                                         previousEpoch,
                                         directory.evidence(
                                                 sim.profile().log().disk().synced()),

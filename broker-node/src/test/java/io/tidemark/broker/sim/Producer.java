@@ -1,9 +1,11 @@
 package io.tidemark.broker.sim;
 
+import io.tidemark.broker.sim.judge.JudgedLog;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.PartitionState;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
@@ -39,6 +41,7 @@ final class Producer {
     private final Simulation sim;
     private final int node;
     private final PartitionId partition;
+    private final Optional<JudgedLog> judged;
     private final short acks;
     private final boolean idempotent;
     private final Chance chance;
@@ -53,13 +56,25 @@ final class Producer {
     private boolean stopping;
     private long acknowledgedBatches;
 
-    Producer(Simulation sim, int node, PartitionId partition, short acks, boolean idempotent, Chance chance) {
+    Producer(
+            Simulation sim,
+            int node,
+            String topic,
+            PartitionId partition,
+            short acks,
+            boolean idempotent,
+            Chance chance) {
         this.sim = sim;
         this.node = node;
         this.partition = partition;
+        this.judged = sim.witness().log(topic, partition);
         this.acks = acks;
         this.idempotent = idempotent;
         this.chance = chance;
+    }
+
+    PartitionId partition() {
+        return partition;
     }
 
     long acknowledged() {
@@ -109,6 +124,9 @@ final class Producer {
         byte[] bytes = new byte[built.sizeInBytes()];
         built.buffer().duplicate().get(bytes);
         history().sent(ByteBuffer.wrap(bytes).getInt(CHECKSUM));
+        if (idempotent) {
+            judged.ifPresent(log -> log.sent(built, null));
+        }
         return bytes;
     }
 
@@ -126,6 +144,10 @@ final class Producer {
         return new ProduceRequest.Builder(VERSION, VERSION, data).build(VERSION);
     }
 
+    private MemoryRecords records() {
+        return MemoryRecords.readableRecords(ByteBuffer.wrap(batch));
+    }
+
     private void send() {
         if (batch == null) {
             return;
@@ -133,6 +155,9 @@ final class Producer {
         int mine = ++attempt;
         int to = target;
         ProduceRequest request = request();
+        if (!idempotent) {
+            judged.ifPresent(log -> log.sent(records(), null));
+        }
         Network.Fate fate = sim.network().fate(node, to);
         if (fate != Network.Fate.LOST) {
             long delay = fate == Network.Fate.LATE
@@ -210,6 +235,7 @@ final class Producer {
         if (error == Errors.NONE) {
             sim.trace().note("ack", node, partition.partition(), acks, row.baseOffset());
             if (acks == -1) {
+                judged.ifPresent(log -> log.acknowledged(records(), row.baseOffset()));
                 acknowledged(row.baseOffset());
             }
             done();

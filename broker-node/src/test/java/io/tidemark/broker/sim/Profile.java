@@ -20,47 +20,11 @@ record Profile(
         long faultMicros,
         int loops,
         Set<Fault> faults) {
-    enum Fault {
-        PROCESS_CRASH,
-        POWER_LOSS,
-        CRASH_IN_OPERATION,
-        STOP,
-        PAUSE,
-        CUT,
-        ONE_WAY_CUT,
-        ISOLATION,
-        NO_CONTROLLERS,
-        TROUBLED_LINK,
-        SLOW_LINK,
-        FEED_LAG,
-        QUORUM_LEADER,
-        QUORUM_OUTAGE,
-        GHOST_ENTRY,
-        SLOW_APPLY,
-        MIN_ISR,
-        PREFERRED_LEADER,
-        REASSIGNMENT,
-        DISK_ERROR,
-        DISK_FULL,
-        CLOCK_JUMP,
-        DELETE_RECORDS,
-        LEADER_FLAP,
-        LATE_JOIN,
-        BLACKOUT,
-        TOPIC_CHANGE,
-        JOIN_OF_THE_GONE,
-        LOST_TAIL,
-        /** A data directory is replaced by an older copy. */
-        OLDER_COPY,
-        /** A log loses its end while its broker is down. */
-        CUT_LOG
-    }
-
     private static final Set<Fault> DAMAGE = EnumSet.of(Fault.OLDER_COPY, Fault.CUT_LOG);
 
     static Profile of(Chance chance, boolean smallSegments, long deleteRetentionMs) {
         Set<Fault> faults = EnumSet.noneOf(Fault.class);
-        for (Fault fault : EnumSet.complementOf(EnumSet.copyOf(DAMAGE))) {
+        for (Fault fault : EnumSet.range(Fault.PROCESS_CRASH, Fault.LOST_TAIL)) {
             if (chance.oneIn(2)) {
                 faults.add(fault);
             }
@@ -71,14 +35,7 @@ record Profile(
         int hot = chance.oneIn(3) ? 4096 : 1 << 20;
         int retention = chance.oneIn(4) ? chance.between(8, 64) << (smallSegments ? 8 : 10) : -1;
         boolean synced = chance.oneIn(4);
-        LogSettings log = new LogSettings(
-                new LogSettings.Segments(segment, 86_400_000L),
-                new LogSettings.Retention(-1, retention),
-                new LogSettings.Compaction(0.2, 0, Long.MAX_VALUE, deleteRetentionMs, true),
-                1 << 20,
-                new LogSettings.IndexSpacing(256, 1024),
-                new LogSettings.Disk(new LogSettings.Flush(flush, Long.MAX_VALUE, Long.MAX_VALUE), hot, synced),
-                86_400_000L);
+        LogSettings log = log(segment, retention, deleteRetentionMs, flush, hot, synced);
         Profile profile = new Profile(
                 chance.oneIn(4) ? 4 : 3,
                 chance.between(2, 4),
@@ -97,6 +54,46 @@ record Profile(
             }
         }
         return profile;
+    }
+
+    /** Returns the cluster of a schedule, whose steps are its only faults. */
+    static Profile of(Schedule schedule) {
+        return new Profile(
+                schedule.get(Setting.BROKERS),
+                schedule.get(Setting.PARTITIONS),
+                2,
+                schedule.get(Setting.LAG_LIMIT_MS),
+                log(
+                        schedule.get(Setting.SEGMENT_BYTES),
+                        schedule.get(Setting.RETENTION_BYTES),
+                        schedule.get(Setting.DELETE_RETENTION_MS),
+                        schedule.get(Setting.FLUSH_BYTES),
+                        schedule.get(Setting.HOT_BYTES),
+                        schedule.get(Setting.FSYNC) == 1),
+                schedule.get(Setting.SLOWEST_SYNC_MS) * 1_000L,
+                schedule.get(Setting.PRODUCERS),
+                schedule.get(Setting.THINK_MS) * 1_000L,
+                0,
+                schedule.get(Setting.LOOPS),
+                EnumSet.noneOf(Fault.class));
+    }
+
+    private static LogSettings log(
+            int segmentBytes,
+            int retentionBytes,
+            long deleteRetentionMs,
+            int flushBytes,
+            int hotBytes,
+            boolean synced) {
+        return new LogSettings(
+                new LogSettings.Segments(segmentBytes, 86_400_000L),
+                new LogSettings.Retention(-1, retentionBytes),
+                new LogSettings.Compaction(0.2, 0, Long.MAX_VALUE, deleteRetentionMs, true),
+                1 << 20,
+                new LogSettings.IndexSpacing(256, 1024),
+                new LogSettings.Disk(
+                        new LogSettings.Flush(flushBytes, Long.MAX_VALUE, Long.MAX_VALUE), hotBytes, synced),
+                86_400_000L);
     }
 
     /** Returns this profile with fewer faults, so that leaders have the time to learn what is usual. */

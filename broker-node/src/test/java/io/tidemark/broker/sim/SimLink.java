@@ -95,6 +95,9 @@ final class SimLink implements PeerLink {
         pending.add(waiting);
         Network.Fate drawn = sim.network().fate(from.id(), to, request.apiKey());
         Network.Fate fate = drawn == Network.Fate.TWICE ? Network.Fate.DELIVERED : drawn;
+        if (fate == Network.Fate.DELIVERED && isLateMarker(request)) {
+            fate = Network.Fate.LATE;
+        }
         long now = sim.queue().now();
         if (fate != Network.Fate.DELIVERED) {
             sim.trace().note("link trouble", from.id(), to, request.apiKey().name, fate.name());
@@ -115,6 +118,13 @@ final class SimLink implements PeerLink {
                 end("request timeout");
             }
         });
+    }
+
+    private boolean isLateMarker(AbstractRequest request) {
+        return request instanceof WriteTxnMarkersRequest
+                && sim.plan().get(Setting.LATE_MARKERS) == 1
+                && sim.faultsGoOn()
+                && sim.chance().oneIn(3);
     }
 
     private void arriveAt(long at, AbstractRequest request, Pending waiting, Network.Fate fate) {

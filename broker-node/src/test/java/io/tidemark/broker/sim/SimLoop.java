@@ -27,7 +27,7 @@ final class SimLoop implements HostedLoop.Waker {
 
     void drive(PartitionLoop driven) {
         loop = driven;
-        if (sim.postponesEpochs()) {
+        if (sim.plan().postponesEpochs()) {
             driven.epochsPerTurn(chance.between(0, 1));
         }
         driven.waker(this);

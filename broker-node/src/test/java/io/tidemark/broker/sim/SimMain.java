@@ -1,28 +1,32 @@
 package io.tidemark.broker.sim;
 
-import com.google.common.collect.Multiset;
-import com.google.common.collect.TreeMultiset;
 import io.tidemark.node.ProcessStart;
-import java.lang.management.ManagementFactory;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.concurrent.TimeUnit;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 
-/** Runs the simulation with many seeds or with one; see scripts/dev/sim.sh. */
+/** Runs the simulation with many seeds or with one, or shrinks a failure; see scripts/dev/sim.sh. */
 public final class SimMain {
-    private static final int LAST_EVENTS = 60;
+    private static final int SECONDS_BETWEEN_WORDS = 10;
 
-    private SimMain() {}
+    private long first = 1;
+    private long count = 100;
+    private long minutes;
+    private int lastEvents = 60;
+    private int failures = 20;
+    private boolean single;
+    private boolean each;
+    private boolean judgeAlone;
 
-    public static void main(String[] arguments) {
-        ProcessStart.begin();
-        long first = 1;
-        long count = 100;
-        long minutes = 0;
-        int events = LAST_EVENTS;
-        int failures = 20;
-        boolean single = false;
-        boolean each = false;
+    /** The schedule that runs with each seed; null if each seed draws its own faults. */
+    private Schedule schedule;
+
+    private String scheduleName;
+
+    /** The file for the shrunk failure; null if nothing is shrunk. */
+    private Path shrinkTo;
+
+    private SimMain(String[] arguments) {
         for (int i = 0; i + 1 < arguments.length; i += 2) {
             String value = arguments[i + 1];
             switch (arguments[i]) {
@@ -35,73 +39,67 @@ public final class SimMain {
                 case "--minutes" -> minutes = Long.parseLong(value);
                 case "--failures" -> failures = Integer.parseInt(value);
                 case "--each" -> each = Boolean.parseBoolean(value);
-                case "--events" -> events = Integer.parseInt(value);
+                case "--events" -> lastEvents = Integer.parseInt(value);
+                case "--judge-alone" -> judgeAlone = Boolean.parseBoolean(value);
+                case "--schedule" -> scheduleName = value;
+                case "--shrink" -> shrinkTo = SavedSchedules.newFile(value);
                 default -> throw new IllegalArgumentException("unknown option " + arguments[i]);
             }
         }
-        try (ErrorLog errors = new ErrorLog()) {
-            System.exit(run(first, single ? 1 : count, single ? 0 : minutes, events, single || each, failures, errors));
+        if (scheduleName != null) {
+            schedule = SavedSchedules.read(scheduleName);
+            first = single ? first : schedule.seed();
+        }
+        if (single) {
+            count = 1;
+            minutes = 0;
+        }
+        if (shrinkTo != null && scheduleOf(first) == null) {
+            throw new IllegalArgumentException("--shrink needs --schedule, or a --seed of --strict or --loss");
         }
     }
 
-    private static int run(
-            long first, long count, long minutes, int lastEvents, boolean each, int failures, ErrorLog errors) {
-        long start = System.nanoTime();
-        long nextWord = start + TimeUnit.SECONDS.toNanos(10);
-        long events = 0;
-        long faults = 0;
-        long acknowledged = 0;
-        long unclean = 0;
-        long deleted = 0;
-        long slowestRest = 0;
-        long done = 0;
-        long restored = 0;
-        long gaveWay = 0;
-        long tooLate = 0;
-        long unnoticed = 0;
-        TransactionTally transactions = new TransactionTally();
-        Multiset<String> care = TreeMultiset.create();
-        Multiset<String> backups = TreeMultiset.create();
-        Multiset<String> mirrors = TreeMultiset.create();
-        Multiset<String> tier = TreeMultiset.create();
-        List<Long> failed = new ArrayList<>();
-        for (long seed = first; minutes > 0 ? minutes(start) < minutes : done < count; seed++) {
-            Simulation simulation = errors.watch(seed);
+    public static void main(String[] arguments) throws IOException {
+        ProcessStart.begin();
+        try (ErrorLog errors = new ErrorLog()) {
+            SimMain command = new SimMain(arguments);
+            System.exit(command.shrinkTo == null ? command.run(errors) : command.shrink(errors));
+        } catch (IllegalArgumentException e) {
+            System.err.println("sim.sh: " + e.getMessage());
+            System.exit(2);
+        }
+    }
+
+    private Schedule scheduleOf(long seed) {
+        return schedule == null ? ScheduleDraw.of(seed) : schedule.withSeed(seed);
+    }
+
+    private Simulation judged(Simulation simulation) {
+        simulation.clusters().forEach(one -> one.checks().judgeAlone = judgeAlone);
+        return simulation;
+    }
+
+    private int run(ErrorLog errors) {
+        Summary summary = new Summary();
+        double nextWord = SECONDS_BETWEEN_WORDS;
+        for (long seed = first; minutes > 0 ? summary.seconds() < 60 * minutes : summary.done < count; seed++) {
+            Simulation simulation = judged(schedule == null ? errors.watch(seed) : errors.watch(scheduleOf(seed)));
             Simulation.Outcome outcome = simulation.run(lastEvents);
-            transactions.add(simulation);
-            care.addAll(simulation.checks().care.seen);
-            if (simulation.backups() != null) {
-                backups.addAll(simulation.backups().seen);
-            }
-            if (simulation.mirrors() != null) {
-                mirrors.addAll(simulation.mirrors().seen.elementSet());
-            }
-            if (simulation.tier() != null) {
-                tier.addAll(simulation.tier().seen);
-            }
-            done++;
-            restored += simulation.checks().restores().restored;
-            gaveWay += simulation.checks().restores().gaveWay;
-            tooLate += simulation.checks().restores().tooLate;
-            unnoticed += simulation.checks().restores().unnoticed;
-            events += outcome.events();
-            faults += outcome.faults();
-            acknowledged += outcome.acknowledged();
-            unclean += outcome.uncleanElections();
-            deleted += outcome.deletedPartitions();
-            slowestRest = Math.max(slowestRest, outcome.restMicros());
+            summary.add(simulation, outcome);
             if (outcome.breach() != null) {
-                failed.add(seed);
                 tell(outcome);
-                if (failed.size() >= failures) {
+                if (summary.failed.size() >= failures) {
                     break;
                 }
             }
-            if (System.nanoTime() > nextWord) {
-                nextWord = System.nanoTime() + TimeUnit.SECONDS.toNanos(10);
-                System.out.printf("%d seeds, %d failed%n", done, failed.size());
+            if (summary.seconds() > nextWord) {
+                nextWord = summary.seconds() + SECONDS_BETWEEN_WORDS;
+                System.out.printf("%d seeds, %d failed%n", summary.done, summary.failed.size());
             }
-            if (each) {
+            if (single && simulation.scheduled()) {
+                System.out.print(scheduleOf(seed));
+            }
+            if (single || each) {
                 System.out.printf(
                         "seed %d: %d events, %d faults, %d batches acknowledged, %d unclean elections, trace %016x%n",
                         seed,
@@ -112,49 +110,11 @@ public final class SimMain {
                         outcome.digest());
             }
         }
-        transactions.lines().forEach(System.out::println);
-        if (!care.isEmpty()) {
-            System.out.println("moves and undo: " + care);
-        }
-        if (!backups.isEmpty()) {
-            System.out.println("backups: " + backups);
-        }
-        if (!mirrors.isEmpty()) {
-            System.out.println("seeds with mirrors: " + mirrors);
-        }
-        if (!tier.isEmpty()) {
-            System.out.println("seeds with a cold tier: " + tier);
-        }
-        if (restored > 0) {
-            System.out.printf(
-                    "%d snapshots restored; %d leaders without all records gave way, %d times it was too late, %d of them unnoticed%n",
-                    restored, gaveWay, tooLate, unnoticed);
-        }
-        double seconds = (System.nanoTime() - start) / 1e9;
-        System.out.printf(
-                "%s: %d seeds from %d, %d failed%s; %d events, %d faults, %d batches acknowledged, %d unclean elections, "
-                        + "%d partitions deleted, at rest after %.1f s at most; %.0f s, %.0f seeds a CPU minute%n",
-                failed.isEmpty() ? "OK" : "FAILED",
-                done,
-                first,
-                failed.size(),
-                failed.isEmpty() ? "" : " " + failed,
-                events,
-                faults,
-                acknowledged,
-                unclean,
-                deleted,
-                slowestRest / 1e6,
-                seconds,
-                done * 60 / (ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime() / 1e9));
-        return failed.isEmpty() ? 0 : 1;
+        summary.print(first);
+        return summary.failed.isEmpty() ? 0 : 1;
     }
 
-    private static long minutes(long start) {
-        return TimeUnit.NANOSECONDS.toMinutes(System.nanoTime() - start);
-    }
-
-    private static void tell(Simulation.Outcome outcome) {
+    private void tell(Simulation.Outcome outcome) {
         outcome.last().forEach(System.out::println);
         RuntimeException breach = outcome.breach();
         System.out.println(
@@ -162,6 +122,33 @@ public final class SimMain {
         if (!(breach instanceof Violation)) {
             breach.printStackTrace(System.out);
         }
-        System.out.println("replay: scripts/dev/sim.sh --seed " + outcome.seed());
+        String replay = "scripts/dev/sim.sh " + (schedule == null ? "" : "--schedule " + scheduleName + " ") + "--seed "
+                + outcome.seed();
+        System.out.println("replay: " + replay);
+        if (scheduleOf(outcome.seed()) != null) {
+            System.out.println("shrink, and save as a test: " + replay + " --shrink NAME");
+        }
+    }
+
+    private int shrink(ErrorLog errors) throws IOException {
+        Schedule smallest = Shrinker.shrink(scheduleOf(first), candidate -> {
+            Simulation simulation = judged(errors.watch(candidate));
+            RuntimeException breach = simulation.run(0).breach();
+            String check = breach instanceof Violation violation
+                    ? violation.check()
+                    : breach == null ? null : breach.getClass().getName();
+            if (check != null) {
+                System.out.println(candidate.steps().size() + " steps fail in the check " + check);
+            }
+            return new Shrinker.Result(check, simulation.situations());
+        });
+        RuntimeException breach = judged(errors.watch(smallest)).run(0).breach();
+        String text =
+                "# " + String.valueOf(breach.getMessage()).lines().findFirst().orElse("") + "\n" + smallest;
+        Files.writeString(shrinkTo, text);
+        System.out.print(text);
+        System.out.println(
+                "saved as " + shrinkTo + "; explain the fault in its comment, and keep the situations that matter");
+        return 0;
     }
 }

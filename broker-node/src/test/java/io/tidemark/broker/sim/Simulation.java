@@ -1,16 +1,21 @@
 package io.tidemark.broker.sim;
 
 import com.google.common.collect.Lists;
-import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.model.PartitionId;
-import io.tidemark.model.metadata.MetadataLevel;
+import io.tidemark.model.metadata.LeaderHistory;
 import io.tidemark.model.metadata.PartitionState;
+import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.TopicState;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.internals.Topic;
 
 /**
@@ -22,18 +27,13 @@ final class Simulation {
     static final long WALL_START_MS = 1_600_000_000_000L;
     private static final long SECOND = 1_000_000;
     private static final long FAULTS_FROM = 3 * SECOND;
-    private static final long HEAL_AT = 56 * SECOND;
-    private static final long BRIEF_HEAL_AT = 11 * SECOND;
-    private static final long PLOT_HEAL_AT = 17 * SECOND;
-    private static final long MIX_HEAL_AT = 30 * SECOND;
-    private static final long BACKUPS_HEAL_AT = 18 * SECOND;
     /** Longer than a message can be late. */
     private static final long WRITE_AFTER_HEAL = 4 * SECOND;
 
-    private static final long REST_AFTER_HEAL = 44 * SECOND;
-    private static final long LOOK_EVERY = SECOND / 5;
-    /** A consumer may first have to find the leader and the log start. */
-    private static final long SERVED_WITHIN = 10 * SECOND;
+    static final long LOOK_EVERY = SECOND / 5;
+
+    /** The others must notice that a broker is gone, shrink the ISR, and abort the transactions that were open. */
+    private static final long PROGRESS_WITHIN = 30 * SECOND;
 
     private static final int FIRST_CLIENT = 201;
     /** Ids of the clients of topics that are created later; the operator uses the numbers between. */
@@ -71,7 +71,7 @@ final class Simulation {
             long digest,
             List<String> last) {}
 
-    /** From this seed until {@link #LATE_EPOCHS_FROM}, the only fault is that of {@link #losesWholeIsr}. */
+    /** From this seed until {@link #LATE_EPOCHS_FROM}, the only fault is that of {@link Plan#losesWholeIsr}. */
     static final long LOST_ISR_FROM = 800_000_000;
 
     /** From this seed on, all topics are compacted; from {@link #DECAY_FROM} on, those of odd seeds. */
@@ -106,16 +106,12 @@ final class Simulation {
     /** The number of tombstones and markers among them. */
     long purged;
 
-    private final long seed;
-
-    /** A seed of the range whose features this one has. */
-    private final long range;
+    private final Plan plan;
+    private final boolean isTwin;
+    private final boolean brief;
 
     /** The time from which the brokers settle their logs, as after the metadata level was raised. */
     private final long settlesFrom;
-
-    /** Null unless the seed draws its features. */
-    private final Mix mix;
 
     private final EventQueue queue;
     private final Trace trace;
@@ -126,6 +122,7 @@ final class Simulation {
 
     private final Network network;
     private final Checks checks;
+    private final Witness witness;
     private final Controllers controllers;
     private final List<Machine> machines = new ArrayList<>();
     private final Operator operator;
@@ -144,10 +141,12 @@ final class Simulation {
     private final String clusterId;
 
     private final long healAt;
+    /** When the last fault ends. That is later than {@link #healAt} if one stays for good. */
+    private long repairedAt;
+
     private final List<Producer> producers = new ArrayList<>();
     private final List<Consumer> consumers = new ArrayList<>();
     private final List<Acknowledged> ledger = new ArrayList<>();
-    private final Convergence convergence = new Convergence(this);
     private long restMicros = -1;
     private int nextClient = FIRST_CLIENT;
     private boolean writing = true;
@@ -156,75 +155,121 @@ final class Simulation {
         this(seed, true);
     }
 
+    Simulation(Schedule schedule) {
+        this(Plan.of(schedule), null, UnaryOperator.identity(), null);
+    }
+
     /** @param faulty false for a cluster without faults */
     Simulation(long seed, boolean faulty) {
-        this(seed, null, faulty ? UnaryOperator.identity() : Profile::quiet, null);
+        this(Plan.of(seed), null, faulty ? UnaryOperator.identity() : Profile::quiet, null);
     }
 
     /** Creates the cluster of that seed, with one kind of crash as the only fault. */
     Simulation(long seed, Trial trial) {
-        this(seed, trial, drawn -> drawn.of(trial), null);
+        this(Plan.of(seed), trial, drawn -> drawn.of(trial), null);
     }
 
     /** @param first the cluster whose twin this one is, or null */
-    private Simulation(long seed, Trial trial, UnaryOperator<Profile> change, Simulation first) {
-        this.seed = seed;
-        this.range = Mix.range(seed);
+    private Simulation(Plan plan, Trial trial, UnaryOperator<Profile> change, Simulation first) {
+        this.plan = plan;
+        this.isTwin = first != null;
+        this.brief = plan.brief();
         this.queue = first == null ? new EventQueue() : first.queue;
         this.trace = first == null ? new Trace(queue) : first.trace.of("twin: ");
         this.clusterId = first == null ? "sim" : "twin";
-        boolean mirrored = Mix.hasMirrors(seed);
-        boolean tiered = first == null ? seed >= Mix.TIER_FROM : first.tier != null;
-        boolean copies = seed >= Mix.BACKUPS_FROM;
-        boolean backsUp = first == null && Mix.hasBackups(seed);
-        this.mix = mirrored ? Mix.of(seed).underMirrors() : Mix.of(seed);
         this.trial = trial;
-        this.chance = new Chance(seed * 0x9E3779B97F4A7C15L + 1);
-        Plot plot = Plot.ofSeed(seed);
-        long mixHealAt = copies ? BACKUPS_HEAL_AT : MIX_HEAL_AT;
-        this.healAt = mix != null ? mixHealAt : plot != null ? PLOT_HEAL_AT : brief() ? BRIEF_HEAL_AT : HEAL_AT;
-        this.transactions = seed < TRANSACTIONS_FROM || (mix != null && !mix.transactions())
-                ? null
-                : new TransactionalWork(
-                        this,
-                        mirrored
-                                ? TransactionProfile.background()
-                                : plot == null ? TransactionProfile.of(chance.fork()) : TransactionProfile.of(plot),
-                        chance.fork());
-        Chance removal = new Chance(seed * 0xA24BAED4963EE407L).fork();
-        this.settlesFrom = seed < Mix.SETTLED_FROM && removal.oneIn(3) ? removal.delay(1, 2 * healAt) : 0;
-        long deleteRetentionMs = removal.oneIn(3) ? 0 : removal.between(1, 3_000);
-        Profile drawn = Profile.of(chance.fork(), compacts() || decays() || tiered, deleteRetentionMs);
-        if (mix != null) {
-            drawn = mix.adapt(tended() ? drawn.withSpareBroker() : drawn, chance.fork());
-            drawn = mirrored
-                    ? drawn.underMirrors()
-                    : tiered ? drawn.underTier() : backsUp ? drawn.withTwoPartitions() : drawn;
-        } else {
-            drawn = slows() ? drawn.calmer(seed % 2 == 1) : brief() ? drawn.smaller() : drawn;
-        }
-        drawn = losesWholeIsr() ? drawn.quiet() : drawn;
-        this.profile = change.apply(plot == null ? drawn : drawn.quiet().withMinIsr(2));
+        this.chance = new Chance(plan.seed() * 0x9E3779B97F4A7C15L + 1);
+        this.healAt = plan.healAt();
+        this.repairedAt = healAt + (lastingFault().isPresent() ? PROGRESS_WITHIN : 0);
+        this.settlesFrom = plan.removal().fromMicros();
+        this.transactions = plan.has(Feature.TRANSACTIONS)
+                ? new TransactionalWork(this, plan.transactions(chance), chance.fork())
+                : null;
+        this.profile = change.apply(plan.profile(chance, compacts()));
         this.network = new Network(chance.fork());
         this.checks = new Checks(this);
-        int level = copies || seed < TRANSACTIONS_FROM ? MetadataLevel.LATEST : MetadataLevel.DISKS;
-        this.controllers = new Controllers(queue, trace, chance.fork(), checks, clusterId, level);
+        this.witness = new Witness(this, first == null ? null : first.witness);
+        Map<String, String> limits =
+                plan.get(Setting.SHORT_HISTORY) == 1 ? Map.of(LeaderHistory.SHORT_KEY, "true") : Map.of();
+        this.controllers = new Controllers(
+                queue,
+                trace,
+                chance.fork(),
+                checks,
+                clusterId,
+                new QuorumCommand.Bootstrap(plan.metadataLevel(), limits));
         for (int id = 1; id <= profile.brokers(); id++) {
             machines.add(new Machine(this, id, chance.fork()));
         }
         this.operator = new Operator(this, chance.fork());
-        this.backups = backsUp ? new BackupWork(this, chance.fork()) : null;
-        this.mirrors = first != null ? first.mirrors : mirrored ? new MirrorWork(this, chance.fork()) : null;
-        this.tier = tiered ? new TierWork(this, chance.fork()) : null;
-        if (mirrored && first == null && seed % 2 == 1) {
-            clusters.add(new Simulation(twinSeed(), null, change, this));
+        this.backups = plan.has(Feature.BACKUPS) ? new BackupWork(this, chance.fork()) : null;
+        this.mirrors =
+                first != null ? first.mirrors : plan.has(Feature.MIRROR) ? new MirrorWork(this, chance.fork()) : null;
+        this.tier = plan.has(Feature.TIER) ? new TierWork(this, chance.fork()) : null;
+        if (plan.has(Feature.TWIN) && first == null) {
+            clusters.add(new Simulation(plan.twin(chance), null, change, this));
         }
     }
 
-    /** Returns a seed for the second cluster. Several disks take most of a seed's time, so only one of the two has them. */
-    private long twinSeed() {
-        long other = Mix.MIRRORS_FROM + chance.between(0, 999_999_999);
-        return hasDisks() && Mix.range(other) >= Mix.DISKS_FROM ? other + 1 : other;
+    Plan plan() {
+        return plan;
+    }
+
+    /** True if the faults are the steps of a {@link Schedule}. */
+    boolean scheduled() {
+        return plan.schedule() != null;
+    }
+
+    /** True if only one machine may lose data, and the judge accepts no loss. */
+    boolean strict() {
+        return scheduled() && plan.schedule().mode() == Schedule.Mode.STRICT;
+    }
+
+    /** Returns the steps of the schedule that hit this cluster. */
+    List<Step> steps() {
+        return plan.schedule().steps().stream()
+                .filter(step -> step.inTwin() == isTwin)
+                .toList();
+    }
+
+    private Optional<Fault> lastingFault() {
+        return Stream.ofNullable(plan.schedule())
+                .flatMap(schedule -> schedule.steps().stream())
+                .map(Step::fault)
+                .filter(Fault::staysForGood)
+                .findFirst();
+    }
+
+    Witness witness() {
+        return witness;
+    }
+
+    List<Producer> producers() {
+        return producers;
+    }
+
+    List<Consumer> consumers() {
+        return consumers;
+    }
+
+    /** Returns the rack of a broker; "" if the cluster has no racks. */
+    String rackOf(int broker) {
+        int racks = plan.get(Setting.RACKS);
+        return racks == 0 ? "" : "rack-" + broker % racks;
+    }
+
+    /** Returns the names of the situations that this run has reached so far, in any of its clusters. */
+    Set<String> situations() {
+        Set<String> reached = new TreeSet<>(mirrors == null ? Set.of() : mirrors.seen);
+        for (Simulation one : clusters) {
+            reached.addAll(one.checks.care.seen);
+            reached.addAll(one.tier == null ? Set.of() : one.tier.seen);
+            reached.addAll(one.backups == null ? Set.of() : one.backups.seen);
+            if (one.transactions != null) {
+                one.transactions.situations().reached().forEach(situation -> reached.add(situation.name()));
+            }
+        }
+        return reached;
     }
 
     String clusterId() {
@@ -262,11 +307,6 @@ final class Simulation {
         return chance;
     }
 
-    /** True if one broker after the other stops in order, and all others lose power just when it has stopped. */
-    boolean losesWholeIsr() {
-        return seed >= LOST_ISR_FROM && seed < LATE_EPOCHS_FROM;
-    }
-
     Trial trial() {
         return trial;
     }
@@ -283,22 +323,19 @@ final class Simulation {
 
     /** Returns the time from which no late message of a fault can arrive any more. */
     long calmFrom() {
-        return healAt + WRITE_AFTER_HEAL;
+        return repairedAt + WRITE_AFTER_HEAL;
+    }
+
+    long repairedAt() {
+        return repairedAt;
     }
 
     long wallMs() {
         return WALL_START_MS + queue.now() / 1000;
     }
 
-    boolean postponesEpochs() {
-        return seed % 1_000_000_000 >= LATE_EPOCHS_FROM;
-    }
-
-    /** True for the short runs with transactions or backups, which leave the checks of fetches (I14) to the other seeds. */
     boolean brief() {
-        return seed >= TRANSACTIONS_FROM && seed < MIXED_FROM
-                || (seed >= Plot.FIRST_SEED && mix == null)
-                || seed >= Mix.BACKUPS_FROM;
+        return brief;
     }
 
     boolean compacts(String topic) {
@@ -307,13 +344,7 @@ final class Simulation {
 
     /** True if the topics of the clients are compacted. */
     boolean compacts() {
-        if (mix != null) {
-            return mix.compacted();
-        }
-        if (transactions != null) {
-            return transactions.profile().compacted();
-        }
-        return decays() ? seed % 2 == 1 : seed >= COMPACTED_FROM && !slows();
+        return plan.compactsAsTransactionsSay() ? transactions.profile().compacted() : plan.has(Feature.COMPACTION);
     }
 
     boolean settles() {
@@ -321,27 +352,27 @@ final class Simulation {
     }
 
     boolean decays() {
-        return mix != null ? mix.decays() : seed >= DECAY_FROM && seed < SLOW_FROM;
+        return plan.has(Feature.FLIPPED_BITS);
     }
 
     boolean slows() {
-        return mix != null ? mix.slow() : seed >= SLOW_FROM && seed < TRANSACTIONS_FROM;
+        return plan.has(Feature.SLOW_MACHINES);
     }
 
     boolean restoresSnapshots() {
-        return mix != null && mix.snapshots();
+        return plan.has(Feature.SNAPSHOTS);
     }
 
     boolean fillsDisks() {
-        return range >= Mix.FILLING_FROM;
+        return plan.has(Feature.FULL_DISKS);
     }
 
     boolean hasDisks() {
-        return range >= Mix.DISKS_FROM;
+        return plan.has(Feature.DISKS);
     }
 
     boolean tended() {
-        return range >= Mix.TENDED_FROM;
+        return plan.has(Feature.BALANCER);
     }
 
     boolean faultsGoOn() {
@@ -435,7 +466,7 @@ final class Simulation {
                 .mapToInt(PartitionHistory::losses)
                 .sum();
         return new Outcome(
-                seed,
+                plan.seed(),
                 breach,
                 queue.happened(),
                 restMicros,
@@ -470,14 +501,35 @@ final class Simulation {
         }
         until(healAt);
         clusters.forEach(one -> one.operator.heal());
+        lastingFault().ifPresent(this::awaitProgress);
         until(calmFrom());
         clusters.forEach(Simulation::stopClients);
         for (Simulation one : clusters) {
-            one.rest();
-            one.checkAtRest();
+            Ending ending = new Ending(one);
+            one.restMicros = ending.awaitRest();
+            ending.check();
+        }
+        if (checks.breach() == null) {
+            clusters.forEach(one -> one.witness.close());
         }
         if (mirrors != null && checks.breach() == null) {
             mirrors.checks.atRest();
+        }
+    }
+
+    /** Leaves the lasting fault in place until the other brokers have shown that they work without its victim. */
+    private void awaitProgress(Fault lasting) {
+        Progress progress = new Progress(this, lasting);
+        while (checks.breach() == null && progress.missing() != null) {
+            if (queue.now() >= repairedAt) {
+                throw new Violation("progress", "after " + lasting + ", " + progress.missing());
+            }
+            until(queue.now() + LOOK_EVERY);
+        }
+        checks.care.seen.add("progress without one broker");
+        for (Simulation one : clusters) {
+            one.repairedAt = queue.now();
+            one.operator.endLastingFault();
         }
     }
 
@@ -497,12 +549,12 @@ final class Simulation {
             new Caretaker(this, chance.fork()).begin();
         }
         if (hasDisks()) {
-            new DiskFaults(this, chance.fork(), seed % 2 == 1).step();
+            new DiskFaults(this, chance.fork(), plan.seed() % 2 == 1).step();
         }
-        if (slows()) {
+        if (slows() && !scheduled()) {
             new SlowMachines(this, chance.fork()).next();
         }
-        if (restoresSnapshots()) {
+        if (restoresSnapshots() && !scheduled()) {
             new Snapshots(this, chance.fork(), operator.atlas()).next();
         }
         if (backups != null) {
@@ -519,38 +571,13 @@ final class Simulation {
         consumers.forEach(Consumer::stop);
     }
 
-    private void checkAtRest() {
-        if (checks.breach() == null) {
-            List<Process> atRest = processes();
-            checkTier();
-            checkReaders();
-            checkTransactions();
-            if (!processes().equals(atRest)) {
-                throw new Violation("stays at rest", "a broker ended while nothing but readers asked for anything");
-            }
-        }
-        if (checks.breach() == null) {
-            awaitRetention();
-            convergence.checkLogs();
-            checkLedger();
-        }
-    }
-
-    /** In the middle of a round of retention, files are gone although the replica still has its old log start. */
-    private void awaitRetention() {
-        long by = queue.now() + SECOND;
-        while (processes().stream().flatMap(process -> process.hosts().stream()).anyMatch(PartitionHost::paused)
-                && queue.step(by)) {
-            // The events do all the work.
-        }
-    }
-
     /** Returns the processes of all brokers, with null for each that is down. */
     List<Process> processes() {
         return machines.stream().map(Machine::process).collect(Collectors.toList());
     }
 
-    private void until(long micros) {
+    /** Runs all events up to that time, or up to the first violation. */
+    void until(long micros) {
         while (checks.breach() == null && queue.step(micros)) {
             // The events do all the work.
         }
@@ -566,7 +593,7 @@ final class Simulation {
                 if (acks == -1) {
                     checks.history(id).lossless(node);
                 }
-                Producer producer = new Producer(this, node, id, acks, idempotent, chance.fork());
+                Producer producer = new Producer(this, node, topic.name(), id, acks, idempotent, chance.fork());
                 producers.add(producer);
                 producer.start();
             }
@@ -577,84 +604,6 @@ final class Simulation {
             Consumer consumer = new Consumer(this, nextClient++, topic.name(), id, chance.fork());
             consumers.add(consumer);
             consumer.start();
-        }
-    }
-
-    private void rest() {
-        String missing = "never looked";
-        String hanging = null;
-        while (checks.breach() == null && queue.now() < healAt + REST_AFTER_HEAL) {
-            until(queue.now() + LOOK_EVERY);
-            if (!producers.stream().allMatch(Producer::idle)) {
-                missing = "a producer waits";
-            } else if (!consumers.stream().allMatch(Consumer::idle)) {
-                missing = "a consumer waits";
-            } else if (backups != null && backups.unfinished() != null) {
-                missing = backups.unfinished();
-            } else if (mirrors != null && mirrors.unfinished() != null) {
-                missing = mirrors.unfinished();
-            } else {
-                missing = convergence.missing();
-            }
-            missing = missing == null && tier != null ? tier.unfinished() : missing;
-            hanging = missing == null && transactions != null ? transactions.hanging() : null;
-            if (missing == null && hanging == null) {
-                restMicros = queue.now() - healAt;
-                return;
-            }
-        }
-        if (checks.breach() == null) {
-            checks.breached(
-                    missing == null ? new Violation("none hangs", hanging) : new Violation("comes to rest", missing));
-        }
-    }
-
-    /** The replicas serve all records within retention, from whichever tier has them. */
-    private void checkTier() {
-        if (tier == null) {
-            return;
-        }
-        tier.checkAtRest();
-        long by = queue.now() + SERVED_WITHIN;
-        while (checks.breach() == null && !tier.reading().isEmpty()) {
-            if (queue.now() >= by) {
-                throw new Violation("readable", tier.reading() + " cannot read to the end");
-            }
-            until(queue.now() + LOOK_EVERY);
-        }
-    }
-
-    /** R4.31: without faults and new records, each consumer still receives the records that it requests, twice. */
-    private void checkReaders() {
-        List<Consumer> readers = consumers.stream()
-                .filter(consumer -> convergence.hasRecords(consumer.partition()))
-                .toList();
-        readers.forEach(Consumer::readOnceMore);
-        long by = queue.now() + SERVED_WITHIN;
-        while (checks.breach() == null && !readers.stream().allMatch(Consumer::servedTwice)) {
-            if (queue.now() >= by) {
-                throw new Violation(
-                        "readers",
-                        readers.stream().filter(reader -> !reader.servedTwice()).toList()
-                                + " wait for records that are there");
-            }
-            until(queue.now() + LOOK_EVERY);
-        }
-        readers.forEach(Consumer::stop);
-    }
-
-    /** T4.1, T4.3: every replica serves exactly the committed records. */
-    private void checkTransactions() {
-        if (transactions == null || checks.breach() != null) {
-            return;
-        }
-        transactions.checkAtRest();
-        long by = queue.now() + SERVED_WITHIN;
-        while (checks.breach() == null && !transactions.readersIdle()) {
-            if (queue.now() >= by) {
-                throw new Violation("readers", transactions.readers() + ": not all have read to the end");
-            }
-            until(queue.now() + LOOK_EVERY);
         }
     }
 
@@ -669,7 +618,7 @@ final class Simulation {
     }
 
     /** I3 at the end: every acknowledged batch is in the log. */
-    private void checkLedger() {
+    void checkLedger() {
         for (Acknowledged batch : ledger) {
             if (promised(batch)
                     && !isThere(batch)

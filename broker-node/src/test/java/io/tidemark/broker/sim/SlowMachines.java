@@ -9,12 +9,16 @@ record SlowMachines(Simulation sim, Chance chance) {
     void next() {
         sim.queue().after(chance.between(3, 14) * SECOND, () -> {
             if (sim.faultsGoOn()) {
-                slow(sim.machine(chance.between(1, sim.profile().brokers())), chance.between(3, 8));
+                slow(
+                        sim.machine(chance.between(1, sim.profile().brokers())),
+                        chance.between(3, 8) * SECOND,
+                        this::next);
             }
         });
     }
 
-    private void slow(Machine machine, int seconds) {
+    /** @param then runs when the machine is fast again */
+    void slow(Machine machine, long lastsMicros, Runnable then) {
         int id = machine.id();
         int kind = chance.between(0, 2);
         long micros = chance.between(50, 300) * 1_000L;
@@ -27,7 +31,7 @@ record SlowMachines(Simulation sim, Chance chance) {
                     sim.network().slow(other, id, micros);
                 });
             default -> {
-                for (long at = 0; at < seconds * SECOND; at += 4 * micros) {
+                for (long at = 0; at < lastsMicros; at += 4 * micros) {
                     sim.queue().after(at, () -> {
                         if (sim.faultsGoOn()) {
                             machine.pause(2 * micros);
@@ -36,10 +40,10 @@ record SlowMachines(Simulation sim, Chance chance) {
                 }
             }
         }
-        sim.queue().after(seconds * SECOND, () -> {
+        sim.queue().after(lastsMicros, () -> {
             machine.diskMicros = 0;
             others(id).forEach(other -> sim.operator().heal(id, other));
-            next();
+            then.run();
         });
     }
 

@@ -23,27 +23,29 @@ record Snapshots(Simulation sim, Chance chance, FaultAtlas atlas) {
     }
 
     void next() {
-        sim.faultAfter(chance.delay(SECOND / 2, 5 * SECOND), () -> {
-            Machine machine = chance.of(machines());
-            if (!machine.up() || !machine.process().unfenced() || !atlas.mayRestore(machine.id())) {
-                next();
-                return;
+        sim.faultAfter(chance.delay(SECOND / 2, 5 * SECOND), () -> take(chance.of(machines()), this::next));
+    }
+
+    /** @param then runs after the restore, or as soon as the restore is ruled out */
+    void take(Machine machine, Runnable then) {
+        if (!machine.up() || !machine.process().unfenced() || !atlas.mayRestore(machine.id())) {
+            then.run();
+            return;
+        }
+        Course course = chance.of(List.of(Course.ALONE, Course.FIRST, Course.FIRST, Course.WITH_LAGGARD));
+        Machine laggard = course == Course.WITH_LAGGARD ? chance.of(others(machine)) : null;
+        Runnable copy = machine.copy();
+        if (laggard != null) {
+            laggard.crash(Machine.Crash.PROCESS);
+        }
+        sim.faultAfter(chance.delay(SECOND / 10, 3 * SECOND) + (laggard == null ? 0 : FENCED), () -> {
+            if (atlas.mayRestore(machine.id())) {
+                restore(machine, copy, course);
             }
-            Course course = chance.of(List.of(Course.ALONE, Course.FIRST, Course.FIRST, Course.WITH_LAGGARD));
-            Machine laggard = course == Course.WITH_LAGGARD ? chance.of(others(machine)) : null;
-            Runnable copy = machine.copy();
             if (laggard != null) {
-                laggard.crash(Machine.Crash.PROCESS);
+                sim.faultAfter(FENCED + chance.delay(SECOND / 2, SECOND), laggard::start);
             }
-            sim.faultAfter(chance.delay(SECOND / 10, 3 * SECOND) + (laggard == null ? 0 : FENCED), () -> {
-                if (atlas.mayRestore(machine.id())) {
-                    restore(machine, copy, course);
-                }
-                if (laggard != null) {
-                    sim.faultAfter(FENCED + chance.delay(SECOND / 2, SECOND), laggard::start);
-                }
-                next();
-            });
+            then.run();
         });
     }
 

@@ -165,6 +165,7 @@ final class TidemarkSide implements Side {
 
     @Override
     public void delete(String topic) {
+        sim.witness().judge(topic).ifPresent(judge -> judge.deletes(topic));
         quorum.submit(new QuorumCommand.DeleteTopics(
                 List.of(new QuorumCommand.TopicRef("", image().topic(topic).id())), "operator"));
     }

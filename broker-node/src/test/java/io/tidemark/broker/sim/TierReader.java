@@ -151,6 +151,7 @@ final class TierReader {
         if (batches.isEmpty() || (sim.decays() && !cold && remaining == null)) {
             return;
         }
+        sim.witness().log(host.name().topic(), history.id()).ifPresent(log -> log.received(offset, records, null));
         long to = Iterables.getLast(batches).nextOffset();
         List<StoredRecord> read = StoredRecord.within(StoredRecord.of(records.buffer()), offset, to);
         sim.tier().sawIf(cold, host.replica().leads() ? "cold read from a leader" : "cold read from a follower");

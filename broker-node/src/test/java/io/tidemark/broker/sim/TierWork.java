@@ -4,6 +4,7 @@ import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ConfigResource;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.QuorumCommand;
+import io.tidemark.model.metadata.QuorumReply;
 import io.tidemark.model.metadata.TierPointer;
 import io.tidemark.model.metadata.Tiering;
 import io.tidemark.model.metadata.TopicState;
@@ -11,9 +12,12 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 import org.apache.kafka.common.internals.Topic;
 
 /**
@@ -91,12 +95,12 @@ final class TierWork {
         }
         readers.forEach(TierReader::next);
         step();
-        if (chance.oneIn(2)) {
+        if (!sim.scheduled() && chance.oneIn(2)) {
             nextOutage();
         }
         if (sim.backups() == null && sim.mirrors() == null && !sim.restoresSnapshots()) {
             BackupPlots plots = new BackupPlots(sim, chance.fork(), quorum);
-            if (!sim.decays() && chance.oneIn(4)) {
+            if (!sim.strict() && !sim.decays() && chance.oneIn(4)) {
                 plots.electLaggardLater();
             } else if (chance.oneIn(2)) {
                 sim.faultAfter(chance.between(2, 12) * SECOND, plots::deposeUnnoticed);
@@ -135,8 +139,22 @@ final class TierWork {
         } else if (chance.oneIn(100)) {
             alter(topic, Map.of(Tiering.COPY_DISABLE, true, LOCAL_MS, -2, LOCAL_BYTES, -2));
         } else if (chance.oneIn(50) && !MirrorWork.covers(topic)) {
-            alter(topic, Map.of(Tiering.ENABLE, false, Tiering.DELETE_ON_DISABLE, true));
+            turnOff(topic);
         }
+    }
+
+    /** The request deletes what only the store has. It names its topic, which may be another one when it arrives. */
+    private void turnOff(String topic) {
+        TopicState meant = sim.controllers().newest().topic(topic);
+        alter(topic, Map.of(Tiering.ENABLE, false, Tiering.DELETE_ON_DISABLE, true))
+                .whenComplete((answer, failure) -> {
+                    long arrivesByMs = sim.wallMs() + (failure == null ? 0 : Network.LATEST_MICROS / 1_000);
+                    Stream.of(meant, sim.controllers().newest().topic(topic))
+                            .filter(Objects::nonNull)
+                            .flatMap(named -> named.partitions().stream())
+                            .flatMap(state -> sim.witness().log(topic, state.id()).stream())
+                            .forEach(log -> log.deletesUpTo(arrivesByMs));
+                });
     }
 
     private void enable(String topic) {
@@ -152,31 +170,36 @@ final class TierWork {
         alter(topic, settings);
     }
 
-    private void alter(String topic, Map<String, Object> settings) {
+    private CompletionStage<QuorumReply.Answer> alter(String topic, Map<String, Object> settings) {
         List<QuorumCommand.ConfigEdit> edits = new ArrayList<>();
         new TreeMap<>(settings)
                 .forEach((key, value) -> edits.add(
                         new QuorumCommand.ConfigEdit(QuorumCommand.ConfigEdit.Kind.SET, key, value.toString())));
         sim.trace().note("alter", topic, new TreeMap<>(settings));
-        quorum.submit(new QuorumCommand.AlterConfigs(
+        return quorum.submit(new QuorumCommand.AlterConfigs(
                 List.of(new QuorumCommand.ConfigChange(ConfigResource.topic(topic), false, edits)), false, "operator"));
     }
 
     private void nextOutage() {
         sim.faultAfter(chance.between(1, 9) * SECOND, () -> {
-            SimBucket.Fate fate =
-                    chance.of(List.of(SimBucket.Fate.FAILS, SimBucket.Fate.HANGS, SimBucket.Fate.UNMOUNTED));
-            boolean all = chance.oneIn(2);
-            for (int broker = 1; broker <= sim.profile().brokers(); broker++) {
-                if (all || chance.oneIn(2)) {
-                    bucket.outages.put(broker, fate);
-                }
-            }
+            Runnable end = outage(chance);
             sim.faultAfter(chance.delay(SECOND / 2, 6 * SECOND), () -> {
-                bucket.outages.clear();
+                end.run();
                 nextOutage();
             });
         });
+    }
+
+    /** Takes the store from some or all brokers. Returns the task that ends the outage. */
+    Runnable outage(Chance choice) {
+        SimBucket.Fate fate = choice.of(List.of(SimBucket.Fate.FAILS, SimBucket.Fate.HANGS, SimBucket.Fate.UNMOUNTED));
+        boolean all = choice.oneIn(2);
+        for (int broker = 1; broker <= sim.profile().brokers(); broker++) {
+            if (all || choice.oneIn(2)) {
+                bucket.outages.put(broker, fate);
+            }
+        }
+        return bucket.outages::clear;
     }
 
     /** Returns why the tier is not at rest, or null. All replicas must be in service. */

@@ -33,6 +33,7 @@ final class TopicChanges {
             create();
             return;
         }
+        sim.witness().judge(NAME).ifPresent(judge -> judge.deletes(NAME));
         QuorumCommand.TopicRef which = chance.oneIn(2)
                 ? new QuorumCommand.TopicRef(NAME, TopicId.ZERO)
                 : new QuorumCommand.TopicRef("", there.id());

@@ -45,7 +45,7 @@ final class TransactionPlots {
         }
     }
 
-    private void start(Plot plot) {
+    void start(Plot plot) {
         sim.trace().note("plot", plot.name());
         Application any = chance.of(work.applications());
         switch (plot) {

@@ -63,9 +63,23 @@ record TransactionProfile(
                 List.of(plot));
     }
 
+    /** Returns this profile for a {@link Schedule}, whose steps start the plots. */
+    TransactionProfile withoutPlots() {
+        return new TransactionProfile(
+                applications,
+                coordinators,
+                thinkMicros,
+                compacted,
+                idsExpire,
+                lastEpochs,
+                troubleOneIn,
+                erratic,
+                List.of());
+    }
+
     /** True if there is a topic with a single replica, which has no leader while its broker is down. */
     boolean singleReplica() {
-        return plots.contains(Plot.NO_LEADER) || plots.contains(Plot.LOST_MARKER);
+        return plots.stream().anyMatch(Plot::needsSingleReplica);
     }
 
     /** The longest pause before a retry. The waits of a crowd are measured, so it has the pause of the Java client. */

@@ -208,7 +208,9 @@ final class TransactionalProducer {
 
     private void end(boolean commit, boolean newEpoch) {
         transaction.asked = commit;
+        transaction.judged.asksFor(commit);
         ask(requests.end(identity, commit), response -> {
+            transaction.judged.told();
             checks.told(transaction);
             if (commit) {
                 application.committed();

@@ -38,6 +38,7 @@ final class TransactionalWork {
     private final List<Application> applications = new ArrayList<>();
     private final List<CommittedReader> readers = new ArrayList<>();
 
+    private TransactionPlots plots;
     private boolean coordinatorsRun;
     private boolean singleIsLeftAlone;
     private long longestWaitMicros;
@@ -197,7 +198,12 @@ final class TransactionalWork {
         }
         readers.forEach(CommittedReader::next);
         applications.forEach(Application::start);
-        new TransactionPlots(sim, this, chance.fork()).next();
+        plots = new TransactionPlots(sim, this, chance.fork());
+        plots.next();
+    }
+
+    TransactionPlots plots() {
+        return plots;
     }
 
     /** Returns why the transactions are not at rest; null if they are. All replicas must be at rest. */
@@ -207,7 +213,7 @@ final class TransactionalWork {
                 return application.id + " has not committed since the faults have ended";
             }
         }
-        return readersIdle() ? atRest.hanging(profile.idsExpire()) : "a reader waits";
+        return reading().isEmpty() ? atRest.hanging(profile.idsExpire()) : "a reader waits";
     }
 
     /** Checks the outcomes at rest, and starts the last pass of the readers. */
@@ -217,12 +223,9 @@ final class TransactionalWork {
         readers.forEach(CommittedReader::readEverything);
     }
 
-    boolean readersIdle() {
-        return readers.stream().allMatch(CommittedReader::idle);
-    }
-
-    List<CommittedReader> readers() {
-        return readers;
+    /** Returns the readers that have not stopped. */
+    List<CommittedReader> reading() {
+        return readers.stream().filter(reader -> !reader.idle()).toList();
     }
 
     /** Notes that a step of a producer has ended, with all its retries. */

@@ -1,11 +1,13 @@
 package io.tidemark.broker.sim;
 
+import io.tidemark.broker.sim.judge.JudgedLog;
 import io.tidemark.broker.storage.log.BatchHeader;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.apache.kafka.common.compress.Compression;
@@ -13,6 +15,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.requests.AbstractRequest;
+import org.apache.kafka.common.requests.ProduceResponse;
 import org.apache.kafka.common.utils.Utils;
 
 /**
@@ -65,12 +68,12 @@ final class TransactionalWriter {
         unacknowledged.clear();
         for (int i = 0; i < count; i++) {
             BatchContent.Data content = new BatchContent.Data(transaction.number, writes++);
-            unacknowledged.add(new Write(content, target.holdsOffsets() ? null : batchOf(content)));
+            unacknowledged.add(new Write(content, target.holdsOffsets() ? null : batchOf(content, transaction)));
         }
         attempt(transaction, attempts, then);
     }
 
-    private byte[] batchOf(BatchContent.Data content) {
+    private byte[] batchOf(BatchContent.Data content, ClientTransaction transaction) {
         SimpleRecord[] records = new SimpleRecord[sim.compacts() ? 1 : chance.between(1, 3)];
         for (int i = 0; i < records.length; i++) {
             records[i] = new SimpleRecord(sim.wallMs(), Utils.utf8("key-" + chance.between(1, 20)), content.value());
@@ -80,7 +83,26 @@ final class TransactionalWriter {
                 .buffer();
         sequence += records.length;
         sim.checks().history(target.id()).sent(BatchHeader.read(batch, 0).crc());
+        judged().ifPresent(log -> log.sent(MemoryRecords.readableRecords(batch), transaction.judged));
         return Utils.toArray(batch);
+    }
+
+    private Optional<JudgedLog> judged() {
+        return sim.witness().log(target.topic(), target.id());
+    }
+
+    /** An old client names the topic, so its answer may come from a later topic of that name. */
+    private void acknowledged(byte[] batch, ProduceResponse response) {
+        long offset = response.data()
+                .responses()
+                .iterator()
+                .next()
+                .partitionResponses()
+                .get(0)
+                .baseOffset();
+        if (requests.newClient() || !sim.transactions().mayBeReplaced(target)) {
+            judged().ifPresent(log -> log.acknowledged(MemoryRecords.readableRecords(ByteBuffer.wrap(batch)), offset));
+        }
     }
 
     private void attempt(ClientTransaction transaction, int attempts, Consumer<Errors> then) {
@@ -103,6 +125,9 @@ final class TransactionalWriter {
                                 target.topic(),
                                 target.id().partition(),
                                 error.name());
+                if (error == Errors.NONE && response instanceof ProduceResponse produced) {
+                    acknowledged(write.batch(), produced);
+                }
                 if (error == Errors.NONE && !sim.transactions().mayBeReplaced(target)) {
                     sim.transactions().checks().acknowledged(target.id(), write.content());
                 }

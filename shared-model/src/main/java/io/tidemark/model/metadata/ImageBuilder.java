@@ -343,7 +343,11 @@ public final class ImageBuilder {
         PartitionState after = before.with(changed);
         // The records of a copied partition have the source's epochs, which say nothing about elections here (M10).
         if (level >= MetadataLevel.LOG_COMPARISON && !before.copy().copied()) {
-            after = after.withHistory(before.history().after(before, after, changed.longerLog(), level));
+            ImMap<String, String> cluster = configs.get(ConfigResource.CLUSTER_DEFAULT);
+            boolean isShort = level >= MetadataLevel.LASTING_LOSS
+                    && cluster != null
+                    && cluster.containsKey(LeaderHistory.SHORT_KEY);
+            after = after.withHistory(before.history().after(before, after, changed.longerLog(), level, isShort));
         }
         CopyState copy = after.copy();
         if (copy.cutAt() != CopyState.NO_CUT && !after.recovering()) {

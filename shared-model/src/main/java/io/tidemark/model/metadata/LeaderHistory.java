@@ -16,8 +16,16 @@ import java.util.List;
 public record LeaderHistory(List<Election> elections, int uncommittedFrom, int earlierLoss) {
     public static final LeaderHistory NONE = new LeaderHistory(List.of(), -1);
 
+    /**
+     * A cluster that has this key among its default settings remembers only two elections. The simulation sets it, to
+     * reach in seconds what happens when an election is forgotten.
+     */
+    public static final String SHORT_KEY = "internal.short.leader.history";
+
     /** A replica that has missed more elections has only its high watermark to go by. */
     private static final int KEPT = 8;
+
+    private static final int KEPT_IF_SHORT = 2;
 
     /** The reason why a broker was allowed to lead. Snapshots store the ordinal. */
     public enum Basis {
@@ -49,7 +57,7 @@ public record LeaderHistory(List<Election> elections, int uncommittedFrom, int e
     }
 
     /** Returns the elections after a change that led from one state to the other, at that metadata level. */
-    LeaderHistory after(PartitionState before, PartitionState after, boolean longerLog, int level) {
+    LeaderHistory after(PartitionState before, PartitionState after, boolean longerLog, int level, boolean isShort) {
         if (after.leaderEpoch() == before.leaderEpoch()) {
             return this;
         }
@@ -67,7 +75,7 @@ public record LeaderHistory(List<Election> elections, int uncommittedFrom, int e
                 uncommitted = after.leaderEpoch();
             }
         }
-        int dropped = Math.max(0, more.size() - KEPT);
+        int dropped = Math.max(0, more.size() - (isShort ? KEPT_IF_SHORT : KEPT));
         return new LeaderHistory(
                 more.subList(dropped, more.size()),
                 uncommitted,

@@ -245,6 +245,14 @@ public final class SimDisk implements Disk {
         node.sync();
     }
 
+    /** Deletes a file or a folder for good, without reporting it. */
+    public void lose(Path path) {
+        remove(path);
+        goneDirectories.remove(path);
+        movedFrom.remove(path);
+        durable.keySet().removeIf(name -> name.startsWith(path));
+    }
+
     /** Flips one bit of a file for good, without reporting it, as a decaying disk does. */
     public void flip(Path path, int position) {
         Node node = live.get(path);

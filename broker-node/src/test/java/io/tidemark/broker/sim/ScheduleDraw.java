@@ -1,0 +1,118 @@
+package io.tidemark.broker.sim;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Draws the {@link Schedule} of a seed. Each cluster gets about half of the kinds of faults, at a pace of its own. */
+final class ScheduleDraw {
+    private final Chance chance;
+
+    /** The schedule without its steps. */
+    private final Schedule cluster;
+
+    private ScheduleDraw(Chance chance, Schedule cluster) {
+        this.chance = chance;
+        this.cluster = cluster;
+    }
+
+    /** Returns null for the seeds that draw their faults while they run. */
+    static Schedule of(long seed) {
+        if (seed < Schedule.Mode.STRICT.firstSeed) {
+            return null;
+        }
+        Schedule.Mode mode = seed < Schedule.Mode.LOSS.firstSeed ? Schedule.Mode.STRICT : Schedule.Mode.LOSS;
+        Chance chance = new Chance(seed * 0xD1B54A32D192ED03L).fork();
+        Set<Feature> features = Feature.draw(mode, chance.fork());
+        Schedule cluster =
+                new Schedule(mode, seed, features, Setting.draw(features, chance.fork()), List.of(), List.of());
+        return cluster.withSteps(new ScheduleDraw(chance, cluster).steps());
+    }
+
+    private List<Step> steps() {
+        List<Step> steps = new ArrayList<>(stepsOf(false));
+        if (has(Feature.TWIN)) {
+            steps.addAll(stepsOf(true));
+        }
+        if (chance.oneIn(6)) {
+            List<Fault> lasting =
+                    Stream.of(Fault.values()).filter(Fault::staysForGood).toList();
+            steps.add(step(chance.between(8_000, Schedule.FAULTS_UNTIL_MS - 1), false, chance.of(lasting)));
+        }
+        steps.sort(Comparator.comparingInt(Step::atMs));
+        return steps;
+    }
+
+    private List<Step> stepsOf(boolean twin) {
+        List<Fault> kinds = new ArrayList<>(List.of(Fault.POWER_LOSS, Fault.PROCESS_CRASH));
+        for (Fault fault : Fault.values()) {
+            // The faults of a feature are drawn more often, because few seeds have that feature.
+            for (int i = fault.needs == null ? 1 : fault == Fault.TRANSACTION_PLOT ? 8 : 3; i > 0; i--) {
+                if (fits(fault, twin) && chance.oneIn(2)) {
+                    kinds.add(fault);
+                }
+            }
+        }
+        int longestPauseMs = chance.between(8, 50) * (has(Feature.MIRROR) ? 200 : 100);
+        List<Step> steps = new ArrayList<>();
+        for (long atMs = Schedule.FAULTS_FROM_MS; ; ) {
+            atMs += chance.delay(50, longestPauseMs);
+            if (atMs >= Schedule.FAULTS_UNTIL_MS) {
+                return steps;
+            }
+            steps.add(step((int) atMs, twin, chance.of(kinds)));
+        }
+    }
+
+    private boolean fits(Fault fault, boolean twin) {
+        if (fault.staysForGood() || (fault.needs != null && !has(fault.needs))) {
+            return false;
+        }
+        return switch (fault) {
+            case MIN_ISR -> false;
+            // A mirror compares clocks with delete.retention.ms, which is only seconds here (M20).
+            case CLOCK_JUMP -> !has(Feature.MIRROR);
+            case BLACKOUT -> syncs();
+            // The loss looks like a write that the power has cut short, which is no loss to a broker that syncs.
+            case CUT_LOG -> !syncs();
+            case LOST_DISK -> twin || !has(Feature.DISKS);
+            case DISK_HANGS, DISK_DIES, BROKEN_MOVE, MIRROR_CUT -> !twin;
+            // The slow application of a seed with mirrors seldom reaches the moment of a plot.
+            case TRANSACTION_PLOT -> !has(Feature.MIRROR);
+            default -> true;
+        };
+    }
+
+    private Step step(int atMs, boolean twin, Fault fault) {
+        int brokers = cluster.get(Setting.BROKERS);
+        boolean ofVictim = fault.losesFiles() || fault.staysForGood() || (fault.losesPower() && !syncs());
+        int broker = ofVictim ? cluster.get(Setting.VICTIM) : chance.between(1, brokers);
+        int other = fault.sentence.contains("node {other}") && chance.oneIn(2)
+                ? Controllers.FIRST_ID + chance.between(0, Controllers.COUNT - 1)
+                : (broker + chance.between(0, brokers - 2)) % brokers + 1;
+        return new Step(
+                atMs,
+                twin,
+                fault,
+                fault.sentence.contains("{broker}") ? broker : 0,
+                fault.sentence.contains("{other}") ? other : 0,
+                (int) chance.delay(fault.shortestMs, fault.longestMs),
+                fault == Fault.TRANSACTION_PLOT ? plot().name() : "");
+    }
+
+    private Plot plot() {
+        return chance.of(Stream.of(Plot.values())
+                .filter(plot -> plot.mixes() && !plot.needsSingleReplica())
+                .toList());
+    }
+
+    private boolean has(Feature feature) {
+        return cluster.features().contains(feature);
+    }
+
+    private boolean syncs() {
+        return cluster.get(Setting.FSYNC) == 1;
+    }
+}

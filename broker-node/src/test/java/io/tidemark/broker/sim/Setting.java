@@ -1,0 +1,83 @@
+package io.tidemark.broker.sim;
+
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.ToIntFunction;
+
+/**
+ * A number that a {@link Schedule} fixes for its cluster. Each has a usual value, which a saved schedule leaves out. A
+ * switch is 1 if it is on.
+ */
+enum Setting {
+    BROKERS(3, chance -> chance.oneIn(4) ? 4 : 3),
+    /** The broker whose machine may lose power, disks and files. */
+    VICTIM(1, chance -> chance.between(1, 3)),
+    /** The brokers take turns in this many racks; 0 for brokers without a rack. */
+    RACKS(0, chance -> chance.of(List.of(0, 0, 2, 3))),
+    LOOPS(1, chance -> chance.of(List.of(1, 1, 2, 3))),
+    PARTITIONS(2, chance -> chance.between(1, 3)),
+    /** The producers of each partition. The first is idempotent, the second is not, and the third has acks=0 or 1. */
+    PRODUCERS(1, chance -> chance.between(1, 3)),
+    THINK_MS(400, chance -> chance.between(100, 700)),
+    LAG_LIMIT_MS(3_000, chance -> chance.between(10, 60) * 100),
+    SLOWEST_SYNC_MS(5, chance -> chance.between(1, 30)),
+    /** Brokers acknowledge only synced records. */
+    FSYNC(0, chance -> chance.oneIn(4) ? 1 : 0),
+    SEGMENT_BYTES(1_024, chance -> chance.between(2, 16) << 7),
+    FLUSH_BYTES(8 << 10, chance -> chance.between(2, 24) << 10),
+    RETENTION_BYTES(-1, chance -> chance.oneIn(4) ? chance.between(4, 32) << 8 : -1),
+    DELETE_RETENTION_MS(1_000, chance -> chance.oneIn(3) ? 0 : chance.between(1, 3_000)),
+
+    // The rest are internal limits. Their rare values reach in seconds what a real cluster reaches in months.
+
+    HOT_BYTES(1 << 20, 4_096),
+    /** Brokers store a new leader epoch only before its first batch, as in a large failover (R2.41). */
+    LATE_EPOCHS(0, 1),
+    /** A partition remembers two elections instead of eight. */
+    SHORT_HISTORY(0, 1),
+    /** The size of the cleaner's table of keys in three of four rounds. */
+    KEY_TABLE_BYTES(1 << 20, 400),
+    FETCH_SESSIONS(100, 2),
+    /** The most that a follower fetches of one partition at a time. */
+    REPLICA_FETCH_BYTES(32 << 10, 300),
+    /** A third of all markers arrive after their coordinator has given up waiting. */
+    LATE_MARKERS(0, 1);
+
+    final int usual;
+
+    @SuppressWarnings("ImmutableEnumChecker") // The functions have no state.
+    private final ToIntFunction<Chance> draw;
+
+    Setting(int usual, ToIntFunction<Chance> draw) {
+        this.usual = usual;
+        this.draw = draw;
+    }
+
+    Setting(int usual, int rare) {
+        this(usual, chance -> chance.oneIn(6) ? rare : usual);
+    }
+
+    /** Draws all settings, and adapts them to the features. Returns those that differ from their usual values. */
+    static Map<Setting, Integer> draw(Set<Feature> features, Chance chance) {
+        Map<Setting, Integer> drawn = new EnumMap<>(Setting.class);
+        for (Setting setting : values()) {
+            drawn.put(setting, setting.draw.applyAsInt(chance.fork()));
+        }
+        if (features.contains(Feature.BALANCER)) {
+            // The balancer needs a spare broker.
+            drawn.put(BROKERS, 4);
+        }
+        if (features.contains(Feature.MIRROR)) {
+            // The mirrored topics have clients of their own.
+            drawn.putAll(Map.of(PARTITIONS, 1, PRODUCERS, 1, THINK_MS, 2_000));
+        } else if (features.contains(Feature.TIER) || features.contains(Feature.BACKUPS)) {
+            // Each tiny segment is uploaded, checked and read again.
+            drawn.merge(PARTITIONS, 2, Math::min);
+            drawn.merge(THINK_MS, 350 * drawn.get(PRODUCERS), Math::max);
+        }
+        drawn.entrySet().removeIf(entry -> entry.getValue() == entry.getKey().usual);
+        return drawn;
+    }
+}

@@ -1,0 +1,54 @@
+package io.tidemark.broker.sim;
+
+import io.tidemark.broker.sim.judge.Judge;
+import io.tidemark.broker.sim.judge.JudgedLog;
+import io.tidemark.model.PartitionId;
+import java.util.Optional;
+import org.apache.kafka.common.internals.Topic;
+
+/**
+ * Leads the clients of one cluster to the {@link Judge} of each topic, and tells the judge the settings that the
+ * operator has chosen. Only the strict mode has judges. The mirrored topics have one that both clusters share.
+ */
+final class Witness {
+    private final Simulation sim;
+    private final Judge own = new Judge();
+    private final Judge ofMirrors;
+
+    /** @param first the witness of the cluster whose twin this one is, or null */
+    Witness(Simulation sim, Witness first) {
+        this.sim = sim;
+        this.ofMirrors = first == null ? new Judge() : first.ofMirrors;
+    }
+
+    Optional<Judge> judge(String topic) {
+        return sim.strict() ? Optional.of(MirrorWork.covers(topic) ? ofMirrors : own) : Optional.empty();
+    }
+
+    /**
+     * Returns the log of a partition. A mirrored topic is one log in both clusters, so the copy must have what the
+     * source has acknowledged. The topic that is deleted and created again is an exception, as its name says nothing.
+     */
+    Optional<JudgedLog> log(String topic, PartitionId id) {
+        return judge(topic).map(judge -> {
+            boolean byName = topic.equals(MirrorWork.PLAIN) || topic.equals(MirrorWork.COMPACTED);
+            return judge.log(byName ? topic + "-" + id.partition() : id, topic, id.partition(), settings(topic));
+        });
+    }
+
+    private JudgedLog.Settings settings(String topic) {
+        long bytes = sim.profile().log().retention().bytes();
+        if (Topic.isInternal(topic)) {
+            return new JudgedLog.Settings(true, -1, -1);
+        } else if (MirrorWork.covers(topic)) {
+            return new JudgedLog.Settings(topic.startsWith(MirrorWork.COMPACTED), bytes, -1);
+        }
+        return new JudgedLog.Settings(sim.compacts(), bytes, sim.tier() == null ? -1 : sim.tier().retentionMs);
+    }
+
+    /** Asks for the verdicts, after the {@link LastReader} of each cluster has ended. */
+    void close() {
+        own.close(sim.wallMs());
+        ofMirrors.close(sim.wallMs());
+    }
+}
