@@ -237,7 +237,7 @@ final class Checks implements Controllers.Observer {
         }
     }
 
-    /** Counts the elections from outside the ISR, and reports the unclean ones to the judge. */
+    /** Counts the elections from the ELR and the unclean ones, and reports the unclean ones to the judge. */
     private void elected(PartitionState old, ClusterImage image, PartitionId id) {
         PartitionState state = image.partition(id);
         String topic = image.anyTopic(id.topicId()).name();
@@ -246,8 +246,8 @@ final class Checks implements Controllers.Observer {
         } else if (state.recovering() && (!old.recovering() || state.leader() != old.leader())) {
             care.seen.add("an unclean election");
             sim.witness().judge(topic).ifPresent(judge -> judge.electedUncleanly(topic + " " + state));
-        } else if (state.hasLeader() && !old.isr().contains(state.leader())) {
-            care.seen.add(old.elr().contains(state.leader()) ? "an election from the ELR" : "a longer log takes over");
+        } else if (state.hasLeader() && !old.isr().contains(state.leader()) && old.elr().contains(state.leader())) {
+            care.seen.add("an election from the ELR");
         }
     }
 

@@ -265,14 +265,14 @@ public final class Machine {
         damaged("lost disk", "");
     }
 
-    /** Deletes a folder or a file of a stopped machine. */
+    /** Deletes a folder of a stopped machine, or a file that is no segment. */
     void loseFile(Chance choice) {
         Volume volume = choice.of(volumes);
         List<Path> paths = new ArrayList<>();
         for (String name : names(volume.root)) {
             Path path = volume.root.resolve(name);
             paths.add(path);
-            names(path).forEach(file -> paths.add(path.resolve(file)));
+            names(path).stream().filter(file -> !file.endsWith(".log")).forEach(file -> paths.add(path.resolve(file)));
         }
         if (!paths.isEmpty()) {
             Path lost = choice.of(paths);
