@@ -64,6 +64,14 @@ final class Checkpoints {
         return names;
     }
 
+    /** Returns the logs whose recovery point or high watermark shows that they have had records. */
+    Set<LogName> written() {
+        Set<LogName> names = names();
+        names.removeIf(
+                name -> recoveryPoints.getOrDefault(name, 0L) == 0 && highWatermarks.getOrDefault(name, 0L) == 0);
+        return names;
+    }
+
     /**
      * Replaces the content of damaged checkpoints by offsets that may be too low but not too high (R9.25).
      * {@link #keepOnly(Set)} writes the files.

@@ -121,7 +121,7 @@ public final class DataDirectory implements AutoCloseable {
     private void read() throws IOException {
         Set<LogName> expected = checkpoints.names();
         expected.addAll(losses.lastRun().syncedLogs());
-        Set<LogName> missing = folders.list(expected);
+        Set<LogName> missing = folders.list(expected, checkpoints.written());
         missing.removeAll(new RenameNote(disk, root).secondNames(foundNames()));
         losses.listed(foundNames(), missing);
         if (cleanBrokerEpoch.isEmpty() && disk.exists(root.resolve(CleanShutdownFile.NAME))) {

@@ -44,9 +44,12 @@ final class PartitionFolders {
 
     /**
      * Finds the logs, and deletes the remains of removed partitions. Returns the logs that are missing: the expected
-     * ones that were not removed, and those that do not name their topic.
+     * ones that were not removed, and those that do not name their topic. A log is not missing if a crash has cut its
+     * creation short, because its first sync would have stored its topic.
+     *
+     * @param written the expected logs that are known to have had records
      */
-    Set<LogName> list(Set<LogName> expected) throws IOException {
+    Set<LogName> list(Set<LogName> expected, Set<LogName> written) throws IOException {
         Set<LogName> missing = new TreeSet<>(expected);
         Set<String> removed = new HashSet<>();
         for (String name : disk.list(root).stream().sorted().toList()) {
@@ -64,8 +67,8 @@ final class PartitionFolders {
                             new PartitionId(topicId.get(), logName.get().partition());
                     found.add(new FoundLog(logName.get(), id, path));
                     missing.remove(logName.get());
-                } else if (disk.list(path).stream().noneMatch(file -> Segment.baseOf(file) >= 0)) {
-                    // A crash cut its creation short, so it never had a record.
+                } else if (isUnwritten(path, logName.filter(expected::contains).isPresent())) {
+                    logName.filter(log -> !written.contains(log)).ifPresent(missing::remove);
                     disk.delete(path);
                 } else {
                     unidentified.add(path);
@@ -83,6 +86,17 @@ final class PartitionFolders {
         }
         missing.removeIf(log -> removed.contains(withoutTopicId(removedName(log, TopicId.ZERO))));
         return missing;
+    }
+
+    /** True if the folder has no segment. One that this directory has created may also have an empty first segment. */
+    private boolean isUnwritten(Path folder, boolean own) throws IOException {
+        for (String file : disk.list(folder)) {
+            long base = Segment.baseOf(file);
+            if (base > 0 || (base == 0 && (!own || disk.size(folder.resolve(file)) > 0))) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /**

@@ -34,6 +34,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("core")
@@ -266,6 +267,26 @@ class DataDirectoryTest {
                     .isEqualTo(new DirectoryState(7, doubted));
             directory.close();
         }
+    }
+
+    /** A cut of power can take the files of a new log before its first sync, although a checkpoint lists the log. */
+    @ParameterizedTest
+    @CsvSource({"0, true, false", "0, false, false", "10, true, true", "10, false, true"})
+    void logWithoutItsTopicIsMissingOnlyIfItHadRecords(long highWatermark, boolean keepsSegment, boolean missing)
+            throws IOException {
+        create("boot 1").abandon();
+        directory.checkpointHighWatermarks(Map.of(ID, highWatermark));
+        directory.close();
+        Path folder = root.resolve(NAME.toString());
+        Files.delete(folder.resolve(PartitionMetadata.NAME));
+        if (!keepsSegment) {
+            Files.delete(folder.resolve(Segment.fileName(0)));
+        }
+
+        open("boot 2");
+
+        assertThat(directory.state().doubted()).hasSize(missing ? 1 : 0);
+        assertThat(folder).doesNotExist();
     }
 
     @Test
