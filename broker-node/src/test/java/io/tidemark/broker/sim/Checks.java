@@ -246,7 +246,9 @@ final class Checks implements Controllers.Observer {
         } else if (state.recovering() && (!old.recovering() || state.leader() != old.leader())) {
             care.seen.add("an unclean election");
             sim.witness().judge(topic).ifPresent(judge -> judge.electedUncleanly(topic + " " + state));
-        } else if (state.hasLeader() && !old.isr().contains(state.leader()) && old.elr().contains(state.leader())) {
+        } else if (state.hasLeader()
+                && !old.isr().contains(state.leader())
+                && old.elr().contains(state.leader())) {
             care.seen.add("an election from the ELR");
         }
     }

@@ -68,8 +68,8 @@ final class LastReader {
         FetchRequest first =
                 new ConsumerSession(leader, IsolationLevel.READ_COMMITTED).request(topic, id, offset, MAX_BYTES);
         // A session for each request would fill the broker's cache of sessions.
-        FetchRequest request = new FetchRequest(
-                first.data().setSessionEpoch(FetchMetadata.FINAL_EPOCH), first.version());
+        FetchRequest request =
+                new FetchRequest(first.data().setSessionEpoch(FetchMetadata.FINAL_EPOCH), first.version());
         new ClientConnection(sim, NODE, Math.max(1, leader)).send(request, () -> {}, response -> {
             if (response instanceof FetchResponse answer
                     && !answer.data().responses().isEmpty()) {

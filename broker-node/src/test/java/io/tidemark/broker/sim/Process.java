@@ -352,12 +352,13 @@ public final class Process {
                         alter,
                         new LogStore(directory, Machine.ROOT, new DiskRoom(0), (log, problem) -> directoryFailed()),
                         failures);
-        // Only trials from Simulation.LATE_EPOCHS_FROM on have background syncs: other runs need unsynced data to lose.
-        boolean bounded = sim.trial() != null && sim.postponesEpochs();
+        // Of the runs without a schedule, only trials from Simulation.LATE_EPOCHS_FROM on have background syncs.
+        boolean bounded = sim.trial() != null && sim.plan().postponesEpochs();
+        int unsyncedMaxMs = sim.scheduled() ? sim.plan().get(Setting.UNSYNCED_MAX_MS) : bounded ? UNSYNCED_MAX_MS : 0;
         List<PartitionLoop> built = new ArrayList<>();
         for (int i = 0; i < loops.size(); i++) {
             built.add(new PartitionLoop(i, loops.size(), sim.queue()::mono, ports));
-            built.get(i).syncWithin(bounded ? UNSYNCED_MAX_MS : 0, machine.volumes.size());
+            built.get(i).syncWithin(unsyncedMaxMs, machine.volumes.size());
         }
         partitions = new Partitions(built);
         TopicSettings topics = new TopicSettings(

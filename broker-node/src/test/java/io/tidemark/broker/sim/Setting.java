@@ -43,7 +43,9 @@ enum Setting {
     /** The most that a follower fetches of one partition at a time. */
     REPLICA_FETCH_BYTES(32 << 10, 300),
     /** A third of all markers arrive after their coordinator has given up waiting. */
-    LATE_MARKERS(0, 1);
+    LATE_MARKERS(0, 1),
+    /** The time within which a record is synced in the background; 0 for never. */
+    UNSYNCED_MAX_MS(5_000, chance -> chance.of(List.of(5_000, 5_000, 500, 0)));
 
     final int usual;
 
