@@ -80,6 +80,16 @@ groups:
             tidemark metadata dump names the partition, the replicas that were compared and the offset from which on
             records may be lost. Let the producers send them again.
 
+      # Fires until an operator dismisses the notices, also after a restart of all nodes.
+      - alert: TidemarkRecordsMayBeMissing
+        expr: max by (job) (tidemark_controller_possibleloss_partitions) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "Acknowledged records may be missing in {{ $value }} partitions of {{ $labels.job }}."
+          description: >-
+            tidemark loss list names the partitions and offsets. Produce the records again if they are needed, then
+            run tidemark loss dismiss.
+
       - alert: TidemarkIsrKeepsShrinking
         expr: sum by (job) (increase(kafka_server_replicamanager_isrshrinks_total[5m])) > 0
         for: 10m

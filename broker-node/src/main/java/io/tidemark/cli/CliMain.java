@@ -11,6 +11,7 @@ import io.tidemark.cli.common.Terminal;
 import io.tidemark.cli.disk.DiskCommands;
 import io.tidemark.cli.group.GroupCommands;
 import io.tidemark.cli.latency.Latency;
+import io.tidemark.cli.loss.LossCommands;
 import io.tidemark.cli.mirror.MirrorCommands;
 import io.tidemark.cli.record.Consume;
 import io.tidemark.cli.record.Produce;
@@ -50,6 +51,7 @@ public final class CliMain implements Terminal.Owner {
             Map.entry("retire", Retire.class),
             Map.entry("disk", DiskCommands.class),
             Map.entry("tier", TierCommands.class),
+            Map.entry("loss", LossCommands.class),
             Map.entry("backup", BackupCommands.class),
             Map.entry("certificates", ControllerCertificates.class),
             Map.entry("mirror", MirrorCommands.class));

@@ -109,6 +109,7 @@ class ConsoleAccessTest {
                             "cluster/status",
                             "find",
                             "deleted",
+                            "losses",
                             "topics",
                             "groups"),
                     reads(
@@ -208,6 +209,13 @@ class ConsoleAccessTest {
                                     (admin, user) -> admin.deleteAcls(List.of(
                                                     allow("b", READ, TOPIC, "b").toFilter()))
                                             .all()
+                                            .get()),
+                            new Row(
+                                    "DELETE",
+                                    "losses",
+                                    "{'index':0}",
+                                    (admin, user) -> new OwnAdmin(admin)
+                                            .order(OwnResource.LOSS, OwnResource.DISMISS, 0)
                                             .get()),
                             new Row("POST", "access/users", "{'name':'a','password':'a'}", SET_PASSWORD),
                             new Row("DELETE", "access/users", "{'name':'a','confirm':'a'}", SET_PASSWORD),

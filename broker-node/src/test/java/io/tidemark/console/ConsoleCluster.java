@@ -6,13 +6,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tidemark.broker.app.BrokerCluster;
 import io.tidemark.broker.app.GroupClients;
+import io.tidemark.broker.storage.log.Segment;
 import io.tidemark.model.metadata.BackupOrder;
 import io.tidemark.model.metadata.OwnResource;
 import io.tidemark.node.OwnAdmin;
 import io.tidemark.quorum.FreePorts;
 import io.tidemark.tls.Certificates;
 import io.tidemark.tls.TestIssuer;
+import java.io.IOException;
 import java.net.http.HttpClient;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -134,6 +137,19 @@ public final class ConsoleCluster implements AutoCloseable {
                         "{\"id\":" + i + "}",
                         List.of(new RecordHeader("tenth", ("" + i % 10).getBytes(UTF_8)))));
             }
+        }
+    }
+
+    /**
+     * Kills a broker, and leaves its directory as after a loss of power in which these partitions have lost all
+     * records.
+     */
+    public void cutPower(int broker, String... emptied) throws IOException {
+        brokers.killAndAwaitFence(broker);
+        Path evidence = brokers.directory(broker).resolve("boot-evidence");
+        Files.writeString(evidence, Files.readString(evidence).replaceFirst(".*", "an earlier boot"));
+        for (String partition : emptied) {
+            Files.write(brokers.directory(broker).resolve(partition).resolve(Segment.fileName(0)), new byte[0]);
         }
     }
 

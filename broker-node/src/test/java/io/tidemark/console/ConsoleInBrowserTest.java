@@ -7,8 +7,10 @@ import io.tidemark.broker.app.AuthorizedCluster;
 import io.tidemark.broker.coordinator.share.QueueClients;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -116,6 +118,29 @@ class ConsoleInBrowserTest {
                 .click("Groups")
                 .shows("could not be loaded", "Try again")
                 .picture("failed");
+    }
+
+    @Test
+    void recordsThatMayBeMissingAreNamedAndDismissed() throws Exception {
+        start(false);
+        Map<Integer, List<Integer>> replicas = new HashMap<>();
+        IntStream.range(0, 5).forEach(partition -> replicas.put(partition, List.of(2)));
+        cluster.admin
+                .createTopics(List.of(new NewTopic("orders", replicas)))
+                .all()
+                .get();
+        cluster.fill("orders", 0, 100);
+        cluster.cutPower(2, "orders-0");
+        cluster.brokers.start(2);
+        browser.open("")
+                .shows("orders-0 may be missing from offset 0 on", "5 partitions of 1 topic")
+                .picture("loss-overview");
+        browser.click("Why").shows("Records that may be missing", "orders-4").fits("loss", "light");
+        browser.click("Dismiss").shows("notices of orders-0").click("Dismiss notices");
+        browser.eventually(() -> assertThat(browser.text("table")).doesNotContain("orders-0"));
+        browser.click("Dismiss all").click("Dismiss notices").shows("No notices");
+        browser.open("").shows("The cluster is healthy");
+        assertThat(browser.errors()).isEmpty();
     }
 
     @Test

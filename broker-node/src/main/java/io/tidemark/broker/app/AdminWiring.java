@@ -4,6 +4,7 @@ import io.tidemark.broker.api.admin.AdminApis;
 import io.tidemark.broker.api.admin.BackupHandler;
 import io.tidemark.broker.api.admin.DefaultsHandler;
 import io.tidemark.broker.api.admin.DeletedTopicsHandler;
+import io.tidemark.broker.api.admin.LossHandler;
 import io.tidemark.broker.api.admin.MirrorHandler;
 import io.tidemark.broker.api.admin.TopicConfigs;
 import io.tidemark.broker.controllers.QuorumPort;
@@ -50,5 +51,6 @@ record AdminWiring(
         TopicConfigs topics = new TopicConfigs(broker.id(), config.shown().given());
         registry.resources().register(OwnResource.DEFAULTS, new DefaultsHandler(broker.image(), topics));
         registry.resources().register(OwnResource.MIRROR, new MirrorHandler(broker.image(), hasStore));
+        registry.resources().register(OwnResource.LOSS, new LossHandler(broker.image()));
     }
 }

@@ -16,9 +16,11 @@ import io.tidemark.model.metadata.Departures;
 import io.tidemark.model.metadata.DiskProblems;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.PartitionText;
+import io.tidemark.model.metadata.PossibleLoss;
 import io.tidemark.model.metadata.ReplicaDisk;
 import io.tidemark.model.metadata.TopicState;
 import io.tidemark.node.Page;
+import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -28,6 +30,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * {@code /why?topic=T&partition=N[&format=json]}: explains the state of a partition as this broker knows it (B11). The
@@ -127,6 +130,9 @@ public final class WhyPage implements Page {
         slowRequests.apply(new LogName(topic, partition)).ifPresent(line -> facts.put("slowRequests", line));
         facts.put("setAside", setAside.json(new LogName(topic, partition)));
         facts.put(
+                "possibleLosses",
+                losses(cluster, topic, state).map(PossibleLoss::json).toList());
+        facts.put(
                 "shareGroups",
                 queues.of(state.id(), PATIENCE_MS).stream()
                         .map(QueueExplanation::json)
@@ -170,6 +176,9 @@ public final class WhyPage implements Page {
         if (standing != null && standing.tier() != null) {
             text += indented(standing.tier().words(wanted.ofBrokers()));
         }
+        text += indented(losses(cluster, wanted.topic(), state)
+                .map(loss -> loss.words(ZoneId.systemDefault()))
+                .toList());
         if (wanted.ofBrokers()) {
             text += indented(disk.map(known -> where(known, cluster)).stream().toList())
                     + indented(standing == null ? List.of() : machine.warnings())
@@ -185,6 +194,10 @@ public final class WhyPage implements Page {
     private static PartitionState find(ClusterImage cluster, String topic, int partition) {
         TopicState known = cluster.topic(topic);
         return known == null ? null : known.partition(partition);
+    }
+
+    private static Stream<PossibleLoss> losses(ClusterImage cluster, String topic, PartitionState state) {
+        return cluster.losses().of(state.id()).stream().map(notice -> PossibleLoss.of(topic, notice));
     }
 
     private List<CoordinatedTransaction> coordinated(String topic, PartitionState state) {

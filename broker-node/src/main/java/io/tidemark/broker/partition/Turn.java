@@ -372,7 +372,8 @@ public final class Turn implements WorkOrder.Owner {
         writer.syncIfDue();
         SegmentLog log = partition.log();
         if (effect instanceof Effect.PersistEpochs persist) {
-            if (loop.storesEpochAtOnce()) {
+            // A leader that stored its epoch would lose the proof that its log was never written (R5.24).
+            if (!log.unwritten() && loop.storesEpochAtOnce()) {
                 storeEpochs(persist.epochs());
             } else {
                 log.announceEpochs(persist.epochs());

@@ -15,6 +15,7 @@ import io.tidemark.model.metadata.TopicState;
 import io.tidemark.quorum.status.BackupStatus;
 import io.tidemark.quorum.status.Diagnosis;
 import io.tidemark.quorum.status.Diagnosis.Line;
+import io.tidemark.quorum.status.LossStatus;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -28,6 +29,8 @@ import java.util.stream.Stream;
  */
 record ClusterApi(Sources sources) {
     private static final int MOST_LINES = 50;
+    /** The other notices of records that may be missing are only on their own page. */
+    private static final int LOSSES_NAMED = 3;
 
     /**
      * @param operator true if the user may describe the cluster, and so see brokers and the history
@@ -58,7 +61,10 @@ record ClusterApi(Sources sources) {
         List<TopicState> topics = user.topicsOf(user.image());
         Diagnosis diagnosis = new Diagnosis(user.image(), sources.absences(user, request), topics);
         List<Line> problems = new ArrayList<>(ofControllers(user));
-        List<Line> warnings = new ArrayList<>(diagnosis.ofSettings(user::settings));
+        List<Line> warnings = new ArrayList<>();
+        LossStatus.warnings(LossApi.visibleTo(user), request.zone(), LOSSES_NAMED)
+                .forEach(text -> warnings.add(Line.of(text, false, null)));
+        warnings.addAll(diagnosis.ofSettings(user::settings));
         problems.addAll(diagnosis.ofPartitions());
         if (user.seesCluster()) {
             problems.addAll(diagnosis.ofBrokers());

@@ -64,6 +64,10 @@ public final class Routes {
         get("deleted", Kind.PAGE, deleted::list);
         change("POST", "deleted/*/restore", deleted::restore);
 
+        LossApi losses = new LossApi(new OwnResources(sources.kafka()));
+        get("losses", Kind.PAGE, losses::list);
+        change("DELETE", "losses", losses::dismiss);
+
         TopicApi topics = new TopicApi(sources);
         TopicChanges changes = new TopicChanges(sources.kafka());
         RecordApi records = new RecordApi(sources.kafka(), backend.schemas());

@@ -15,6 +15,7 @@ import { Groups } from "./views/groups.js";
 import { HistoryPage } from "./views/history.js";
 import { Latency } from "./views/latency.js";
 import { Login } from "./views/login.js";
+import { Losses } from "./views/losses.js";
 import { Overview } from "./views/overview.js";
 import { Topic } from "./views/topic.js";
 import { Topics } from "./views/topics.js";
@@ -24,7 +25,7 @@ const THEME = "tidemark-theme";
 
 /** Each section has a list view, and may have a view of one item. */
 const SECTIONS = [
-  ["Overview", Overview],
+  ["Overview", Overview, Losses],
   ["Topics", Topics, Topic],
   ["Groups", Groups, Group],
   ["Brokers", Brokers, Broker],

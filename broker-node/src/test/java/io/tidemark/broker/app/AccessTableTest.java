@@ -281,6 +281,7 @@ class AccessTableTest {
                 diskOrder(OwnResource.DISK_FORGET),
                 diskOrder(OwnResource.DISK_DRAIN),
                 order(ConfigResource.Type.TOPIC, OwnResource.TIER, "Adopt"),
+                order(ConfigResource.Type.TOPIC, OwnResource.LOSS, OwnResource.DISMISS),
                 row(ApiKeys.ELECT_LEADERS, cluster(ALTER)),
                 row(ApiKeys.ALTER_PARTITION_REASSIGNMENTS, cluster(ALTER)),
                 row(ApiKeys.UPDATE_FEATURES, cluster(ALTER)),

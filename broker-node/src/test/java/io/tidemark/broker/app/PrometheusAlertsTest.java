@@ -10,8 +10,10 @@ import io.tidemark.broker.TestSoftware;
 import io.tidemark.model.metadata.BackupOrder;
 import io.tidemark.model.metadata.Mirror;
 import io.tidemark.model.metadata.MirrorOrder;
+import io.tidemark.model.metadata.OwnResource;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.node.HealthServer;
+import io.tidemark.node.OwnAdmin;
 import io.tidemark.node.Uuids;
 import io.tidemark.quorum.FreePorts;
 import io.tidemark.quorum.app.ControllerPort;
@@ -203,7 +205,7 @@ class PrometheusAlertsTest {
     private void theFollowerOfADeadLeaderReturns() throws Exception {
         sendToThrottledReplicas("0");
         cluster.start(3);
-        expect("TidemarkUncleanElection", "FollowerLag", "FollowerLagByPartition");
+        expect("TidemarkUncleanElection", "TidemarkRecordsMayBeMissing", "FollowerLag", "FollowerLagByPartition");
     }
 
     private void allBrokersAreBack() throws Exception {
@@ -212,6 +214,14 @@ class PrometheusAlertsTest {
         cluster.awaitIsr(ORDERS, 0, 3);
         cluster.awaitIsr(RISKY, 0, 2);
         expect("IsrExpands");
+        try (Admin admin = GroupClients.admin(cluster)) {
+            new OwnAdmin(admin)
+                    .order(
+                            OwnResource.LOSS,
+                            OwnResource.DISMISS,
+                            cluster.image().index())
+                    .get();
+        }
         Awaitility.await("no alert")
                 .atMost(BrokerCluster.PATIENCE)
                 .untilAsserted(() -> assertThat(prometheus.firing()).isEmpty());

@@ -4,6 +4,7 @@ import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.LastBackup;
 import io.tidemark.model.metadata.PartitionState;
+import io.tidemark.model.metadata.PossibleLoss;
 import io.tidemark.model.metadata.QuorumQuery;
 import io.tidemark.model.metadata.TopicState;
 import io.tidemark.node.ClusterCommand;
@@ -150,6 +151,9 @@ final class ControllerHealth {
                 MetricName.of(GROUP, "ControllerStats", "ElectionFromEligibleLeaderReplicasPerSec"),
                 server.counts().elrElections());
         sink.gauge(MetricName.of("tidemark.controller", "MetadataLog", "VoidEntries"), status.voidEntries());
+        sink.gauge(
+                MetricName.of("tidemark.controller", "PossibleLoss", "Partitions"),
+                PossibleLoss.partitions(PossibleLoss.in(image)));
         raft.collect(status, sink);
         if (acts) {
             members(sink);

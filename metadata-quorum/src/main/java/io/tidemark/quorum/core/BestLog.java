@@ -27,7 +27,8 @@ final class BestLog {
     private static final Comparator<SeatReport> LATER_THEN_LONGER =
             Comparator.comparingInt(SeatReport::lastEpoch).thenComparingLong(SeatReport::logEnd);
 
-    private static final long NOWHERE = Long.MAX_VALUE;
+    /** The {@link #fork} of two logs that are not known to diverge. */
+    static final long NOWHERE = Long.MAX_VALUE;
 
     private BestLog() {}
 
@@ -60,12 +61,13 @@ final class BestLog {
         return committed == isCommitted(other, fork) ? LATER_THEN_LONGER.compare(outsider, other) > 0 : committed;
     }
 
-    private static boolean isCommitted(SeatReport log, long offset) {
+    /** True if the record of that log at this offset counts as committed. */
+    static boolean isCommitted(SeatReport log, long offset) {
         return !log.isOfOutsider() || offset < log.highWatermark();
     }
 
     /** Returns the first offset at which the two logs are known to have records of different epochs. */
-    private static long fork(SeatReport one, SeatReport other) {
+    static long fork(SeatReport one, SeatReport other) {
         long end = Math.min(one.logEnd(), other.logEnd());
         return Stream.concat(one.epochs().entries().stream(), other.epochs().entries().stream())
                 .mapToLong(EpochAndOffset::offset)

@@ -1,6 +1,7 @@
 package io.tidemark.quorum.core;
 
 import io.tidemark.model.Check;
+import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ConfigResource;
@@ -18,6 +19,7 @@ import io.tidemark.model.metadata.QuorumCommand.BrokerRef;
 import io.tidemark.model.metadata.QuorumReply;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 
 /** Decides the commands of the metadata quorum: from an image and a command to records and a reply. */
@@ -39,8 +41,10 @@ public final class Controller {
         if (refusal != null) {
             return Decision.nothing(refusal, Causes.controller(kind(command), "the request is invalid"));
         }
-        return DiskPlacement.placed(
-                pending, command, UncleanRecovery.told(pending, command, decided(pending, command, context)), context);
+        Decision decision = decided(pending, command, context);
+        Map<PartitionId, UncleanElection> unclean = UncleanElection.in(pending, command, decision);
+        decision = LossRules.noted(pending, unclean, UncleanRecovery.told(pending, unclean.values(), decision));
+        return DiskPlacement.placed(pending, command, decision, context);
     }
 
     private static Decision decided(ClusterImage pending, QuorumCommand command, DecideContext context) {
@@ -107,6 +111,8 @@ public final class Controller {
             return OutsiderReports.decide(pending, report, context.outOfService());
         } else if (command instanceof QuorumCommand.ElectFromReports elect) {
             return OutsiderReports.decide(pending, elect, context.outOfService());
+        } else if (command instanceof QuorumCommand.DismissLosses dismiss) {
+            return LossRules.dismiss(pending, dismiss);
         } else if (command instanceof QuorumCommand.ReportDisks disks) {
             return DiskChanges.decide(pending, disks, context, EntryBound.USUAL);
         } else if (command instanceof QuorumCommand.RebuildReplicas rebuild) {

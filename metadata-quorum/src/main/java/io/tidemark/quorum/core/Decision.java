@@ -51,8 +51,11 @@ public record Decision(
     }
 
     Decision followedBy(List<MetadataRecord> more) {
-        return new Decision(
-                Stream.concat(records.stream(), more.stream()).toList(), reply, cause, isolated, electionsOwed);
+        return with(Stream.concat(records.stream(), more.stream()).toList());
+    }
+
+    Decision with(List<MetadataRecord> others) {
+        return new Decision(others, reply, cause, isolated, electionsOwed);
     }
 
     Decision owingElections(boolean owed) {

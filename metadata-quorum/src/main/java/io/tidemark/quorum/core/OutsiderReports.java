@@ -6,6 +6,7 @@ import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.MetadataEntry.Cause;
 import io.tidemark.model.metadata.MetadataLevel;
+import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.MetadataRecord.PartitionChanged;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.QuorumCommand.BrokerRef;
@@ -32,7 +33,10 @@ final class OutsiderReports {
 
     private OutsiderReports() {}
 
-    /** Stores the reports that are still wanted. The last report of a partition leads to its election. */
+    /**
+     * Stores the reports that are still wanted. The last report of a partition leads to its election. The report of an
+     * outsider that has won without one narrows the notice of its election (R7.74).
+     */
     static Decision decide(ClusterImage image, ReportLogs command, OutOfService outOfService) {
         BrokerRef sender = new BrokerRef(command.brokerId(), command.brokerEpoch());
         BrokerState broker = image.broker(command.brokerId());
@@ -45,25 +49,32 @@ final class OutsiderReports {
             return Decision.refused(ErrorCode.UNSUPPORTED_VERSION, message, Causes.broker(KIND, sender, message));
         }
         List<PartitionChanged> changes = new ArrayList<>();
+        List<MetadataRecord> narrowed = new ArrayList<>();
         Set<PartitionId> seen = new HashSet<>();
         for (ReportedLog row : command.logs()) {
             SeatReport log = row.log();
             PartitionState state = image.partition(log.partition());
-            if (state != null
-                    && state.leaderEpoch() == row.leaderEpoch()
-                    && state.wantsReportOf(broker.id())
-                    && log.brokerId() == broker.id()
-                    && log.isOfOutsider()
-                    && seen.add(state.id())) {
+            if (state == null
+                    || state.leaderEpoch() != row.leaderEpoch()
+                    || log.brokerId() != broker.id()
+                    || !log.isOfOutsider()
+                    || !seen.add(state.id())) {
+                continue;
+            }
+            if (state.wantsReportOf(broker.id())) {
                 new PartitionChange(state, PartitionMoves.acceptable(image, outOfService, state))
                         .returned(log, false)
                         .mode(RecoveryStrategy.of(image, state.id()))
                         .build()
                         .ifPresent(changes::add);
+            } else if (image.losses().wantsReportOf(broker.id(), state)
+                    && narrowed.size() < EntryBound.USUAL.changes()) {
+                narrowed.add(LossRules.narrowed(state, log));
             }
         }
         Cause cause = Causes.broker(KIND, sender, "its logs of partitions that have lost their ISR and ELR");
-        return Decision.of(EntryBound.USUAL.first(changes), new QuorumReply.Done(), cause);
+        return Decision.of(EntryBound.USUAL.first(changes), new QuorumReply.Done(), cause)
+                .followedBy(narrowed);
     }
 
     static Decision decide(ClusterImage image, ElectFromReports command, OutOfService outOfService) {

@@ -65,7 +65,12 @@ final class ReturnedLogs {
         this.brokerId = brokerId;
         this.evidence = evidence;
         this.doubted = new HashSet<>(disk.doubts().doubted());
-        disk.logs().forEach(report -> reports.put(report.partition(), report));
+        // An older copy of the directory may stem from before the first record of a log (R7.74).
+        BrokerState registered = image.broker(brokerId);
+        boolean provesUnwritten = image.level() >= MetadataLevel.LOSS_NOTICES
+                && registered != null
+                && registered.epoch() == disk.doubts().lastEpoch();
+        disk.logs().forEach(log -> reports.put(log.partition(), provesUnwritten ? log : log.maybeWritten()));
     }
 
     /** Returns why a directory that was online under that epoch and boot evidence is trusted; null if it is not. */

@@ -84,7 +84,9 @@ final class Seats {
 
     /** A new incarnation of the broker has returned with this log, or an outsider has reported it. */
     void returned(SeatReport report, boolean logIntact) {
-        returned = report;
+        // A broker that has lost a log creates an empty one, which says nothing about the past.
+        SeatReport earlier = before.report(report.brokerId());
+        returned = earlier == null || earlier.unwritten() ? report : report.maybeWritten();
         intact = logIntact;
     }
 

@@ -3,12 +3,10 @@ package io.tidemark.quorum.core;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.Floor;
 import io.tidemark.model.metadata.MetadataEntry.Cause;
-import io.tidemark.model.metadata.MetadataRecord;
-import io.tidemark.model.metadata.MetadataRecord.PartitionChanged;
 import io.tidemark.model.metadata.PartitionState;
-import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.SeatReport;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
@@ -85,22 +83,15 @@ final class UncleanRecovery {
      * Adds a description of each unclean election to the cause of the decision: the chosen leader, the reports behind
      * the choice, and what may be lost. Beyond {@link #TOLD}, elections are only counted.
      */
-    static Decision told(ClusterImage image, QuorumCommand command, Decision decision) {
-        List<String> words = new ArrayList<>();
-        int more = 0;
-        for (MetadataRecord record : decision.records()) {
-            if (record instanceof PartitionChanged change && image.partition(change.id()) != null) {
-                PartitionState before = image.partition(change.id());
-                if (unclean(before, change) && words.size() < TOLD) {
-                    words.add(words(image, before, reports(before, command), change.leader()));
-                } else if (unclean(before, change)) {
-                    more++;
-                }
-            }
-        }
-        if (words.isEmpty()) {
+    static Decision told(ClusterImage image, Collection<UncleanElection> elections, Decision decision) {
+        if (elections.isEmpty()) {
             return decision;
         }
+        List<String> words = elections.stream()
+                .limit(TOLD)
+                .map(election -> words(image, election))
+                .toList();
+        int more = elections.size() - words.size();
         Cause cause = decision.cause();
         String told = String.join("; ", words) + (more == 0 ? "" : "; and " + more + " more");
         String reason = cause.reason().isEmpty() ? told : cause.reason() + "; " + told;
@@ -108,44 +99,15 @@ final class UncleanRecovery {
                 cause.kind(), cause.brokerId(), cause.brokerEpoch(), cause.client(), reason, cause.controllerId()));
     }
 
-    /** True if the new leader was outside the ISR and had no seat in the ELR, or one that was not proven. */
-    private static boolean unclean(PartitionState before, PartitionChanged change) {
-        if (change.leader() == null || change.leader() == PartitionState.NO_LEADER) {
-            return false;
-        }
-        int leader = change.leader();
-        return !before.isr().contains(leader)
-                && (!before.elr().contains(leader) || before.waitsForFloor(leader))
-                && (change.recovering() == null ? before.recovering() : change.recovering());
-    }
-
-    /** Log reports that were known when the command was decided. */
-    private static List<SeatReport> reports(PartitionState before, QuorumCommand command) {
-        List<SeatReport> reports = new ArrayList<>(before.unproven());
-        if (command instanceof QuorumCommand.RegisterBroker register) {
-            reports.removeIf(report -> report.brokerId() == register.brokerId());
-            register.everyLog().stream()
-                    .filter(report -> report.partition().equals(before.id()))
-                    .forEach(reports::add);
-        } else if (command instanceof QuorumCommand.ReportLogs told) {
-            told.logs().stream()
-                    .map(QuorumCommand.ReportedLog::log)
-                    .filter(report -> report.partition().equals(before.id()))
-                    .forEach(reports::add);
-        }
-        return reports;
-    }
-
-    private static String words(ClusterImage image, PartitionState before, List<SeatReport> reports, int leader) {
+    private static String words(ClusterImage image, UncleanElection election) {
+        PartitionState before = election.before();
+        List<SeatReport> reports = election.reports();
         String name =
                 image.anyTopic(before.id().topicId()).name() + "-" + before.id().partition();
         List<Integer> silent = new ArrayList<>(before.isr());
         silent.addAll(before.elr());
-        SeatReport chosen = null;
-        for (SeatReport report : reports) {
-            silent.remove(Integer.valueOf(report.brokerId()));
-            chosen = report.brokerId() == leader ? report : chosen;
-        }
+        reports.forEach(report -> silent.remove(Integer.valueOf(report.brokerId())));
+        SeatReport chosen = election.winner();
         String heard = reports.isEmpty()
                 ? "no reports"
                 : reports.stream()
@@ -155,7 +117,7 @@ final class UncleanRecovery {
         String bound = before.floor().kind() == Floor.Kind.KNOWN
                 ? "up to offset " + before.floor().offset()
                 : "how far is not known";
-        return name + ": unclean election of broker " + leader + " from " + heard
+        return name + ": unclean election of broker " + election.leader() + " from " + heard
                 + (silent.isEmpty() ? "" : ", not heard of " + silent)
                 + "; what was acknowledged "
                 + (chosen == null ? "and it does not have" : "above its end " + chosen.logEnd())

@@ -51,6 +51,7 @@ final class CauseWords {
             case "BalanceLeaders", "RebuildReplicas", "ElectFromReports" -> cause.reason();
             case "MoveReplicas" -> "the balancer " + cause.reason();
             case "Unpin" -> client(cause) + " left the placement to the balancer";
+            case "DismissLosses" -> client(cause) + " dismissed notices of records that may be missing";
             case "RetireBroker" -> client(cause) + retirement(entry);
             case "Bootstrap" -> "the history of the cluster begins" + firstUsers(entry);
             case "CreateAcls", "DeleteAcls", "AlterScramCredentials", "RestoreUser", "AlterClientQuotas" ->

@@ -67,6 +67,10 @@ record EntryFilter(String topic, int partition, int broker, String kind) {
             return commit.id();
         } else if (record instanceof MetadataRecord.TierAdopted adopted) {
             return adopted.id();
+        } else if (record instanceof MetadataRecord.LossNoted noted) {
+            return noted.id();
+        } else if (record instanceof MetadataRecord.LossNarrowed narrowed) {
+            return narrowed.id();
         }
         return record instanceof MetadataRecord.PartitionCreated created
                 ? created.state().id()
@@ -86,6 +90,8 @@ record EntryFilter(String topic, int partition, int broker, String kind) {
             return emptied.topicId();
         } else if (record instanceof MetadataRecord.ErasureForgotten forgotten) {
             return forgotten.topicId();
+        } else if (record instanceof MetadataRecord.LossesDismissed dismissed) {
+            return dismissed.topicId().isZero() ? null : dismissed.topicId();
         }
         return record instanceof MetadataRecord.TopicDeleted deleted ? deleted.topicId() : null;
     }

@@ -105,6 +105,7 @@ final class ImageDiff {
         diff.topics();
         diff.disks();
         diff.tier();
+        diff.losses();
         diff.configs();
         diff.access();
         return diff.differences;
@@ -215,6 +216,26 @@ final class ImageDiff {
                             TierFields.of(after.tier().pointer(id)))
                     .ifPresent(differences::add);
         }
+    }
+
+    private void losses() {
+        Set<PartitionId> ids = new TreeSet<>();
+        before.losses().all().forEach(notice -> ids.add(notice.id()));
+        after.losses().all().forEach(notice -> ids.add(notice.id()));
+        for (PartitionId id : ids) {
+            String topic = (after.partition(id) == null ? before : after)
+                    .anyTopic(id.topicId())
+                    .name();
+            note("possible loss", topic + "-" + id.partition(), losses(before, id), losses(after, id));
+        }
+    }
+
+    /** Returns null if the partition has no notice. */
+    private static List<String> losses(ClusterImage image, PartitionId id) {
+        List<String> notices = image.losses().of(id).stream()
+                .map(notice -> "from offset " + notice.fromOffset() + " in leader epoch " + notice.leaderEpoch())
+                .toList();
+        return notices.isEmpty() ? null : notices;
     }
 
     private void topic(TopicState left, TopicState right) {

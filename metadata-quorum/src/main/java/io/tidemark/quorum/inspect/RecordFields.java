@@ -3,6 +3,7 @@ package io.tidemark.quorum.inspect;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.Endpoint;
 import io.tidemark.model.metadata.LastBackup;
+import io.tidemark.model.metadata.LossNotice;
 import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.PartitionText;
@@ -43,6 +44,8 @@ final class RecordFields {
             MirrorWords.fields(fields, ofMirror, names);
         } else if (record instanceof MetadataRecord.OfTier ofTier) {
             TierFields.add(fields, ofTier, names);
+        } else if (record instanceof MetadataRecord.OfLoss ofLoss) {
+            loss(fields, ofLoss, names);
         } else if (record instanceof MetadataRecord.BackupNoted noted) {
             fields.putAll(backup(noted.note()));
         } else if (record instanceof MetadataRecord.OfDisks ofDisks) {
@@ -96,6 +99,25 @@ final class RecordFields {
             fields.put("key", begun.key());
         } else if (record instanceof MetadataRecord.CopyEnded ended) {
             fields.put("retentionFromMs", ended.retentionFromMs());
+        }
+    }
+
+    private static void loss(Map<String, Object> fields, MetadataRecord.OfLoss record, TopicNames names) {
+        if (record instanceof MetadataRecord.LossNoted noted) {
+            partition(fields, noted.id(), names);
+            fields.put("firstOffset", noted.fromOffset());
+            put(fields, "lastOffset", noted.endOffset() == LossNotice.NO_END ? null : noted.endOffset() - 1);
+            fields.put("provisional", noted.provisional());
+        } else if (record instanceof MetadataRecord.LossNarrowed narrowed) {
+            partition(fields, narrowed.id(), names);
+            fields.put("firstOffset", narrowed.fromOffset());
+        } else if (record instanceof MetadataRecord.LossesDismissed dismissed) {
+            if (!dismissed.topicId().isZero()) {
+                fields.put("topic", names.of(dismissed.topicId()));
+                fields.put("topicId", dismissed.topicId().toString());
+            }
+            put(fields, "partition", dismissed.partition() < 0 ? null : dismissed.partition());
+            fields.put("upToIndex", dismissed.upToIndex());
         }
     }
 

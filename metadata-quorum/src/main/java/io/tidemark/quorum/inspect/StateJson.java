@@ -5,6 +5,7 @@ import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.DiskUse;
 import io.tidemark.model.metadata.Endpoint;
+import io.tidemark.model.metadata.PossibleLoss;
 import io.tidemark.model.metadata.ReplicaDisk;
 import io.tidemark.model.metadata.TierPointer;
 import io.tidemark.quorum.status.ClusterStatus;
@@ -61,6 +62,13 @@ final class StateJson {
         }
         if (!image.tier().isEmpty()) {
             row.put("tier", TierFields.ofCluster(image));
+        }
+        List<Map<String, Object>> losses = selection.partitions(image).stream()
+                .flatMap(one -> image.losses().of(one.state().id()).stream()
+                        .map(notice -> PossibleLoss.of(one.topic(), notice).json()))
+                .toList();
+        if (!losses.isEmpty()) {
+            row.put("possibleLosses", losses);
         }
         return Json.of(row);
     }

@@ -4,7 +4,9 @@ import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.DiskUse;
 import io.tidemark.model.metadata.Endpoint;
+import io.tidemark.model.metadata.LossNotice;
 import io.tidemark.model.metadata.PartitionText;
+import io.tidemark.model.metadata.PossibleLoss;
 import io.tidemark.model.metadata.ReplicaDisk;
 import io.tidemark.model.metadata.TierPointer;
 import io.tidemark.quorum.status.ClusterStatus;
@@ -38,6 +40,11 @@ final class StateText {
                 if (pointer.number() > 0) {
                     lines.add("  cold tier: commit " + pointer.number() + ", remote start " + pointer.remoteStart()
                             + ", remote end " + pointer.remoteEnd() + ", local start " + pointer.localStart());
+                }
+                for (LossNotice notice : image.losses().of(row.state().id())) {
+                    lines.add("  "
+                            + PossibleLoss.of(row.topic(), notice)
+                                    .words(output.moments().zone()));
                 }
             }
         }

@@ -8,6 +8,7 @@ import io.tidemark.model.metadata.Departure;
 import io.tidemark.model.metadata.Departures;
 import io.tidemark.model.metadata.DiskProblems;
 import io.tidemark.model.metadata.PartitionState;
+import io.tidemark.model.metadata.PossibleLoss;
 import io.tidemark.model.metadata.QuorumQuery.StatusAnswer;
 import io.tidemark.model.metadata.TopicState;
 import io.tidemark.node.NodeFacts;
@@ -260,6 +261,10 @@ public record ClusterStatus(
         return new BackupStatus(image == null ? ClusterImage.EMPTY : image, System.currentTimeMillis());
     }
 
+    List<PossibleLoss> losses() {
+        return image == null ? List.of() : PossibleLoss.in(image);
+    }
+
     List<Move> moves() {
         return image == null ? List.of() : Move.of(image, partitions, facts);
     }
@@ -333,10 +338,11 @@ public record ClusterStatus(
                 .collect(Collectors.joining());
     }
 
-    /** Returns what may become a problem, a sentence each. */
+    /** Returns the records that may be missing and what may become a problem, a sentence each. */
     List<String> warnings() {
-        List<String> warnings = new ArrayList<>(image == null ? List.of() : minIsrWarnings());
+        List<String> warnings = new ArrayList<>(LossStatus.warnings(losses(), ZoneId.systemDefault()));
         if (image != null) {
+            warnings.addAll(minIsrWarnings());
             warnings.addAll(IdleSettings.warnings(image, any -> true));
         }
         warnings.addAll(backups().warnings());

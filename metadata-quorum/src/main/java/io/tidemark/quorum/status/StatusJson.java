@@ -6,6 +6,7 @@ import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.Departure;
 import io.tidemark.model.metadata.DiskUse;
 import io.tidemark.model.metadata.Endpoint;
+import io.tidemark.model.metadata.PossibleLoss;
 import io.tidemark.node.NodeFacts;
 import io.tidemark.quorum.status.ClusterStatus.Controller;
 import io.tidemark.quorum.status.ClusterStatus.Partition;
@@ -48,6 +49,9 @@ final class StatusJson {
         root.put("elrOnly", partitions(counts.elrOnly()));
         root.put("allReplicasDown", partitions(counts.allReplicasDown()));
         root.put("leaderSilent", partitions(counts.leaderSilent()));
+        root.put(
+                "possibleLosses",
+                status.losses().stream().map(PossibleLoss::json).toList());
         root.put("warnings", status.warnings());
         root.put("nodes", status.nodes().stream().map(StatusJson::of).toList());
         status.backups().json().ifPresent(last -> root.put("lastBackup", last));

@@ -153,6 +153,14 @@ class DecisionPropertiesTest {
         for (int member : after.isr()) {
             assertThat(c.image.broker(member).active()).as("ISR of %s", after).isTrue();
         }
+        // These commands report neither logs nor floors, so nothing proves an unclean winner's log to be whole.
+        boolean unproven = after.recovering()
+                && after.hasLeader()
+                && !before.isr().contains(after.leader())
+                && !before.eligible().contains(after.leader());
+        assertThat(c.image.losses().of(after.id()).stream().anyMatch(notice -> notice.index() == c.image.index()))
+                .as("R7.74, a notice: %s -> %s", before, after)
+                .isEqualTo(unproven);
         if (before.hasLeader() && after.hasLeader() && after.leader() != before.leader() && !after.recovering()) {
             boolean joined = c.lastCause.kind().equals("AlterPartition")
                     && !after.replicas().contains(before.leader());

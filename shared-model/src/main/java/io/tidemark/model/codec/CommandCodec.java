@@ -172,6 +172,8 @@ public final class CommandCodec {
             builder.setReportLogs(LogReportCodec.of(report));
         } else if (command instanceof QuorumCommand.ElectFromReports elect) {
             builder.setElectFromReports(LogReportCodec.of(elect));
+        } else if (command instanceof QuorumCommand.DismissLosses dismiss) {
+            builder.setDismissLosses(LossCodec.of(dismiss));
         } else if (command instanceof QuorumCommand.FinalizeLevel raise) {
             builder.setFinalizeLevel(AdminCodec.of(raise));
         } else if (command instanceof QuorumCommand.NoOp) {
@@ -245,6 +247,7 @@ public final class CommandCodec {
             case REPORT_OUT_OF_SERVICE -> reportOutOfService(command.getReportOutOfService());
             case REPORT_LOGS -> LogReportCodec.reportLogs(command.getReportLogs());
             case ELECT_FROM_REPORTS -> LogReportCodec.electFromReports(command.getElectFromReports());
+            case DISMISS_LOSSES -> LossCodec.command(command.getDismissLosses());
             case FINALIZE_LEVEL -> AdminCodec.finalizeLevel(command.getFinalizeLevel());
             case NO_OP -> new QuorumCommand.NoOp();
             case KIND_NOT_SET -> throw new UnreadableException("a command of a kind that this version does not know");

@@ -174,7 +174,8 @@ final class Protos {
                 .setBroker(report.brokerId())
                 .setPartition(of(report.partition()))
                 .setLogStart(report.logStart())
-                .setLogEnd(report.logEnd());
+                .setLogEnd(report.logEnd())
+                .setUnwritten(report.unwritten());
         for (EpochAndOffset entry : report.epochs().entries()) {
             builder.addEpochs(EpochStartP.newBuilder().setEpoch(entry.epoch()).setOffset(entry.offset()));
         }
@@ -195,7 +196,8 @@ final class Protos {
                 report.getLogStart(),
                 report.getLogEnd(),
                 EpochHistory.of(entries),
-                report.hasHighWatermark() ? report.getHighWatermark() : -1);
+                report.hasHighWatermark() ? report.getHighWatermark() : -1,
+                report.getUnwritten());
     }
 
     static IdsP ids(List<Integer> ids) {

@@ -138,6 +138,8 @@ public final class RecordCodec {
             builder.setMirror(MirrorCodec.of(ofMirror));
         } else if (record instanceof MetadataRecord.OfTier ofTier) {
             builder.setTier(TierCodec.of(ofTier));
+        } else if (record instanceof MetadataRecord.OfLoss ofLoss) {
+            builder.setLoss(LossCodec.of(ofLoss));
         } else if (record instanceof MetadataRecord.BackupNoted noted) {
             builder.setBackupNoted(BackupCodec.of(noted.note()));
         } else if (record instanceof MetadataRecord.OfDisks ofDisks) {
@@ -195,6 +197,7 @@ public final class RecordCodec {
             case RESTORE -> BackupCodec.record(record.getRestore());
             case MIRROR -> MirrorCodec.record(record.getMirror());
             case TIER -> TierCodec.record(record.getTier());
+            case LOSS -> LossCodec.record(record.getLoss());
             case BACKUP_NOTED -> new MetadataRecord.BackupNoted(BackupCodec.last(record.getBackupNoted()));
             case BROKER_RETIRING ->
                 new MetadataRecord.BrokerRetiring(

@@ -77,6 +77,7 @@ public final class SnapshotCodec {
                 .erased()
                 .forEach((topic, timeMs) -> builder.addErasedTopics(
                         ErasedTopicP.newBuilder().setTopic(Protos.of(topic)).setTimeMs(timeMs)));
+        image.losses().all().forEach(notice -> builder.addLosses(LossCodec.of(notice)));
         image.retiring().forEach(builder::addRetiring);
         image.disks().asRecords(record -> builder.addDisks(DiskCodec.of(record)));
         image.access().asRecords(record -> builder.addAccess(AccessCodec.of(record)));
@@ -122,6 +123,7 @@ public final class SnapshotCodec {
         snapshot.getTierList().forEach(record -> builder.restoreTier(TierCodec.record(record)));
         snapshot.getErasedTopicsList()
                 .forEach(one -> builder.restoreErased(Protos.topicId(one.getTopic()), one.getTimeMs()));
+        snapshot.getLossesList().forEach(notice -> builder.restore(LossCodec.notice(notice)));
         builder.restoreCountedIds(snapshot.getCountedIds());
         snapshot.getRetiringList().forEach(builder::restoreRetiring);
         snapshot.getDisksList().forEach(record -> builder.restore(DiskCodec.record(record)));

@@ -45,6 +45,7 @@ public final class ClusterImage {
             BackupState.EMPTY,
             Mirrors.EMPTY,
             TierState.EMPTY,
+            LossNotices.EMPTY,
             0);
 
     private final long index;
@@ -73,6 +74,7 @@ public final class ClusterImage {
     private final BackupState backups;
     private final Mirrors mirrors;
     private final TierState tier;
+    private final LossNotices losses;
     /** Sum of the digests of all brokers, topics, partitions, configuration values and levels of other features. */
     private final long valueDigest;
 
@@ -98,6 +100,7 @@ public final class ClusterImage {
             BackupState backups,
             Mirrors mirrors,
             TierState tier,
+            LossNotices losses,
             long valueDigest) {
         this.index = index;
         this.tip = tip;
@@ -120,6 +123,7 @@ public final class ClusterImage {
         this.backups = backups;
         this.mirrors = mirrors;
         this.tier = tier;
+        this.losses = losses;
         this.valueDigest = valueDigest;
     }
 
@@ -161,6 +165,7 @@ public final class ClusterImage {
                 EMPTY.backups,
                 EMPTY.mirrors,
                 EMPTY.tier,
+                EMPTY.losses,
                 0);
     }
 
@@ -176,6 +181,7 @@ public final class ClusterImage {
                 && backups == earlier.backups
                 && mirrors == earlier.mirrors
                 && tier == earlier.tier
+                && losses == earlier.losses
                 && level == earlier.level
                 && featureLevels == earlier.featureLevels;
     }
@@ -243,6 +249,7 @@ public final class ClusterImage {
                 + backups.digest()
                 + mirrors.digest()
                 + tier.digest()
+                + losses.digest()
                 + StateDigest.of("tip", tip)
                 + StateDigest.of("level", level)
                 + (historyId == 0 ? 0 : StateDigest.of("history", historyId))
@@ -309,6 +316,11 @@ public final class ClusterImage {
 
     public TierState tier() {
         return tier;
+    }
+
+    /** The notices of elections that may have lost acknowledged records. */
+    public LossNotices losses() {
+        return losses;
     }
 
     public ClusterDisks disks() {

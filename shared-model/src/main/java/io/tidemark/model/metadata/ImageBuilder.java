@@ -33,6 +33,7 @@ public final class ImageBuilder {
     private BackupState backups;
     private Mirrors mirrors;
     private TierState tier;
+    private LossNotices losses;
     private long valueDigest;
 
     public ImageBuilder(ClusterImage image, long index) {
@@ -57,6 +58,7 @@ public final class ImageBuilder {
         this.backups = image.backups();
         this.mirrors = image.mirrors();
         this.tier = image.tier();
+        this.losses = image.losses();
         this.valueDigest = image.valueDigest();
     }
 
@@ -89,6 +91,7 @@ public final class ImageBuilder {
                 backups,
                 mirrors,
                 tier,
+                losses,
                 valueDigest);
     }
 
@@ -164,6 +167,11 @@ public final class ImageBuilder {
         tier = tier.withNote(topic, timeMs);
     }
 
+    /** Requires the order of {@link LossNotices#all}. */
+    public void restore(LossNotice notice) {
+        losses = losses.with(notice);
+    }
+
     public void restoreCountedIds(long count) {
         backups = backups.withCountedIds(count);
     }
@@ -216,6 +224,8 @@ public final class ImageBuilder {
             applyMirror(ofMirror);
         } else if (record instanceof MetadataRecord.OfTier ofTier) {
             applyTier(ofTier);
+        } else if (record instanceof MetadataRecord.OfLoss ofLoss) {
+            applyLoss(ofLoss);
         } else if (record instanceof MetadataRecord.BackupNoted noted) {
             backups = backups.with(noted.note());
         } else if (record instanceof MetadataRecord.OfDisks ofDisks) {
@@ -301,6 +311,24 @@ public final class ImageBuilder {
             }
         } else {
             tier = tier.withNote(((MetadataRecord.ErasureForgotten) record).topicId(), null);
+        }
+    }
+
+    private void applyLoss(MetadataRecord.OfLoss record) {
+        if (record instanceof MetadataRecord.LossNoted noted) {
+            losses = losses.with(new LossNotice(
+                    noted.id(),
+                    require(noted.id()).leaderEpoch(),
+                    index,
+                    timestampMs,
+                    noted.fromOffset(),
+                    noted.endOffset(),
+                    noted.provisional()));
+        } else if (record instanceof MetadataRecord.LossNarrowed narrowed) {
+            losses = losses.narrowed(narrowed.id(), narrowed.fromOffset());
+        } else if (record instanceof MetadataRecord.LossesDismissed dismissed) {
+            losses = losses.without(notice ->
+                    dismissed.covers(notice) && topics.containsKey(notice.id().topicId()));
         }
     }
 
@@ -428,6 +456,7 @@ public final class ImageBuilder {
         for (PartitionState partition : topic.partitions()) {
             valueDigest -= StateDigest.of(partition);
             partitionIndex = partitionIndex.withoutStatus(partition.id());
+            losses = losses.without(partition.id(), notice -> true);
             partition.replicas().forEach(broker -> unindex(broker, partition.id()));
         }
         Map<String, String> settings = leave(topic);

@@ -115,6 +115,13 @@ public record LeaderHistory(List<Election> elections, int uncommittedFrom, int e
         return elections.stream().noneMatch(election -> election.epoch() > epoch && election.basis() == Basis.UNCLEAN);
     }
 
+    /** True if an election between these two leader epochs, both excluded, was unclean or may have been. */
+    public boolean maybeUncleanBetween(int first, int last) {
+        return earlierLoss > first
+                || elections.stream()
+                        .anyMatch(one -> one.basis() == Basis.UNCLEAN && one.epoch() > first && one.epoch() < last);
+    }
+
     /**
      * Returns the epoch of the last election whose winner came from outside the ISR; -1 if none is known. Even a clean
      * election of that kind may have lost committed records, because a disk that was set back to a snapshot can pass

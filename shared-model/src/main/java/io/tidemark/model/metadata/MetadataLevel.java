@@ -130,6 +130,9 @@ public final class MetadataLevel {
     /** Late copies that go on and compare their keys with the source (M20). An older leader would not finish that. */
     public static final int LATE_COPIES = 6;
 
+    /** Notices of elections that may have lost records, and reports of logs that were never written (R7.74). */
+    public static final int LOSS_NOTICES = 6;
+
     private MetadataLevel() {}
 
     /** Explains why a cluster of that level can be neither backed up nor restored into; null if it can. */
@@ -180,6 +183,11 @@ public final class MetadataLevel {
     /** Explains why a cluster of that level has no subscriptions to clients' metrics; null if it has. */
     public static String subscriptionProblem(int level) {
         return lacks("subscriptions to clients' metrics", CLIENT_METRICS, level);
+    }
+
+    /** Explains why a cluster of that level does not note which records may be missing; null if it does. */
+    public static String lossProblem(int level) {
+        return lacks("notices of records that may be missing", LOSS_NOTICES, level);
     }
 
     private static String lacks(String things, int needed, int level) {

@@ -289,4 +289,28 @@ public sealed interface MetadataRecord {
 
     /** Removes the note of an erased topic, whose files have left the store (H13). */
     record ErasureForgotten(TopicId topicId) implements OfTier {}
+
+    /** The records about {@link LossNotice}s. They need {@link MetadataLevel#LOSS_NOTICES}. */
+    sealed interface OfLoss extends MetadataRecord {}
+
+    /** Follows an unclean election, and adds its notice. The fold adds the leader epoch, the index and the time. */
+    record LossNoted(PartitionId id, long fromOffset, long endOffset, boolean provisional) implements OfLoss {}
+
+    /** Raises the first offset of a provisional notice. The notice ends if none of its offsets remains. */
+    record LossNarrowed(PartitionId id, long fromOffset) implements OfLoss {}
+
+    /**
+     * Removes the notices up to an index of the metadata log, except those of hidden topics.
+     *
+     * @param topicId {@link TopicId#ZERO} for all topics
+     * @param partition -1 for all partitions
+     */
+    record LossesDismissed(TopicId topicId, int partition, long upToIndex) implements OfLoss {
+        /** True if this record removes that notice from a topic that is not hidden. */
+        public boolean covers(LossNotice notice) {
+            return notice.index() <= upToIndex
+                    && (topicId.isZero() || topicId.equals(notice.id().topicId()))
+                    && (partition < 0 || partition == notice.id().partition());
+        }
+    }
 }

@@ -44,6 +44,11 @@ public final class OwnResource {
     /** Takes a topic, or nothing for all. */
     public static final String UNPIN = "unpin";
 
+    /** Describes as a list of {@link PossibleLoss}. */
+    public static final String LOSS = "~loss";
+    /** Takes {@code INDEX [TOPIC [PARTITION]]}, as in {@link QuorumCommand.DismissLosses}. */
+    public static final String DISMISS = "dismiss";
+
     /** With the parameter {@code group}, describes as a list of {@link PartitionPace}. */
     public static final String PACE = "~pace";
 
@@ -144,6 +149,15 @@ public final class OwnResource {
     }
 
     private OwnResource() {}
+
+    /**
+     * Returns the value of the order {@link #DISMISS}.
+     *
+     * @param topic null for all topics; {@code partition} likewise
+     */
+    public static String dismissal(long upToIndex, String topic, Integer partition) {
+        return upToIndex + (topic == null ? "" : " " + topic) + (partition == null ? "" : " " + partition);
+    }
 
     /** Returns the key of a piece of an order's value. A value that is too long for a string of the protocol has several. */
     public static String pieceKey(String verb, int piece) {

@@ -384,6 +384,15 @@ public sealed interface QuorumCommand {
     /** Leaves the partitions of a topic to the balancer; those of all topics if the name is empty. */
     record Unpin(String topic, String client) implements QuorumCommand {}
 
+    /**
+     * Removes {@link LossNotice}s (R7.75).
+     *
+     * @param topic empty for all topics
+     * @param partition -1 for all partitions
+     * @param upToIndex the index of the newest notice that the operator has seen; later ones stay
+     */
+    record DismissLosses(String topic, int partition, long upToIndex, String client) implements QuorumCommand {}
+
     record CreatePartitions(List<Growth> topics, boolean validateOnly, String client) implements QuorumCommand {}
 
     /** {@code count} is the new total; {@code assignment} has the replicas of the added partitions or is empty. */
@@ -523,10 +532,16 @@ public sealed interface QuorumCommand {
     record RenewReplica(int brokerId, long brokerEpoch, PartitionId id, int whole, String reason)
             implements QuorumCommand {}
 
-    /** Describes a broker's logs of the partitions that want its report before an unclean election (R7.73). */
+    /**
+     * Describes a broker's logs of the partitions that want its report: before an unclean election (R7.73), or after
+     * one that the broker has won without a report (R7.74).
+     */
     record ReportLogs(int brokerId, long brokerEpoch, List<ReportedLog> logs) implements QuorumCommand {}
 
-    /** @param leaderEpoch the epoch without a leader in which the replica was; its log does not change in that epoch */
+    /**
+     * @param leaderEpoch the epoch without a leader in which the replica was; its log does not change in that epoch.
+     *     The winner of an election names its own epoch, and the high watermark with which it began that epoch
+     */
     record ReportedLog(int leaderEpoch, SeatReport log) {}
 
     /** Elects the leaders of these partitions without waiting for further reports (R7.73). */

@@ -11,9 +11,23 @@ import io.tidemark.model.PartitionId;
  *
  * @param epochs at least the newest epochs in the log; the log is not known to hold records before the first of them
  * @param highWatermark of an outsider; -1 in the report of a replica that has or had a seat
+ * @param unwritten true if the log's files prove that it has never had a record. An empty log alone does not, because
+ *     a loss of power can take all its records (R7.74)
  */
 public record SeatReport(
-        int brokerId, PartitionId partition, long logStart, long logEnd, EpochHistory epochs, long highWatermark) {
+        int brokerId,
+        PartitionId partition,
+        long logStart,
+        long logEnd,
+        EpochHistory epochs,
+        long highWatermark,
+        boolean unwritten) {
+
+    /** Describes a log that may have had records. */
+    public SeatReport(
+            int brokerId, PartitionId partition, long logStart, long logEnd, EpochHistory epochs, long highWatermark) {
+        this(brokerId, partition, logStart, logEnd, epochs, highWatermark, false);
+    }
 
     /** Describes the log of a replica that has or had a seat. */
     public SeatReport(int brokerId, PartitionId partition, long logStart, long logEnd, EpochHistory epochs) {
@@ -22,7 +36,12 @@ public record SeatReport(
 
     /** Returns this report as that of an outsider, which knows its records below that offset to be committed. */
     public SeatReport asOutsider(long committed) {
-        return new SeatReport(brokerId, partition, logStart, logEnd, epochs, Math.min(committed, logEnd));
+        return new SeatReport(brokerId, partition, logStart, logEnd, epochs, Math.min(committed, logEnd), unwritten);
+    }
+
+    /** Returns this report without the claim that the log has never had a record. */
+    public SeatReport maybeWritten() {
+        return unwritten ? new SeatReport(brokerId, partition, logStart, logEnd, epochs, highWatermark) : this;
     }
 
     public boolean isOfOutsider() {

@@ -196,6 +196,18 @@ final class StateDigest {
         return timeMs == null ? 0 : ofTexts('e', topic, timeMs);
     }
 
+    static long of(LossNotice notice) {
+        return ofTexts(
+                'l',
+                notice.id(),
+                notice.leaderEpoch(),
+                notice.index(),
+                notice.timeMs(),
+                notice.fromOffset(),
+                notice.endOffset(),
+                notice.provisional());
+    }
+
     private static long ofTexts(char kind, Object... values) {
         Hasher hasher = start(kind);
         for (Object value : values) {
@@ -344,6 +356,9 @@ final class StateDigest {
         report.epochs().entries().forEach(entry -> hasher.putInt(entry.epoch()).putLong(entry.offset()));
         if (report.highWatermark() != -1) {
             hasher.putLong(report.highWatermark());
+        }
+        if (report.unwritten()) {
+            hasher.putBoolean(true);
         }
     }
 

@@ -22,6 +22,8 @@ final class LeaderState {
      * this one (R2.13).
      */
     private final long epochStart;
+    /** The offset below which this replica knew its records to be committed when the epoch began. */
+    private final long committedAtStart;
 
     private final Map<Integer, FollowerProgress> followers = new HashMap<>();
     /**
@@ -53,6 +55,7 @@ final class LeaderState {
         this.leaderEpoch = partition.leaderEpoch();
         Check.that(log.end() == log.stagedEnd(), "nothing is staged across epochs", log.end(), log.stagedEnd());
         this.epochStart = log.end();
+        this.committedAtStart = log.knownCommitted();
         this.deletedTo = log.logStart();
         this.isr = new IsrState.Committed(partition.isr());
         this.comparison = new LogComparison(this);
@@ -81,6 +84,10 @@ final class LeaderState {
             }
             followers.put(replica, progress);
         }
+    }
+
+    long committedAtStart() {
+        return committedAtStart;
     }
 
     ReplicaSettings settings() {

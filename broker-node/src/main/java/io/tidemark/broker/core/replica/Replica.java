@@ -594,6 +594,11 @@ public final class Replica {
         return log.knownCommitted();
     }
 
+    /** Like {@link #knownCommitted}, but a leader leaves out what it has committed in its own epoch (R7.74). */
+    public long committedBeforeLeading() {
+        return leading == null ? log.knownCommitted() : leading.state().committedAtStart();
+    }
+
     /** The last stable offset (T3.9). */
     public long stableOffset() {
         return log.stableOffset();

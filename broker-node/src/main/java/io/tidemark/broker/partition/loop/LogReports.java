@@ -1,11 +1,13 @@
 package io.tidemark.broker.partition.loop;
 
+import com.google.common.collect.Iterables;
 import io.tidemark.broker.controllers.QuorumPort;
 import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.storage.log.OpenedLog;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.MetadataLevel;
+import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.QuorumCommand.ReportLogs;
 import io.tidemark.model.metadata.QuorumCommand.ReportedLog;
 import io.tidemark.model.metadata.SeatReport;
@@ -17,8 +19,8 @@ import java.util.function.LongSupplier;
 
 /**
  * Tells the controllers what this broker's logs hold, for the partitions that want to know it before an unclean
- * election (R7.73). The metadata shows which reports are missing, so one that is lost or left out follows with the next
- * {@link #send}. May be called on any thread.
+ * election (R7.73), or after one that this broker has won without a report (R7.74). The metadata shows which reports
+ * are missing, so one that is lost or left out follows with the next {@link #send}. May be called on any thread.
  */
 public final class LogReports {
     /** Time between two calls of {@link #send}, milliseconds. */
@@ -47,22 +49,27 @@ public final class LogReports {
         if (image.level() < MetadataLevel.REPORTS_OF_ALL_REPLICAS) {
             return;
         }
-        for (PartitionId id : image.leaderless()) {
+        for (PartitionId id :
+                Iterables.concat(image.leaderless(), image.losses().provisional())) {
             PartitionLoop loop = partitions.loopOf(id);
-            if (image.partition(id).wantsReportOf(brokerId) && reporting.add(loop)) {
-                loop.post(() -> sendFrom(loop));
+            if (isWanted(image, image.partition(id)) && reporting.add(loop)) {
+                loop.post(() -> sendFrom(loop, image));
             }
         }
     }
 
-    private void sendFrom(PartitionLoop loop) {
+    private boolean isWanted(ClusterImage image, PartitionState state) {
+        return state.wantsReportOf(brokerId) || image.losses().wantsReportOf(brokerId, state);
+    }
+
+    private void sendFrom(PartitionLoop loop, ClusterImage image) {
         List<ReportedLog> logs = new ArrayList<>();
         for (PartitionHost host : loop.hosts()) {
-            if (logs.size() < MOST && canReport(host)) {
+            if (logs.size() < MOST && canReport(host) && isWanted(image, host.state())) {
                 SeatReport log = OpenedLog.report(host.log(), brokerId, host.id());
                 logs.add(new ReportedLog(
                         host.state().leaderEpoch(),
-                        log.asOutsider(host.replica().knownCommitted())));
+                        log.asOutsider(host.replica().committedBeforeLeading())));
             }
         }
         if (logs.isEmpty()) {
@@ -74,10 +81,7 @@ public final class LogReports {
     }
 
     /** The log of a paused partition belongs to another thread. */
-    private boolean canReport(PartitionHost host) {
-        return !host.failed()
-                && !host.paused()
-                && host.state() != null
-                && host.state().wantsReportOf(brokerId);
+    private static boolean canReport(PartitionHost host) {
+        return !host.failed() && !host.paused() && host.state() != null;
     }
 }

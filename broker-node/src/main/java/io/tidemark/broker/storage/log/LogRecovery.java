@@ -123,7 +123,8 @@ public final class LogRecovery {
             known = known.withLostWrites();
         }
         Optional<EpochHistory> checkpointed = epochCheckpoint.read();
-        if (checkpointed.isEmpty() && disk.exists(epochCheckpoint.path())) {
+        boolean absent = checkpointed.isEmpty() && !disk.exists(epochCheckpoint.path());
+        if (checkpointed.isEmpty() && !absent) {
             LOG.warn("{} is damaged: rebuilding it from the batches of the log", epochCheckpoint.path());
         }
         history = checkpointed.orElse(EpochHistory.EMPTY);
@@ -149,7 +150,9 @@ public final class LogRecovery {
         if (logStart < localStart) {
             history = remote.epochsWith(history.truncateFromEnd(end)).truncateFromStart(logStart);
         }
-        if (!history.equals(checkpointed.orElse(EpochHistory.EMPTY))) {
+        // Only a log that has never had a record may lack the file, see StoredEpochs.
+        boolean unwritten = absent && end == 0 && !cut && known.highWatermark() == 0 && known.recoveryPoint() == 0;
+        if ((absent && !unwritten) || !history.equals(checkpointed.orElse(EpochHistory.EMPTY))) {
             epochCheckpoint.write(history);
         }
 
@@ -175,7 +178,7 @@ public final class LogRecovery {
                 id,
                 segments,
                 index,
-                new StoredEpochs(epochCheckpoint, history),
+                new StoredEpochs(epochCheckpoint, history, unwritten),
                 guard,
                 settings,
                 bounds,

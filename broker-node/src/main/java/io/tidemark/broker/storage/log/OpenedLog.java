@@ -28,6 +28,8 @@ public record OpenedLog(SegmentLog log, long highWatermark, boolean cut) {
                 id,
                 log.logStartOffset(),
                 Math.max(log.logStartOffset(), log.cleaned().completeEnd(log.logEndOffset())),
-                log.epochs().newest(REPORTED_EPOCHS));
+                log.epochs().newest(REPORTED_EPOCHS),
+                -1,
+                log.unwritten());
     }
 }

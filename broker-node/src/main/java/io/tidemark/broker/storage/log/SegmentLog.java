@@ -453,6 +453,11 @@ public final class SegmentLog {
         epochs.announce(changed);
     }
 
+    /** True if the files prove that this log has never had a record. {@link #persistEpochs} ends that. */
+    public boolean unwritten() {
+        return epochs.isAbsent() && logEndOffset() == 0;
+    }
+
     /** True if {@link #persistEpochs} must come before the next batch. */
     public boolean hasUnstoredEpoch() {
         return epochs.hasAnnounced();

@@ -6,6 +6,9 @@ import java.io.IOException;
 /**
  * Keeps the start offset of each leader epoch of a log, in memory and in the checkpoint file. The file differs only
  * from a raise of the log start offset, or an announced epoch, until it is written the next time.
+ *
+ * <p>A new log has no such file. Its name is durable before the first batch is written, and it is never deleted. So an
+ * empty log without the file has never had a record, even after a loss of power (R5.24).
  */
 final class StoredEpochs {
     private final EpochCheckpoint checkpoint;
@@ -13,11 +16,21 @@ final class StoredEpochs {
     private boolean dirty;
     /** True if the file lacks the latest epoch, which has no batch yet. */
     private boolean announced;
+    /** True until the file is written for the first time. */
+    private boolean absent;
 
-    /** @param history the content of the checkpoint */
-    StoredEpochs(EpochCheckpoint checkpoint, EpochHistory history) {
+    /**
+     * @param history the content of the checkpoint
+     * @param absent true if there is no such file
+     */
+    StoredEpochs(EpochCheckpoint checkpoint, EpochHistory history, boolean absent) {
         this.checkpoint = checkpoint;
         this.history = history;
+        this.absent = absent;
+    }
+
+    boolean isAbsent() {
+        return absent;
     }
 
     EpochHistory history() {
@@ -32,14 +45,22 @@ final class StoredEpochs {
         if (!dirty && !announced && changed.equals(history)) {
             return false;
         }
-        checkpoint.writeAhead(changed);
+        if (absent) {
+            checkpoint.write(changed);
+        } else {
+            checkpoint.writeAhead(changed);
+        }
         wrote(changed);
         return true;
     }
 
     /** Stores the history of a log that was cut (R6.22). Durable on return. */
     void cut(EpochHistory shorter) throws IOException {
-        if (dirty || announced || !shorter.equals(history)) {
+        if (absent && shorter.isEmpty()) {
+            history = shorter;
+            dirty = false;
+            announced = false;
+        } else if (dirty || announced || !shorter.equals(history)) {
             checkpoint.write(shorter);
             wrote(shorter);
         }
@@ -47,6 +68,7 @@ final class StoredEpochs {
 
     private void wrote(EpochHistory written) {
         history = written;
+        absent = false;
         dirty = false;
         announced = false;
     }

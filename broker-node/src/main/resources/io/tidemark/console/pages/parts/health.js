@@ -78,7 +78,10 @@ export const partitionLink = ({ topic, partition }) =>
 /** Backups run outside the cluster, so no page can explain their warnings. */
 const hasPage = (line) => !line.text.includes("'tidemark backup ");
 
-function causeOf({ topic, partition, broker }) {
+function causeOf({ text, topic, partition, broker }) {
+  if (/^(acknowledged )?records .*may be missing /.test(text)) {
+    return link(["overview", "losses"]);
+  }
   if (topic) {
     return link(["topics", topic, ...(partition == null ? ["settings"] : ["partitions", partition])]);
   }

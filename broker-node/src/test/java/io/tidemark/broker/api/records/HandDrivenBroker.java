@@ -20,16 +20,19 @@ import io.tidemark.broker.storage.disk.RealDisk;
 import io.tidemark.broker.storage.disk.RocksDbIndex;
 import io.tidemark.broker.storage.io.OpenFiles;
 import io.tidemark.broker.storage.log.LogSettings;
+import io.tidemark.broker.storage.log.SegmentLog;
 import io.tidemark.broker.storage.log.TopicSettings;
 import io.tidemark.model.MonoTime;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.ConfigResource;
 import io.tidemark.model.metadata.Endpoint;
 import io.tidemark.model.metadata.MetadataRecord;
+import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.TopicState;
 import io.tidemark.node.KafkaIds;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -160,7 +163,20 @@ abstract class HandDrivenBroker {
         TopicState topic = create(name, 1);
         publisher.publish(quorum.get());
         settle();
+        storeEpochs(topic);
         return topic;
+    }
+
+    /** Stores the first epoch of each new log, so that no batch of a test waits for that. */
+    private void storeEpochs(TopicState topic) {
+        for (PartitionState state : topic.partitions()) {
+            SegmentLog log = partitions.loopOf(state.id()).host(state.id()).log();
+            try {
+                log.persistEpochs(log.epochs());
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
     }
 
     void delete(String name) {
@@ -282,6 +298,7 @@ abstract class HandDrivenBroker {
             turn();
             turnOther();
         }
+        storeEpochs(topic);
         return topic;
     }
 

@@ -72,10 +72,7 @@ class HandDrivenLoopTest extends HandDrivenBroker {
     private TopicState synced() throws IOException {
         directory.close();
         start(1, LogSettings.DEFAULTS.withSynced(true));
-        TopicState topic = create("t", 1);
-        publisher.publish(quorum.get());
-        settle();
-        return topic;
+        return open("t");
     }
 
     @Test

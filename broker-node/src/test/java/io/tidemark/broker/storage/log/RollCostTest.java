@@ -94,7 +94,7 @@ class RollCostTest {
                 LogRig.ID,
                 segments,
                 new MemoryOffsetIndex(),
-                new StoredEpochs(new EpochCheckpoint(disk, DIRECTORY), EpochHistory.EMPTY),
+                new StoredEpochs(new EpochCheckpoint(disk, DIRECTORY), EpochHistory.EMPTY, false),
                 (recoveryPoint, end) -> {},
                 settings,
                 new SegmentLog.Bounds(0, 0, 0),
