@@ -241,6 +241,11 @@ public final class PartitionHost {
         return work.paused();
     }
 
+    /** Runs {@code task} after the work that is waiting, also if the partition stops meanwhile. */
+    public void afterPause(Runnable task) {
+        work.run(task, task);
+    }
+
     /** True if records of clients are refused because the disk lacks room (G2.7). */
     public boolean lacksRoom() {
         return partition.directory().room().low();

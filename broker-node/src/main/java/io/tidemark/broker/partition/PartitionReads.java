@@ -6,6 +6,7 @@ import io.tidemark.broker.core.replica.Fetch;
 import io.tidemark.broker.core.replica.OffsetQuery;
 import io.tidemark.broker.core.replica.ReplicaEvent;
 import io.tidemark.broker.partition.remote.RemoteCache;
+import io.tidemark.broker.partition.traffic.Counted;
 import io.tidemark.broker.partition.work.Work;
 import io.tidemark.broker.storage.log.SegmentLog;
 import io.tidemark.broker.storage.log.TimestampLookup;
@@ -37,6 +38,11 @@ public final class PartitionReads {
     /** Answers a fetch with at most {@code maxBytes}, or with one larger batch if {@code atLeastOneBatch} is set. */
     public void read(Fetch fetch, int maxBytes, boolean atLeastOneBatch, ReadSink sink) {
         partition.work().add(new Read(partition, damage, fetch, maxBytes, atLeastOneBatch, sink));
+    }
+
+    /** Counts the bytes that a consumer gets from a read for which {@link ReadSink#sendsAll} was false. */
+    public void sent(int bytes) {
+        partition.countForTopic(Counted.BYTES_OUT, bytes);
     }
 
     /** ListOffsets. */

@@ -129,7 +129,7 @@ final class Read extends Work {
     private void perform(ReadVerdict.Allowed allowed) {
         long nowMs = partition.loop().now().ms();
         ReplicationQuota quota = quotaFor(allowed);
-        if (quota != null && !quota.open(nowMs)) {
+        if (quota != null && (!quota.open(nowMs) || offset < allowed.limit() && sink.declinesCostlyRead())) {
             nothing(allowed);
             return;
         }
@@ -161,13 +161,17 @@ final class Read extends Work {
                 give(read, allowed, List.of());
             }
         } else if (result instanceof ReadResult.Cold cold) {
-            warm(cold.warm());
+            if (sink.declinesCostlyRead()) {
+                nothing(allowed);
+            } else {
+                warm(cold.warm());
+            }
         } else if (result instanceof ReadResult.Damaged) {
             damaged(allowed);
         } else if (result instanceof ReadResult.OutOfRange range) {
             sink.refused(ErrorCode.OFFSET_OUT_OF_RANGE, allowed.highWatermark(), range.logStart());
         } else {
-            nothing(allowed);
+            nothingFits(allowed);
         }
     }
 
@@ -203,7 +207,7 @@ final class Read extends Work {
 
     /** No failure here counts against the replica or its disk (H18). A follower starts over at its next fetch (H10). */
     private void fromStore(ReadVerdict.Allowed allowed) {
-        if (!(fetch instanceof Fetch.OfConsumer) || offset >= allowed.limit()) {
+        if (!(fetch instanceof Fetch.OfConsumer) || offset >= allowed.limit() || sink.declinesCostlyRead()) {
             nothing(allowed);
             return;
         }
@@ -230,7 +234,7 @@ final class Read extends Work {
             offset = skipped.nextOffset();
             partition.loop().post(() -> repeat(null));
         } else {
-            nothing(allowed);
+            nothingFits(allowed);
         }
     }
 
@@ -358,6 +362,13 @@ final class Read extends Work {
                         cleaned.completeFrom(),
                         cleaned.settlement(),
                         partition.replica().settledBound().offset());
+    }
+
+    private void nothingFits(ReadVerdict.Allowed allowed) {
+        if (offset < allowed.limit()) {
+            sink.batchTooLarge();
+        }
+        nothing(allowed);
     }
 
     private void nothing(ReadVerdict.Allowed allowed) {

@@ -7,7 +7,10 @@ import io.tidemark.model.metadata.ErrorCode;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Receives the result of one read: exactly one call besides {@link #settled}, {@link #compacted} and {@link #backlog}, on the partition loop. */
+/**
+ * Receives the result of one read on the partition loop: exactly one of the calls from {@link #read} on. The others
+ * precede it.
+ */
 public interface ReadSink {
     /** Called before the records are passed if waiting for later appends would add nothing to them. */
     default void settled() {}
@@ -29,6 +32,17 @@ public interface ReadSink {
     default boolean sendsAll() {
         return true;
     }
+
+    /**
+     * Asked before records are loaded from the disk or the store, or charged to a replication quota. A receiver that
+     * may have no room for them returns true, and gets an empty result.
+     */
+    default boolean declinesCostlyRead() {
+        return false;
+    }
+
+    /** Called before an empty result if the next batch exceeds the limit of the read. */
+    default void batchTooLarge() {}
 
     /** False for a read that no client has asked for, which the metrics of fetches leave out. */
     default boolean isFetch() {

@@ -23,6 +23,8 @@ public final class FakeCall extends LocalCall {
     /** The threads for batches that are slow to validate; null for none. */
     public Executor validators;
 
+    public boolean connected = true;
+
     public FakeCall(AbstractRequest body) {
         super(body, CLIENT, 7, TestBroker.LISTENER);
     }
@@ -30,6 +32,11 @@ public final class FakeCall extends LocalCall {
     @Override
     public int peerBroker() {
         return peerBroker;
+    }
+
+    @Override
+    public boolean connectionOpen() {
+        return connected;
     }
 
     @Override

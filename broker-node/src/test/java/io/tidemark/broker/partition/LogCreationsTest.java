@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Checks how many logs an event loop begins to create in each turn, so that a large topic does not starve it. */
 @Tag("core")
 class LogCreationsTest {
-    private final LogCreations creations = new LogCreations();
+    private final LogCreations creations = new LogCreations(1);
 
     private List<Integer> turns(int logs) {
         return turns(logs, log -> false);

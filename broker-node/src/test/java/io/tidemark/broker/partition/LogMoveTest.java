@@ -230,7 +230,7 @@ class LogMoveTest {
             if (method.getName().equals("read")) {
                 served.add(arguments[0] != null);
             }
-            return true;
+            return !method.getName().equals("declinesCostlyRead");
         });
 
         for (int fetch = 0; fetch < 3; fetch++) {

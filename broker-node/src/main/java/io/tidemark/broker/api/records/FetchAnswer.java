@@ -73,6 +73,11 @@ final class FetchAnswer {
         return FetchResponse.of(response);
     }
 
+    /** True if the response needs a row for each partition. */
+    boolean full() {
+        return full;
+    }
+
     int rows() {
         return rows.size();
     }

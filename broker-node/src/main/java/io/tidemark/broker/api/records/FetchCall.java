@@ -25,9 +25,9 @@ import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.FetchResponse;
 
 /**
- * Handles one fetch until its response is sent: looks at the changed partitions of its session one after the other, and
- * waits for more data until the response is large enough or cannot grow, a partition has an error, or the fetch
- * expires (R4.20, R4.21, R4.24). Used on the connection's loop only.
+ * Handles one fetch until its response is sent: looks at the changed partitions of its session in order, and waits for
+ * more data until the response is large enough or cannot grow, a partition has an error, or the fetch expires (R4.20,
+ * R4.21, R4.24). A {@link ReadAhead} reads the partitions of other loops for it. Used on the connection's loop only.
  */
 final class FetchCall {
     /**
@@ -57,6 +57,13 @@ final class FetchCall {
 
     private List<FetchSession.Partition> looking = List.of();
     private int next;
+    /** Null unless a look is in a slice that has partitions of other loops. */
+    private ReadAhead ahead;
+    /** True if the response's limit has held back records in this look. */
+    private boolean limitReached;
+    /** True if the reader gets the other partitions without one that is paused (R4.26). */
+    private boolean skipsPaused;
+
     /** True during the first look. That one reports all positions of a follower to the leader (R4.10). */
     private boolean firstLook = true;
 
@@ -139,6 +146,10 @@ final class FetchCall {
     void start(long nowMs) {
         deadlineMs = nowMs + Math.max(0, request.maxWait());
         answerNow |= session.size() == 0;
+        // Mirrors and backups take a missing row as proof that nothing has changed.
+        skipsPaused = !answer.full()
+                && session.size() > 1
+                && (session.isFollower() || !StoreWaits.areAskedFor(request.data()));
         List<FetchSession.Partition> revoked = reader.revoked(access);
         for (int i = 0; i < revoked.size(); i++) {
             session.keepDirty(revoked.get(i));
@@ -187,6 +198,7 @@ final class FetchCall {
         }
         lookAgain = false;
         awaitsStore = false;
+        limitReached = false;
         if (coldWait != null) {
             stamps().coldLimit(coldWait.ends(System.nanoTime()));
         }
@@ -207,9 +219,9 @@ final class FetchCall {
         for (int rows = 0; !done && next < looking.size(); rows++) {
             resultPending = true;
             if (rows < Slices.ROWS) {
-                look(looking.get(next++));
+                lookAtNext();
             } else {
-                home.slices().next(this::result);
+                home.slices().next(this::goOn);
             }
             if (resultPending) {
                 stepping = false;
@@ -222,13 +234,15 @@ final class FetchCall {
         }
     }
 
-    private void result() {
+    /** Called when the outcome or the turn that the look has waited for has come. */
+    void goOn() {
         resultPending = false;
         if (!stepping && !done) {
             advance();
         } else if (!stepping) {
             // The fetch was abandoned during a look. The partitions that it has not reached are left to the session's
             // current fetch.
+            endAhead();
             looking.subList(Math.min(next, looking.size()), looking.size()).forEach(session::keepDirty);
             reader.lookAgain();
         }
@@ -236,6 +250,7 @@ final class FetchCall {
 
     private void looked() {
         firstLook = false;
+        endAhead();
         if (answerNow || hasEnough() || home.now().ms() >= deadlineMs) {
             answer();
         } else if (lookAgain) {
@@ -282,22 +297,91 @@ final class FetchCall {
         });
     }
 
-    private void look(FetchSession.Partition partition) {
+    private void lookAtNext() {
+        if (ahead != null && !ahead.covers(next)) {
+            endAhead();
+        }
+        FetchSession.Partition partition = looking.get(next);
         answer.forget(partition);
         if (room != null) {
             room.forget(partition);
         }
-        Errors missing = reader.find(partition, access);
-        if (missing != Errors.NONE) {
-            refused(partition, FetchAnswer.row(partition, missing, -1, -1));
+        Errors missing = ahead == null ? find(partition) : ahead.missing(next);
+        if (missing != Errors.NONE || passesOver(partition)) {
+            if (missing != Errors.NONE) {
+                refused(partition, FetchAnswer.row(partition, missing, -1, -1));
+            }
+            next++;
+            goOn();
             return;
         }
         PartitionLoop loop = partitions.loopOf(partition.id());
-        int left = Math.max(0, request.maxBytes() - answer.bytes());
         boolean first = answer.bytes() == 0 || partition == answer.firstWithRecords();
-        boolean record = partition.takeTold() || firstLook;
-        boolean watch = partition.takeWatch();
-        new PartitionLook(this, partition, loop, left, first, record, watch).start();
+        if (loop == home || looking.size() == 1) {
+            next++;
+            newLook(partition, loop, left(), first, false).start();
+            return;
+        }
+        if (ahead == null) {
+            int end = Math.min(looking.size(), next + Slices.ROWS);
+            ahead = new ReadAhead(this, partitions, looking.subList(next, end), next);
+        }
+        PartitionLook look = ahead.take(next, left(), first);
+        if (look == null) {
+            ahead.read(next, left(), first);
+        } else {
+            next++;
+            receive(look);
+        }
+    }
+
+    private void endAhead() {
+        if (ahead != null) {
+            ahead.end();
+            ahead = null;
+        }
+    }
+
+    /** Returns the number of bytes that still fit into the response. */
+    private int left() {
+        return Math.max(0, request.maxBytes() - answer.bytes());
+    }
+
+    /** Returns NONE, or the reason why the partition cannot be read. */
+    Errors find(FetchSession.Partition partition) {
+        return reader.find(partition, access);
+    }
+
+    /** True if the partition is known to be paused, and this fetch does without it. */
+    boolean passesOver(FetchSession.Partition partition) {
+        return skipsPaused && partition.pause() == FetchSession.Pause.LASTS;
+    }
+
+    boolean limitReached() {
+        return limitReached;
+    }
+
+    /** @param again true if this look has read the partition before, and so has reported the reader's position */
+    PartitionLook newLook(
+            FetchSession.Partition partition, PartitionLoop loop, int left, boolean first, boolean again) {
+        boolean record = partition.takeTold() || firstLook && !again;
+        // As on Kafka, a consumer gets a row at once for a partition that it adds.
+        boolean mayPassOver = skipsPaused
+                && partition.pause() == FetchSession.Pause.NONE
+                && (session.isFollower() || !partition.isNew());
+        return new PartitionLook(this, partition, loop, left, first, record, partition.takeWatch(), mayPassOver);
+    }
+
+    /** Receives the outcome for the partition whose turn it is. */
+    void receive(PartitionLook look) {
+        if (done) {
+            // The fetch was abandoned in the meantime; the next one must find the outcome again.
+            look.discard();
+            session.keepDirty(look.partition());
+        } else {
+            look.enter();
+        }
+        goOn();
     }
 
     /** Called before {@link #found} if the partition's records must be loaded from the store. */
@@ -315,44 +399,36 @@ final class FetchCall {
         }
     }
 
-    /**
-     * Receives the outcome of a look. {@code slice} contains the records, or is null if there are none.
-     *
-     * @param limit the bytes that the partition was allowed
-     */
+    /** Called before {@link #found} if the next batch of the partition exceeds the bytes that it was allowed. */
+    void heldBack(FetchSession.Partition partition) {
+        limitReached |= left() < partition.want().maxBytes();
+    }
+
+    /** Enters the result of a read. {@code slice} contains the records, or is null if there are none. */
     void found(
             FetchSession.Partition partition,
             FetchResponseData.PartitionData row,
             FileSlice slice,
-            int limit,
             boolean more,
             boolean added) {
-        if (done) {
-            if (slice != null) {
-                slice.release();
-            }
-            session.keepDirty(partition);
-            result();
-            return;
-        }
+        int limit = Math.min(left(), partition.want().maxBytes());
         if (slice == null) {
             answer.put(partition, row);
         } else {
             answer.put(partition, row, slice, added);
         }
-        int left = limit - row.records().sizeInBytes();
-        if (room != null && (more || left < BatchHeader.SIZE)) {
-            room.full(partition, left);
+        int unused = limit - row.records().sizeInBytes();
+        if (room != null && (more || unused < BatchHeader.SIZE)) {
+            room.full(partition, unused);
         }
         session.wasRead(partition, more && slice == null);
         if (more) {
             session.keepDirty(partition);
         }
-        result();
     }
 
     /**
-     * Receives an error: this broker has no such replica, or the request cannot be served. The partition may not be
+     * Enters an error: this broker has no such replica, or the request cannot be served. The partition may not be
      * watched then either, so the next look requests that again.
      */
     void refused(FetchSession.Partition partition, FetchResponseData.PartitionData row) {
@@ -362,7 +438,7 @@ final class FetchCall {
         answerNow(partition, row);
     }
 
-    /** Receives the refusal of a follower that ends below the leader's segments, with the base at which they begin (H10). */
+    /** Enters the refusal of a follower that ends below the leader's segments, with their base (H10). */
     void startsOver(FetchSession.Partition partition, FetchResponseData.PartitionData row, LogBase base) {
         if (request.version() >= CompactionFields.FIRST_VERSION) {
             answer.addBase(row, base);
@@ -371,17 +447,11 @@ final class FetchCall {
         answerNow(partition, row);
     }
 
-    /** Receives an outcome that is sent at once, without waiting for more data. */
+    /** Enters an outcome that is sent at once, without waiting for more data. */
     void answerNow(FetchSession.Partition partition, FetchResponseData.PartitionData row) {
         partition.notRecorded();
-        if (done) {
-            // The fetch was abandoned in the meantime; the next one must find the outcome again.
-            session.keepDirty(partition);
-        } else {
-            answerNow = true;
-            answer.put(partition, row);
-        }
-        result();
+        answerNow = true;
+        answer.put(partition, row);
     }
 
     Stamps stamps() {
@@ -432,6 +502,14 @@ final class FetchCall {
         } else {
             call.respond(response);
         }
+        reader.finished(this);
+    }
+
+    /** Returns true if a look is in progress or about to begin. The fetch is then answered when that look ends. */
+    boolean answersAfterLook() {
+        boolean looks = !done && wanted() && (firstLook || resultPending);
+        answerNow |= looks;
+        return looks;
     }
 
     /** True if the connection is still open. */
@@ -447,6 +525,7 @@ final class FetchCall {
         FetchResponse response = answer.giveUp(session);
         finish();
         call.respond(response);
+        reader.finished(this);
     }
 
     private void finish() {
@@ -454,7 +533,6 @@ final class FetchCall {
         if (timer != null) {
             timer.cancel();
         }
-        reader.finished(this);
         whenDone.run();
     }
 }

@@ -195,13 +195,16 @@ public final class FetchHandler implements ApiHandler {
             call.whenDisconnected(session.clock()::disconnected);
         }
         FetchAnswer answer = new FetchAnswer(resolved.outcome() != FetchSessions.Outcome.CONTINUED);
-        reader.update(rows, forgotten(request, byId));
         Runnable whenDone = () -> {};
         if (resolved.outcome() == FetchSessions.Outcome.SESSIONLESS) {
             whenDone = () -> close(own, session);
         }
         FetchAccess access = FetchAccess.of(call, request, interBrokerListener);
-        reader.start(new FetchCall(call, request, access, reader, partitions, answer, rackAware, whenDone), now);
+        reader.start(
+                new FetchCall(call, request, access, reader, partitions, answer, rackAware, whenDone),
+                rows,
+                forgotten(request, byId),
+                now);
     }
 
     private static List<FetchSession.Row> rows(FetchRequest request, boolean byId) {

@@ -12,7 +12,6 @@ import io.tidemark.broker.partition.traffic.CompactionFields;
 import io.tidemark.broker.storage.io.AbortedTransaction;
 import io.tidemark.broker.storage.log.FileSlice;
 import io.tidemark.broker.storage.log.LogBase;
-import io.tidemark.broker.storage.log.LogName;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.PartitionState;
 import java.nio.file.Path;
@@ -23,12 +22,22 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FetchRequest;
 
 /**
- * Reads one partition for a fetch: asks the replica on the partition's loop, and returns the outcome to the fetch on
- * the loop of the connection.
+ * Reads one partition for a fetch: asks the replica on the partition's loop, and keeps the outcome until the fetch
+ * enters or discards it on the loop of the connection.
  */
 final class PartitionLook extends PartitionRows.Visit implements ReadSink {
     /** From this version on clients know KAFKA_STORAGE_ERROR. */
     private static final short STORAGE_ERROR_VERSION = 6;
+
+    private enum Outcome {
+        /** Records, or the news that there are none to send now. */
+        READ,
+        /** A divergence or a nearer replica. */
+        REDIRECTED,
+        REFUSED,
+        /** The partition is paused, and was not asked. */
+        PASSED_OVER
+    }
 
     private final FetchCall fetch;
     private final FetchSession.Partition partition;
@@ -39,6 +48,28 @@ final class PartitionLook extends PartitionRows.Visit implements ReadSink {
     private final boolean first;
     private final boolean record;
     private final boolean watch;
+    private final boolean mayPassOver;
+
+    /** Null if the fetch waits for this look alone. */
+    private ReadAhead.LoopVisit visit;
+    /** True if earlier partitions may take the room that this look reads for. Such a read must leave no trace. */
+    private boolean tentative;
+
+    private Outcome outcome;
+    private FetchResponseData.PartitionData row;
+    /** Null if the outcome has no records. */
+    private FileSlice slice;
+
+    private boolean more;
+    /** Null unless a follower has to start over at this base (H10). */
+    private LogBase base;
+    /** See {@link ReadSink#declinesCostlyRead}. Set before there is an outcome. */
+    private boolean declined;
+    /** See {@link ReadSink#batchTooLarge}. Set before there is an outcome. */
+    private boolean tooLarge;
+    /** True once the partition that was passed over has resumed. Used on the connection's loop only. */
+    private boolean resumed;
+
     /** True if the reader is a replica that a reassignment adds. Set before there is an outcome. */
     private boolean added;
     /** The local replica; null if there is none. Set before there is an outcome. */
@@ -54,8 +85,8 @@ final class PartitionLook extends PartitionRows.Visit implements ReadSink {
     /** See {@link ReadSink#cold}; null if that was not called. Set before there is an outcome. */
     private Path coldIn;
 
-    /** See {@link ReadSink#awaitsStore}. Set before there is an outcome. */
-    private boolean awaitsStore;
+    /** See {@link ReadSink#awaitsStore}; null if that was not called. Set before there is an outcome. */
+    private String storeLimit;
 
     /** Makes the session's current fetch look again. All looks of one session give equal tasks. */
     private record Wake(SessionReader reader) implements Runnable {
@@ -71,6 +102,7 @@ final class PartitionLook extends PartitionRows.Visit implements ReadSink {
      * @param first true if the response has no records yet, so that one batch is included whatever its size
      * @param record true if the reader has just sent its position (R4.10)
      * @param watch true if the reader is to be notified of changes from now on
+     * @param mayPassOver true if the fetch does not wait for the partition if that is paused
      */
     PartitionLook(
             FetchCall fetch,
@@ -79,7 +111,8 @@ final class PartitionLook extends PartitionRows.Visit implements ReadSink {
             int left,
             boolean first,
             boolean record,
-            boolean watch) {
+            boolean watch,
+            boolean mayPassOver) {
         super(loop, partition.id());
         this.fetch = fetch;
         this.partition = partition;
@@ -88,6 +121,110 @@ final class PartitionLook extends PartitionRows.Visit implements ReadSink {
         this.first = first;
         this.record = record;
         this.watch = watch;
+        this.mayPassOver = mayPassOver;
+    }
+
+    // ---- on the loop of the connection ----
+
+    /** Must be called before the look runs. */
+    void partOf(ReadAhead.LoopVisit ofLoop, boolean mayLackRoom) {
+        visit = ofLoop;
+        tentative = mayLackRoom;
+    }
+
+    FetchSession.Partition partition() {
+        return partition;
+    }
+
+    boolean tentative() {
+        return tentative;
+    }
+
+    boolean declined() {
+        return declined;
+    }
+
+    /** Returns the bytes of records in the outcome. */
+    int bytes() {
+        return slice == null ? 0 : slice.length();
+    }
+
+    /**
+     * True if a look with these arguments of the constructor would have had the same outcome. Declined records
+     * stay out of a response that has reached its limit.
+     */
+    boolean holds(int left, boolean firstNow) {
+        int allowed = Math.min(left, want.maxBytes());
+        if (declined) {
+            return fetch.limitReached() && !firstNow;
+        } else if (slice == null) {
+            return !tooLarge || limit >= allowed && (first || !firstNow);
+        }
+        boolean fits = slice.length() <= allowed || first && firstNow && limit == allowed;
+        return fits && (!more || limit >= allowed);
+    }
+
+    /** Enters the outcome into the response. */
+    void enter() {
+        if (outcome == Outcome.PASSED_OVER) {
+            discard();
+            partition.pause(resumed ? FetchSession.Pause.ENDED : FetchSession.Pause.LASTS);
+            return;
+        }
+        partition.pause(FetchSession.Pause.NONE);
+        if (outcome == Outcome.READ) {
+            enterRead();
+        } else if (outcome == Outcome.REDIRECTED) {
+            fetch.answerNow(partition, row);
+        } else if (base != null) {
+            fetch.startsOver(partition, row, base);
+        } else {
+            fetch.refused(partition, row);
+        }
+    }
+
+    private void enterRead() {
+        if (storeLimit != null) {
+            fetch.awaitsStore(host.name(), storeLimit);
+        }
+        if (settled) {
+            fetch.settled();
+        }
+        if (tooLarge || slice != null && more && !settled) {
+            fetch.heldBack(partition);
+        }
+        if (compacted != null) {
+            partition.offers(compacted.bound());
+        }
+        if (slice != null) {
+            fetch.stamps().read(host.name().topic(), host.name().partition(), coldIn);
+        }
+        fetch.found(partition, row, slice, more, added);
+    }
+
+    /** Drops the outcome. Unless the read was allowed, the next look reports the position and watches again. */
+    void discard() {
+        if (slice != null) {
+            slice.release();
+        } else if (outcome != Outcome.READ) {
+            partition.notRecorded();
+            partition.notWatched();
+        }
+    }
+
+    private void resumed() {
+        resumed = true;
+        fetch.reader().resumed(partition);
+    }
+
+    // ---- on the loop of the partition ----
+
+    /** Notes that the reader gets the records of a tentative look. */
+    void confirm() {
+        host.damage().gave(fetch.client(), want.offset());
+        if (!fetch.session().isFollower()) {
+            host.reads().sent(bytes());
+        }
     }
 
     @Override
@@ -97,6 +234,11 @@ final class PartitionLook extends PartitionRows.Visit implements ReadSink {
 
     @Override
     void hosted(PartitionHost found) {
+        if (mayPassOver && found.paused() && !found.failed()) {
+            found.afterPause(() -> fetch.home().execute(this::resumed));
+            end(Outcome.PASSED_OVER, null);
+            return;
+        }
         if (found.opensLate()) {
             // The other partitions of the fetch would wait too, and with them the acks of their producers.
             notHosted();
@@ -158,10 +300,24 @@ final class PartitionLook extends PartitionRows.Visit implements ReadSink {
 
     @Override
     public Runnable awaitsStore(String limit) {
-        awaitsStore = true;
-        LogName name = host.name();
-        fetch.home().execute(() -> fetch.awaitsStore(name, limit));
+        storeLimit = limit;
         return new Wake(fetch.reader());
+    }
+
+    @Override
+    public boolean sendsAll() {
+        return !tentative;
+    }
+
+    @Override
+    public boolean declinesCostlyRead() {
+        declined = tentative;
+        return declined;
+    }
+
+    @Override
+    public void batchTooLarge() {
+        tooLarge = true;
     }
 
     @Override
@@ -182,7 +338,9 @@ final class PartitionLook extends PartitionRows.Visit implements ReadSink {
             long stableOffset,
             long logStart,
             List<AbortedTransaction> aborted) {
-        if (slice != null) {
+        this.slice = slice;
+        this.more = more;
+        if (slice != null && !tentative) {
             host.damage().gave(fetch.client(), want.offset());
         }
         FetchResponseData.PartitionData row = FetchAnswer.row(partition, Errors.NONE, highWatermark, logStart);
@@ -199,21 +357,7 @@ final class PartitionLook extends PartitionRows.Visit implements ReadSink {
                             .setProducerId(aborted.get(i).producerId())
                             .setFirstOffset(aborted.get(i).firstOffset()));
         }
-        fetch.home().execute(new Runnable() {
-            @Override
-            public void run() {
-                if (settled) {
-                    fetch.settled();
-                }
-                if (compacted != null) {
-                    partition.offers(compacted.bound());
-                }
-                if (slice != null) {
-                    fetch.stamps().read(host.name().topic(), host.name().partition(), coldIn);
-                }
-                fetch.found(partition, row, slice, limit, more, added);
-            }
-        });
+        end(Outcome.READ, row);
     }
 
     @Override
@@ -221,14 +365,14 @@ final class PartitionLook extends PartitionRows.Visit implements ReadSink {
         FetchResponseData.PartitionData row = row(Errors.NONE, highWatermark, logStart)
                 .setDivergingEpoch(
                         new FetchResponseData.EpochEndOffset().setEpoch(epoch).setEndOffset(endOffset));
-        fetch.home().execute(() -> fetch.answerNow(partition, row));
+        end(Outcome.REDIRECTED, row);
     }
 
     @Override
     public void elsewhere(int replica, long highWatermark, long logStart) {
         FetchResponseData.PartitionData row =
                 row(Errors.NONE, highWatermark, logStart).setPreferredReadReplica(replica);
-        fetch.home().execute(() -> fetch.answerNow(partition, row));
+        end(Outcome.REDIRECTED, row);
     }
 
     @Override
@@ -238,13 +382,27 @@ final class PartitionLook extends PartitionRows.Visit implements ReadSink {
         FetchResponseData.PartitionData row =
                 row(known ? code : Errors.NOT_LEADER_OR_FOLLOWER, highWatermark, logStart);
         if (code == Errors.OFFSET_MOVED_TO_TIERED_STORAGE) {
-            LogBase base = host.log().base().orElseThrow();
-            fetch.home().execute(() -> fetch.startsOver(partition, row, base));
-        } else if (awaitsStore) {
-            // Clients repeat a failed fetch at once, so an error of the store does not end the wait.
-            fetch.home().execute(() -> fetch.found(partition, row, null, limit, true, false));
+            base = host.log().base().orElseThrow();
+        }
+        // Clients repeat a failed fetch at once, so an error of the store does not end the wait.
+        more = base == null && storeLimit != null;
+        end(more ? Outcome.READ : Outcome.REFUSED, row);
+    }
+
+    private void end(Outcome found, FetchResponseData.PartitionData foundRow) {
+        outcome = found;
+        row = foundRow;
+        if (visit != null) {
+            visit.lookEnded();
+        } else if (loop() == fetch.home()) {
+            fetch.receive(this);
         } else {
-            fetch.home().execute(() -> fetch.refused(partition, row));
+            fetch.home().execute(new Runnable() {
+                @Override
+                public void run() {
+                    fetch.receive(PartitionLook.this);
+                }
+            });
         }
     }
 

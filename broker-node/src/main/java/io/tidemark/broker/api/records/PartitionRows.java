@@ -60,6 +60,10 @@ final class PartitionRows {
         /** Called on the partition's loop if this broker has no replica of the partition. */
         abstract void notHosted();
 
+        final PartitionLoop loop() {
+            return loop;
+        }
+
         final void start() {
             loop.execute(this);
         }

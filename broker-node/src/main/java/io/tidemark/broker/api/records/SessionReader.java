@@ -36,8 +36,12 @@ final class SessionReader implements Watcher {
 
     /** The version of the client's rights under which all partitions of the session were last checked. */
     private long checkedVersion = Rights.UNVERSIONED;
-    /** The fetch in progress. A client that sends another one has abandoned this one. */
+    /** The fetch in progress. A consumer that sends another one has abandoned this one. */
     private FetchCall current;
+    /** A follower's fetch that waits for the end of the current one's look; null if there is none. */
+    private Queued queued;
+
+    private record Queued(FetchCall call, List<FetchSession.Row> rows, List<FetchSession.Name> forgotten, long atMs) {}
 
     /** @param byId true if topics are identified by id, false if by name; the same for all requests of a session */
     SessionReader(
@@ -77,7 +81,7 @@ final class SessionReader implements Watcher {
         return owner;
     }
 
-    void update(List<FetchSession.Row> rows, List<FetchSession.Name> forgotten) {
+    private void update(List<FetchSession.Row> rows, List<FetchSession.Name> forgotten) {
         List<FetchSession.Partition> dropped = new ArrayList<>();
         session.update(rows, forgotten, dropped);
         dropped.forEach(partition -> unwatch(partition, false));
@@ -155,7 +159,21 @@ final class SessionReader implements Watcher {
         }
     }
 
-    void start(FetchCall call, long nowMs) {
+    /**
+     * Applies a request to the session and starts its fetch. A follower's request lets the look in progress end first
+     * (R4.27). Otherwise a follower that sends requests faster than a look takes would never get records.
+     */
+    void start(FetchCall call, List<FetchSession.Row> rows, List<FetchSession.Name> forgotten, long nowMs) {
+        if (queued != null) {
+            FetchCall oldest = current;
+            oldest.giveUp();
+            finished(oldest);
+        }
+        if (current != null && session.isFollower() && current.answersAfterLook()) {
+            queued = new Queued(call, rows, forgotten, nowMs);
+            return;
+        }
+        update(rows, forgotten);
         if (current != null) {
             current.giveUp();
         }
@@ -166,7 +184,19 @@ final class SessionReader implements Watcher {
     void finished(FetchCall call) {
         if (current == call) {
             current = null;
+            Queued next = queued;
+            queued = null;
+            if (next != null) {
+                start(next.call(), next.rows(), next.forgotten(), next.atMs());
+            }
         }
+    }
+
+    /** Called when a partition that a fetch has passed over is no longer paused (R4.26). */
+    void resumed(FetchSession.Partition partition) {
+        partition.pause(FetchSession.Pause.ENDED);
+        session.keepDirty(partition);
+        lookAgain();
     }
 
     /** Called when partitions have to be looked at that the fetch in progress, if any, does not know of. */
@@ -199,8 +229,13 @@ final class SessionReader implements Watcher {
     void close() {
         home.unwatch(token);
         session.partitions().forEach(partition -> unwatch(partition, true));
+        Queued next = queued;
+        queued = null;
         if (current != null) {
             current.giveUp();
+        }
+        if (next != null) {
+            next.call().giveUp();
         }
     }
 }

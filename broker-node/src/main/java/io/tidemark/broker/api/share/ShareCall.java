@@ -13,8 +13,10 @@ import io.tidemark.broker.partition.traffic.Counted;
 import io.tidemark.broker.security.access.Rights;
 import io.tidemark.model.metadata.TopicState;
 import io.tidemark.node.KafkaIds;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.common.acl.AclOperation;
@@ -194,23 +196,69 @@ final class ShareCall {
         if (call.stamps().isAwaitingRecords()) {
             call.stamps().resumes(Cause.BUSY, System.nanoTime());
         }
+        if (isRefused(entry)) {
+            looked();
+            return;
+        }
+        PartitionLoop loop =
+                queues.context().partitions().loopOf(session.slotOf(entry).partition());
+        if (loop != home && session.readyCount() > 0) {
+            lookAtLoop(entry, loop);
+            return;
+        }
+        queues.take(
+                session.slotOf(entry),
+                order(Math.max(1, (maxBytes - answer.bytes()) / (session.readyCount() + 1))),
+                outcome -> home.execute(() -> {
+                    found(entry, outcome);
+                    looked();
+                }));
+    }
+
+    /** Looks at a partition of another loop, and in the same visit at further ready ones there (Q5.12). */
+    private void lookAtLoop(ShareSession.Entry first, PartitionLoop loop) {
+        int sharers = session.readyCount() + 1;
+        List<ShareSession.Entry> entries = new ArrayList<>(session.takeReady(
+                LOOKS_PER_TURN - 1, entry -> entry != first && !served.contains(entry) && isOn(loop, entry.name)));
+        entries.removeIf(this::isRefused);
+        entries.add(0, first);
+        List<MemberSlot> slots = entries.stream().map(session::slotOf).toList();
+        loop.execute(new LoopTake(
+                queues,
+                slots,
+                order(maxBytes - answer.bytes()),
+                sharers,
+                outcomes -> home.execute(() -> {
+                    for (int i = 0; i < outcomes.size(); i++) {
+                        found(entries.get(i), outcomes.get(i));
+                    }
+                    session.putBack(entries.subList(outcomes.size(), entries.size()));
+                    looked();
+                })));
+    }
+
+    private boolean isOn(PartitionLoop loop, ShareName name) {
+        return name.refusal(queues.context().image().get(), topic -> true) == Errors.NONE
+                && queues.context().partitions().loopOf(name.id()) == loop;
+    }
+
+    /** Returns true, and notes the error, if the partition does not exist or the client may not read it. */
+    private boolean isRefused(ShareSession.Entry entry) {
         Errors refusal = refusal(entry.name);
         if (refusal != Errors.NONE) {
             session.giveUpSlot(entry);
             note(entry, refusal);
-            looked();
-            return;
         }
+        return refusal != Errors.NONE;
+    }
+
+    private MemberSlot.Order order(int bytes) {
         ShareFetchRequestData fetch = request.fetch;
         Demand demand = new Demand(
                 fetch.maxRecords() - answer.records(),
                 fetch.batchSize() > 0 ? fetch.batchSize() : Integer.MAX_VALUE,
                 fetch.shareAcquireMode() == 1);
-        int bytes = Math.max(1, (maxBytes - answer.bytes()) / (session.readyCount() + 1));
-        queues.take(
-                session.slotOf(entry),
-                new MemberSlot.Order(demand, bytes, minBytes, call.allowance()),
-                outcome -> home.execute(() -> found(entry, outcome)));
+        return new MemberSlot.Order(demand, bytes, minBytes, call.allowance(), session.size() == 1);
     }
 
     private void found(ShareSession.Entry entry, MemberSlot.Served outcome) {
@@ -229,7 +277,6 @@ final class ShareCall {
         if (!waits || scarceBytes >= minBytes) {
             takeAnyBytes();
         }
-        looked();
     }
 
     private void note(ShareSession.Entry entry, Errors error) {

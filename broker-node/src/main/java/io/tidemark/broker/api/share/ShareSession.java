@@ -5,12 +5,16 @@ import io.tidemark.broker.coordinator.share.Queues;
 import io.tidemark.broker.net.Call;
 import io.tidemark.broker.partition.loop.PartitionLoop;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -28,6 +32,9 @@ final class ShareSession implements MemberSlot.Owner {
 
         private Errors lastError = Errors.NONE;
 
+        /** Its place among the ready partitions, which no other entry ever has; 0 before it is first ready. */
+        private long place;
+
         private Entry(ShareName name) {
             this.name = name;
         }
@@ -42,7 +49,9 @@ final class ShareSession implements MemberSlot.Owner {
     private final Map<ShareName, Entry> entries = new TreeMap<>();
 
     /** The partitions that may have records or an error. One that has had records goes to the end (Q5.4). */
-    private final Set<Entry> ready = new LinkedHashSet<>();
+    private final Set<Entry> ready = new TreeSet<>(Comparator.comparingLong(entry -> entry.place));
+
+    private long lastPlace;
 
     /** The partitions that are new or had an error. Each gets a row, also without records, once it is served. */
     private final Set<Entry> unreported = new LinkedHashSet<>();
@@ -96,7 +105,7 @@ final class ShareSession implements MemberSlot.Owner {
             Entry entry = entries.get(ShareName.of(slot.partition()));
             if (entry != null && entry.slot == slot && (current == null || !current.answerCall(entry))) {
                 queues.pass(slot);
-                ready.add(entry);
+                makeReady(entry);
             }
         });
     }
@@ -125,7 +134,7 @@ final class ShareSession implements MemberSlot.Owner {
     /** Adds and removes the partitions that a ShareFetch names. */
     void update(ShareRequest request) {
         for (ShareName name : request.rows.keySet()) {
-            ready.add(entries.computeIfAbsent(name, added -> {
+            makeReady(entries.computeIfAbsent(name, added -> {
                 Entry entry = new Entry(added);
                 unreported.add(entry);
                 return entry;
@@ -166,12 +175,31 @@ final class ShareSession implements MemberSlot.Owner {
         return first;
     }
 
+    /** Takes up to {@code most} of the ready partitions that are wanted, in order. */
+    List<Entry> takeReady(int most, Predicate<Entry> wanted) {
+        List<Entry> taken = ready.stream().filter(wanted).limit(most).toList();
+        taken.forEach(ready::remove);
+        return taken;
+    }
+
     void makeReady(Collection<Entry> again) {
         for (Entry entry : again) {
             if (entries.get(entry.name) == entry) {
-                ready.add(entry);
+                makeReady(entry);
             }
         }
+    }
+
+    private void makeReady(Entry entry) {
+        if (!ready.contains(entry)) {
+            entry.place = ++lastPlace;
+            ready.add(entry);
+        }
+    }
+
+    /** Returns partitions that were taken and not looked at to their former places. */
+    void putBack(List<Entry> taken) {
+        taken.stream().filter(entry -> entries.get(entry.name) == entry).forEach(ready::add);
     }
 
     /** Notes the outcome of a look. Returns true if it is an error that the look before did not have. */

@@ -3,6 +3,7 @@ package io.tidemark.broker.coordinator.share;
 import io.tidemark.broker.core.share.Demand;
 import io.tidemark.broker.core.share.Run;
 import io.tidemark.broker.net.Allowance;
+import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.storage.log.FileSlice;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.ErrorCode;
@@ -40,8 +41,13 @@ public final class MemberSlot {
      *
      * @param minBytes fewer new bytes at the end of the log are left there
      * @param allowance the client's quotas, which are charged for the time of the read
+     * @param alone true if the session has no other partition that a wait for this one would hold up
      */
-    public record Order(Demand demand, int maxBytes, int minBytes, Allowance allowance) {}
+    public record Order(Demand demand, int maxBytes, int minBytes, Allowance allowance, boolean alone) {
+        public Order with(Demand otherDemand, int otherMaxBytes) {
+            return new Order(otherDemand, otherMaxBytes, minBytes, allowance, alone);
+        }
+    }
 
     /**
      * The outcome of an order.
@@ -65,6 +71,11 @@ public final class MemberSlot {
 
     /** True from {@link #dismiss} until the next order has got its error. Used on the partition loop only. */
     private boolean dismissed;
+
+    /** True from {@link #passesOver} until the pause ends. Used on the partition loop only. */
+    private boolean awaitsResumption;
+    /** True from then until the next order. Used on the partition loop only. */
+    private boolean resumed;
 
     public MemberSlot(Owner owner, PartitionId partition) {
         this.owner = owner;
@@ -99,6 +110,23 @@ public final class MemberSlot {
         admitted = false;
         dismissed = true;
         owner.called(this);
+    }
+
+    /**
+     * Returns true if an order gets nothing because the partition is paused. The owner is called when the pause ends,
+     * and its next order waits, so that frequent pauses do not starve the partition (Q5.12).
+     */
+    boolean passesOver(PartitionHost host) {
+        if (!awaitsResumption && !resumed && host != null && host.paused() && !host.failed()) {
+            awaitsResumption = true;
+            host.afterPause(() -> {
+                awaitsResumption = false;
+                resumed = true;
+                owner.called(this);
+            });
+        }
+        resumed = false;
+        return awaitsResumption;
     }
 
     boolean takeDismissal() {

@@ -68,6 +68,9 @@ public final class Queues {
                 then.accept(MemberSlot.Served.NOTHING);
             } else if (slot.takeDismissal() || found == null && !leads(slot.partition())) {
                 then.accept(MemberSlot.Served.refused(ErrorCode.NOT_LEADER_OR_FOLLOWER));
+            } else if (found != null && !order.alone() && slot.passesOver(hostOf(slot.partition()))) {
+                found.pass(slot);
+                then.accept(MemberSlot.Served.NOTHING);
             } else {
                 (found != null ? found : open(group, slot.partition())).take(slot, order, then);
             }
@@ -118,7 +121,7 @@ public final class Queues {
     void takeUpLetters(String group, PartitionState led, long start, Runnable notReady) {
         PartitionId id = led.id();
         visit(group, id, found -> {
-            PartitionHost partition = context.partitions().loopOf(id).host(id);
+            PartitionHost partition = hostOf(id);
             if (!leads(id) || partition.state().leaderEpoch() < led.leaderEpoch()) {
                 notReady.run();
             } else if (start < partition.replica().logEnd()) {
@@ -177,8 +180,12 @@ public final class Queues {
         return hosts.get(loop.index()).getOrDefault(group, Map.of());
     }
 
+    private PartitionHost hostOf(PartitionId id) {
+        return context.partitions().loopOf(id).host(id);
+    }
+
     private boolean leads(PartitionId id) {
-        PartitionHost partition = context.partitions().loopOf(id).host(id);
+        PartitionHost partition = hostOf(id);
         return partition != null
                 && !partition.failed()
                 && partition.state() != null

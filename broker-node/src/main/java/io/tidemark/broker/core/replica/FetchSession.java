@@ -48,6 +48,15 @@ public final class FetchSession {
         }
     }
 
+    /** What a session knows about a pause of one of its partitions (R4.26). */
+    public enum Pause {
+        NONE,
+        /** A fetch has passed over the partition, which notifies the session when it resumes. */
+        LASTS,
+        /** The partition has resumed and was not read since. The next read waits even if it has paused again. */
+        ENDED
+    }
+
     /** One partition of the session: the reader's position, and what the reader was last sent. */
     public static final class Partition {
         public final Name name;
@@ -59,6 +68,7 @@ public final class FetchSession {
         private long sentLogStart = -1;
         private long offeredBound;
         private boolean watched;
+        private Pause pause = Pause.NONE;
 
         /** True while this partition is in {@link FetchSession#dirty}. */
         private boolean queued;
@@ -89,6 +99,19 @@ public final class FetchSession {
 
         public Want want() {
             return want;
+        }
+
+        public Pause pause() {
+            return pause;
+        }
+
+        public void pause(Pause now) {
+            pause = now;
+        }
+
+        /** True until a response has had a row without an error for this partition. */
+        public boolean isNew() {
+            return sentLogStart < 0;
         }
 
         /**
@@ -343,6 +366,7 @@ public final class FetchSession {
         found.put(now, partition);
         partition.id = now;
         partition.watched = false;
+        partition.pause = Pause.NONE;
         partition.told = true;
         partition.sentHighWatermark = -1;
     }

@@ -24,8 +24,14 @@ final class DueWork {
     }
 
     private final List<Of> all = new ArrayList<>();
+    private final int loops;
     /** Null if unsynced writes may be of any age. */
     private BackgroundSyncs.Settings bound;
+
+    /** @param loops the number of loops that the broker has */
+    DueWork(int loops) {
+        this.loops = loops;
+    }
 
     void bound(BackgroundSyncs.Settings settings) {
         bound = settings;
@@ -38,7 +44,7 @@ final class DueWork {
             }
         }
         BackgroundSyncs background = bound == null ? null : new BackgroundSyncs(bound);
-        all.add(new Of(directory, new ArrayDeque<>(), new LogCreations(), background));
+        all.add(new Of(directory, new ArrayDeque<>(), new LogCreations(loops), background));
         return all.get(all.size() - 1);
     }
 

@@ -125,7 +125,7 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
     private final PriorityQueue<Due> timers = new PriorityQueue<>();
     private Set<Turn> staged = new LinkedHashSet<>();
     private final ArrayDeque<Runnable> turnEnd = new ArrayDeque<>();
-    private final DueWork due = new DueWork();
+    private final DueWork due;
     private final Map<Long, Watcher> watchers = new HashMap<>();
     private final Set<Turn> awaitingFeed = new LinkedHashSet<>();
     private final Slices slices = new Slices(this);
@@ -160,6 +160,7 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
     public PartitionLoop(int index, int loops, MonoClock clock, PartitionPorts ports) {
         this.index = index;
         this.loops = loops;
+        this.due = new DueWork(loops);
         this.clock = clock;
         this.ports = ports;
         this.now = clock.now();

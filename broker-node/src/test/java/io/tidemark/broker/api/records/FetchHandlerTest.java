@@ -42,10 +42,10 @@ class FetchHandlerTest extends HandDrivenBroker {
         int[] there = onOtherLoop(topic);
 
         FakeCall waiting = fetch(topic, FetchMetadata.INITIAL, there[0], there[1]);
-        turnOther(); // the look at the first partition has found nothing
+        turnOther(); // the look has found nothing
         send(topic, there[0]);
         turnOther(); // the record is written, and the reader is notified
-        turn(); // the look at the second partition begins, and the notification about the first arrives
+        turn(); // the outcome of the look arrives together with the notification
         for (int i = 0; i < 4; i++) {
             turnOther();
             turn();
@@ -277,7 +277,7 @@ class FetchHandlerTest extends HandDrivenBroker {
         int session = ((FetchResponse) opening.answer.join()).sessionId();
 
         keepBusy(loop.host(new PartitionId(topic.id(), 0)));
-        // the first partition is busy, so the second is not looked at either
+        // the first partition is busy, and the next fetch names neither
         follow(topic, new FetchMetadata(session, 1), 1, 0, 1);
         follow(topic, new FetchMetadata(session, 2), 1);
         settle();
@@ -297,7 +297,7 @@ class FetchHandlerTest extends HandDrivenBroker {
                 List.of(new QuorumCommand.NewTopic("new", 8, 2, List.of(), Map.of())), false, "test"));
         TopicState topic = quorum.get().topic("new");
         int there = onOtherLoop(topic)[0];
-        follow(topic, new FetchMetadata(session, 1), 0, there);
+        follow(topic, new FetchMetadata(session, 1), 0, there).connected = false;
         follow(topic, new FetchMetadata(session, 2), 0);
         turnOther(); // the partition is not hosted yet, and the refusal goes to the first loop
 
@@ -320,24 +320,23 @@ class FetchHandlerTest extends HandDrivenBroker {
      * partition again.
      */
     @Test
-    void errorFoundForASupersededFetchGoesToTheNext() {
+    void errorFoundForASupersededFetchGoesToTheNext() throws IOException {
+        TopicState topic = onTwoLoops();
         quorum.register(2, "", new Endpoint(TestBroker.LISTENER, "127.0.0.1", 2));
-        TopicState topic = replicated("t", 1);
-        FakeCall opening = follow(topic, FetchMetadata.INITIAL, 0, 0);
-        settle();
-        nowMs += 500;
-        settle();
-        int session = ((FetchResponse) opening.answer.join()).sessionId();
+        int session = session(follow(FetchMetadata.INITIAL, Map.of()));
 
-        keepBusy(loop.host(new PartitionId(topic.id(), 0)));
-        Map<TopicPartition, FetchRequest.PartitionData> rows = rows(topic, 0, 0);
+        Map<TopicPartition, FetchRequest.PartitionData> rows = rows(topic, 0, onOtherLoop(topic)[0]);
         rows.put(
                 new TopicPartition("nobody-knows", 3),
                 new FetchRequest.PartitionData(new Uuid(5, 6), 0, 0, 1 << 20, Optional.of(0), Optional.of(0)));
         FakeCall asking = follow(new FetchMetadata(session, 1), rows);
-        assertThat(asking.answer).as("it waits for the partition that is busy").isNotDone();
+        assertThat(asking.answer).as("it waits for the other loop").isNotDone();
+        asking.connected = false;
         FakeCall next = follow(topic, new FetchMetadata(session, 2), 0);
-        settle();
+        for (int i = 0; i < 3; i++) {
+            turnOther();
+            turn();
+        }
         FetchResponseData.PartitionData refused = response(next).data().responses().stream()
                 .filter(row -> row.topicId().equals(new Uuid(5, 6)))
                 .flatMap(row -> row.partitions().stream())
