@@ -19,8 +19,9 @@ import java.util.List;
 
 /**
  * Writes the staged batches of one partition to its log and syncs them while further batches are appended. Returns how far
- * appends count: up to the last written batch, or up to the last synced one if the topic asks for that (B16). Other logs
- * wait in the {@link BackgroundSyncs} of their disk while they have unsynced writes. Called on the partition loop only.
+ * appends count: up to the last written batch, or up to the last synced one if the topic asks for that (B16). The log
+ * of any other topic waits in the {@link BackgroundSyncs} of its disk while it has unsynced writes. Called on the
+ * partition loop only.
  */
 final class LogWriter {
     /** Writes the staged batches and does nothing else. */

@@ -338,7 +338,7 @@ class BackgroundSyncsTest {
         assertThat(host.log().recoveryPoint()).isEqualTo(2 * RECORDS);
     }
 
-    /** The fetch from the end of its copy lets the reassignment delete the old replicas, which had synced the records. */
+    /** Its next fetch lets the reassignment delete the old replicas, which had synced the records (G2.10). */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void addedReplicaSyncsItsCopyBeforeItCanJoinTheIsr(boolean leaderEpochChanges) throws IOException {

@@ -86,7 +86,7 @@ public final class SyncSchedule<L> {
         return allowedMs <= dueMs ? dueMs : allowedMs + Math.floorMod(-allowedMs, BATCH_MS);
     }
 
-    /** Removes and returns a log whose sync may begin now; null if there is none. It counts only with {@link #began}. */
+    /** Removes and returns a log whose sync may begin now, or null. Only {@link #began} counts for the limits. */
     public L take(long nowMs) {
         return nextDeadlineMs() <= nowMs ? waiting.remove().log() : null;
     }
