@@ -40,7 +40,11 @@ export function Losses() {
       Card,
       { title: "Unclean elections", tools: h(Filter, { label: "Filter partitions" }) },
       loaded(result, (page) =>
-        h(Table, { page, columns: mayDismiss ? COLUMNS : COLUMNS.slice(0, -1), empty: h(Empty, { title: "No notices" }) }),
+        h(Table, {
+          page,
+          columns: mayDismiss ? COLUMNS : COLUMNS.slice(0, -1),
+          empty: h(Empty, { title: "No notices" }),
+        }),
       ),
     ),
     h(Command, { text: "loss list" }),
