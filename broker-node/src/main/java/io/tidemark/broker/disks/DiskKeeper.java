@@ -101,6 +101,7 @@ public final class DiskKeeper {
     final DriveStates states;
     final MoveQueue moves = new MoveQueue();
     private final DiskConfig config;
+    private final SpareLogs spare;
     /** The disk commands that wait for a round with nothing to report. */
     private final List<CompletableFuture<Void>> awaiting = new ArrayList<>();
 
@@ -136,6 +137,7 @@ public final class DiskKeeper {
         this.config = config;
         this.drives = drives;
         this.states = new DriveStates(drives, config.rebuildDelayMs());
+        this.spare = new SpareLogs(ports.brokerId, ports.partitions);
     }
 
     /** Call this after the image was published to the loops. */
@@ -351,7 +353,7 @@ public final class DiskKeeper {
         round.look
                 .serving()
                 .values()
-                .forEach(one -> SpareLogs.sweep(one, round.image, round.disks, seen, ports.unassigned.get()));
+                .forEach(one -> spare.sweep(one, round.image, round.disks, seen, ports.unassigned.get()));
         moves.settle(round.disks, round.wanted, seen);
         if (round.look.equals(states.look())) {
             List<CompletableFuture<Void>> settled = List.copyOf(awaiting);

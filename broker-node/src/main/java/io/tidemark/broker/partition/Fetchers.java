@@ -1,5 +1,7 @@
 package io.tidemark.broker.partition;
 
+import io.tidemark.broker.core.replica.Departure;
+import io.tidemark.broker.core.replica.Effect;
 import io.tidemark.broker.storage.scrub.Copy;
 import io.tidemark.model.PartitionId;
 import java.util.function.Consumer;
@@ -21,6 +23,12 @@ public interface Fetchers {
      * this replica. {@code then} is called on this loop, with null if that replica cannot serve the offset now.
      */
     void copy(PartitionId partition, int replica, int leaderEpoch, long offset, Consumer<Copy> then);
+
+    /**
+     * Compares a log that has left this broker with the leader's, if {@code departure} asks for that (B27). {@code then}
+     * is called on this loop, perhaps at once, with the records to keep; with null if there are none.
+     */
+    void compare(PartitionId partition, Departure departure, Consumer<Effect.SetAside> then);
 
     /** Called when {@code partition} may fetch from another position, or may fetch again. */
     void positionMoved(FollowingPartition partition);

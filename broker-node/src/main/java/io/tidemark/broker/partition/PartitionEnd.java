@@ -174,6 +174,11 @@ final class PartitionEnd {
 
     private WorkOrder.Shared removalOfLog(Removal removal) {
         SegmentLog log = partition.log();
+        if (removal == Removal.DELETE && log != null) {
+            return (threads, done) -> new LeavingLog(
+                            partition.directory(), partition.name(), partition.claim(), log, threads, done)
+                    .delete(loop.fetchers(), partition.replica().departure());
+        }
         return (threads, done) -> partition.directory().logs().remove(partition.claim(), log, removal, threads, done);
     }
 

@@ -2,19 +2,25 @@ package io.tidemark.broker.disks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertTimeout;
 
+import com.google.common.collect.Maps;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.Resources;
 import io.tidemark.broker.app.BrokerCluster;
 import io.tidemark.broker.app.GroupClients;
 import io.tidemark.broker.storage.directory.LogDirectory;
 import io.tidemark.broker.storage.disk.HangingFile;
+import io.tidemark.broker.storage.disk.RealDisk;
+import io.tidemark.broker.storage.log.SetAsideRecords;
 import io.tidemark.config.DiskConfig;
+import io.tidemark.model.OffsetRange;
 import io.tidemark.model.metadata.DiskState;
 import io.tidemark.model.metadata.OwnResource;
 import io.tidemark.node.OwnAdmin;
+import java.io.File;
 import java.io.IOException;
 import java.lang.ref.Reference;
 import java.lang.ref.WeakReference;
@@ -27,13 +33,18 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.LogDirDescription;
+import org.apache.kafka.clients.admin.NewPartitionReassignment;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionReplica;
 import org.apache.kafka.common.errors.KafkaStorageException;
@@ -210,6 +221,68 @@ class SeveralDisksTest {
 
         awaitFolders("b", 0);
         assertWhole(3);
+    }
+
+    /** B27. Broker 2 lacks records of partitions 0 and 1. Broker 1 has the logs of partitions 1 and 3 as old copies. */
+    @Test
+    void brokerThatReturnsAfterAMoveKeepsWhatAnUncleanElectionHasGivenUp() throws Exception {
+        start(2, "a", "b");
+        admin.createTopics(List.of(new NewTopic("moved", 4, (short) 2).configs(Map.of("min.insync.replicas", "1"))))
+                .all()
+                .get();
+        Set<TopicPartition> all = IntStream.range(0, 4)
+                .mapToObj(partition -> new TopicPartition("moved", partition))
+                .collect(Collectors.toSet());
+        all.forEach(one -> cluster.awaitIsr("moved", one.partition(), 2));
+        GroupClients.produce(cluster, "moved", 4, 0, 40);
+        cluster.stop(2);
+        GroupClients.produce(cluster, "moved", 2, 40, 50);
+        cluster.stop(1);
+        cluster.start(2);
+        admin.electLeaders(ElectionType.UNCLEAN, all).all().get();
+        admin.alterPartitionReassignments(Maps.toMap(all, one -> Optional.of(new NewPartitionReassignment(List.of(2)))))
+                .all()
+                .get();
+        await().until(() -> cluster.image().topic("moved").partitions().stream()
+                .allMatch(state -> state.replicas().equals(List.of(2))));
+        Path lacked = renameToOldCopy(1, 15);
+        renameToOldCopy(3, 10);
+
+        cluster.start(1);
+
+        await().untilAsserted(() -> assertThat(foldersOfMoved()).containsExactly(lacked));
+        List<SetAsideRecords.Range> kept = new ArrayList<>();
+        for (String disk : List.of("a", "b")) {
+            kept.addAll(new SetAsideRecords(new RealDisk(), root.resolve(disk)).list());
+        }
+        assertThat(kept)
+                .extracting(range -> range.log().toString(), SetAsideRecords.Range::offsets)
+                .containsExactly(tuple("moved-0", new OffsetRange(10, 15)));
+        assertThat(cluster.fatal()).isEmpty();
+    }
+
+    private List<Path> foldersOfMoved() {
+        return Stream.of("a", "b")
+                .flatMap(disk -> Stream.of(root.resolve(disk).toFile().listFiles()))
+                .filter(file -> file.getName().startsWith("moved-"))
+                .map(File::toPath)
+                .toList();
+    }
+
+    private Path renameToOldCopy(int partition, long end) throws IOException {
+        Path log = foldersOfMoved().stream()
+                .filter(folder -> folder.endsWith("moved-" + partition))
+                .findFirst()
+                .orElseThrow();
+        List<String> epochs = Files.readAllLines(log.resolve("leader-epoch-checkpoint"));
+        String epoch = epochs.stream()
+                .skip(2)
+                .map(line -> line.split(" "))
+                .filter(entry -> Long.parseLong(entry[1]) < end)
+                .reduce((earlier, later) -> later)
+                .orElseThrow()[0];
+        String suffix = "." + cluster.image().topic("moved").id() + ".1.0." + end + "." + epoch + "-old";
+        return Files.move(log, log.resolveSibling(log.getFileName() + suffix));
     }
 
     @Test

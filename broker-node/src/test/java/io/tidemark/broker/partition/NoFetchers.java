@@ -1,5 +1,7 @@
 package io.tidemark.broker.partition;
 
+import io.tidemark.broker.core.replica.Departure;
+import io.tidemark.broker.core.replica.Effect;
 import io.tidemark.broker.partition.loop.LoopFetchers;
 import io.tidemark.broker.storage.scrub.Copy;
 import io.tidemark.model.MonoTime;
@@ -19,6 +21,11 @@ public class NoFetchers implements LoopFetchers {
 
     @Override
     public void copy(PartitionId partition, int replica, int leaderEpoch, long offset, Consumer<Copy> then) {
+        then.accept(null);
+    }
+
+    @Override
+    public void compare(PartitionId partition, Departure departure, Consumer<Effect.SetAside> then) {
         then.accept(null);
     }
 

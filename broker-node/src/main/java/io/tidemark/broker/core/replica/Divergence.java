@@ -17,6 +17,10 @@ record Divergence(int self, LogView log, PartitionState state) {
      * @param leader an epoch, and the offset at which the leader's log ends it
      */
     long commonEnd(EpochAndOffset leader) {
+        return commonEnd(log, leader);
+    }
+
+    static long commonEnd(LogView log, EpochAndOffset leader) {
         EpochAndOffset ours = log.epochs().endOffsetFor(leader.epoch(), log.end());
         long target;
         if (ours.isUndefined()) {

@@ -67,7 +67,7 @@ public sealed interface Effect {
         }
     }
 
-    /** Keep the records from {@code offset} on in files of their own, durably; a truncation follows (B27). */
+    /** Keep the records from {@code offset} on in files of their own, durably, before the log loses them (B27). */
     record SetAside(long offset, String reason) implements Effect {
         @Override
         public boolean waits() {

@@ -43,6 +43,9 @@ public final class Replica {
     /** The metadata with which this replica leads once its log was cut or replaced; else null (M18, H8). */
     private ReplicaEvent.MetadataChanged leadsAfterCut;
 
+    /** The last leader epoch in which a fetch of this run has found that the logs do not diverge; -1 if none has. */
+    private int confirmedIn = -1;
+
     private TierPointer pointer = TierPointer.NONE;
 
     private final DamagedRecords damage;
@@ -112,6 +115,9 @@ public final class Replica {
         } else if (event instanceof ReplicaEvent.FetchAnswered answer) {
             if (following != null) {
                 following.fetchAnswered(answer, now, effects);
+                if (following.confirmed()) {
+                    confirmedIn = state.leaderEpoch();
+                }
             }
         } else if (event instanceof ReplicaEvent.SourceFetched fetched) {
             Check.that(leadsMirror(), "only the leader of a mirrored partition takes batches of a source");
@@ -597,6 +603,11 @@ public final class Replica {
     /** Like {@link #knownCommitted}, but a leader leaves out what it has committed in its own epoch (R7.74). */
     public long committedBeforeLeading() {
         return leading == null ? log.knownCommitted() : leading.state().committedAtStart();
+    }
+
+    /** Returns the rules for the records of this log, once the replica was removed from its broker (B27). */
+    public Departure departure() {
+        return new Departure(settings.self(), log, confirmedIn);
     }
 
     /** The last stable offset (T3.9). */

@@ -1,5 +1,7 @@
 package io.tidemark.broker.net.peer;
 
+import io.tidemark.broker.core.replica.Departure;
+import io.tidemark.broker.core.replica.Effect;
 import io.tidemark.broker.partition.FollowingPartition;
 import io.tidemark.broker.partition.loop.LoopFetchers;
 import io.tidemark.broker.partition.loop.PartitionLoop;
@@ -42,6 +44,7 @@ public final class FollowerFetchers implements LoopFetchers {
     private final Supplier<ClusterImage> image;
     private final Settings settings;
     private final FetchThrottle throttle;
+    private final LastComparisons comparisons;
     private final Map<Integer, LeaderFetch> leaders = new HashMap<>();
     private final Map<FollowingPartition, LeaderFetch> following = new HashMap<>();
 
@@ -53,6 +56,7 @@ public final class FollowerFetchers implements LoopFetchers {
         this.image = image;
         this.settings = settings;
         this.throttle = new FetchThrottle(loop, settings.partitionMaxBytes(), this::positionMoved);
+        this.comparisons = new LastComparisons(loop, image, new PeerLinks(image, settings.listener(), links));
     }
 
     @Override
@@ -97,6 +101,11 @@ public final class FollowerFetchers implements LoopFetchers {
             new RangeRead(loop, links.apply(endpoint), offset, then)
                     .ask(partition, leaderEpoch, settings.partitionMaxBytes());
         }
+    }
+
+    @Override
+    public void compare(PartitionId partition, Departure departure, Consumer<Effect.SetAside> then) {
+        comparisons.begin(partition, departure, then);
     }
 
     @Override

@@ -44,6 +44,13 @@ public final class PeerLinks {
         return state == null || state.fenced() ? null : state.endpoint(listener);
     }
 
+    /** Closes all connections. A later request opens a new one. */
+    void closeAll() {
+        List<Peer> all = List.copyOf(peers.values());
+        peers.clear();
+        all.forEach(peer -> peer.link().close());
+    }
+
     /** Closes the connections to brokers that were fenced or have moved, so that their requests do not wait in vain. */
     public void review(ClusterImage current) {
         for (int broker : List.copyOf(peers.keySet())) {

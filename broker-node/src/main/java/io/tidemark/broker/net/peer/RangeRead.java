@@ -39,19 +39,24 @@ final class RangeRead implements PeerCallback {
     }
 
     void ask(PartitionId id, int leaderEpoch, int maxBytes) {
+        FetchRequestData.FetchPartition row = new FetchRequestData.FetchPartition()
+                .setCurrentLeaderEpoch(leaderEpoch)
+                .setFetchOffset(offset)
+                .setPartitionMaxBytes(maxBytes);
+        connection.send(request(id, row), this);
+    }
+
+    /** Returns a fetch of one partition that does not wait, and does not count as the position of a replica. */
+    static FetchRequest request(PartitionId id, FetchRequestData.FetchPartition row) {
         FetchRequestData data = new FetchRequestData()
                 .setReplicaState(new FetchRequestData.ReplicaState().setReplicaId(FetchRequest.DEBUGGING_CONSUMER_ID))
-                .setMaxBytes(maxBytes)
+                .setMaxBytes(row.partitionMaxBytes())
                 .setIsolationLevel(IsolationLevel.READ_UNCOMMITTED.id())
                 .setSessionEpoch(SESSIONLESS_EPOCH)
                 .setTopics(List.of(new FetchRequestData.FetchTopic()
                         .setTopicId(new Uuid(id.topicId().high(), id.topicId().low()))
-                        .setPartitions(List.of(new FetchRequestData.FetchPartition()
-                                .setPartition(id.partition())
-                                .setCurrentLeaderEpoch(leaderEpoch)
-                                .setFetchOffset(offset)
-                                .setPartitionMaxBytes(maxBytes)))));
-        connection.send(new FetchRequest(data, LeaderFetch.FETCH_VERSION), this);
+                        .setPartitions(List.of(row.setPartition(id.partition())))));
+        return new FetchRequest(data, LeaderFetch.FETCH_VERSION);
     }
 
     @Override

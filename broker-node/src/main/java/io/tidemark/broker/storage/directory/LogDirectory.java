@@ -146,6 +146,13 @@ public final class LogDirectory {
         logs.failed(null, problem instanceof IOException disk ? disk : new IOException(problem));
     }
 
+    /** Receives the outcome of work that no partition waits for: what it has thrown, or null. */
+    public void failIfAny(Throwable problem) {
+        if (problem != null) {
+            fail(problem);
+        }
+    }
+
     /** Null unless it has failed. */
     public IOException failure() {
         return failure.get();
@@ -170,11 +177,7 @@ public final class LogDirectory {
         if (taken != null) {
             Claim claim = logs.found(taken.found().name(), log);
             logs.leaves(claim);
-            logs.remove(claim, taken.opened().log(), removal, workers.blocking(), problem -> {
-                if (problem != null) {
-                    fail(problem);
-                }
-            });
+            logs.remove(claim, taken.opened().log(), removal, workers.blocking(), this::failIfAny);
         }
     }
 

@@ -14,9 +14,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Keeps the records that a follower must truncate although they may be committed (B27), and lists them until an
- * operator removes them. Each range is a directory {@code set-aside/TOPIC/PARTITION.TOPIC_ID.FROM-TO.EPOCH} of segment
- * files, where the epoch is that of the last record. Equal names mean equal records (I9). All methods block.
+ * Keeps the records that a replica must truncate or delete although they may be committed (B27), and lists them until
+ * an operator removes them. Each range is a directory {@code set-aside/TOPIC/PARTITION.TOPIC_ID.FROM-TO.EPOCH} of
+ * segment files, where the epoch is that of the last record. Equal names mean equal records (I9). All methods block.
  */
 public record SetAsideRecords(Disk disk, Path root) {
     static final String DIRECTORY = "set-aside";
@@ -60,6 +60,11 @@ public record SetAsideRecords(Disk disk, Path root) {
         disk.syncDirectory(topic.getParent());
         disk.syncDirectory(root);
         return new Range(name, new OffsetRange(cut.end(), end), directory);
+    }
+
+    /** Returns a bound for the room that {@link #keep} needs on a file system with hard links. */
+    public static long mostCopiedBytes(SegmentLog log, long offset) {
+        return log.segments().holding(offset).size;
     }
 
     /** Returns the ranges that still have a segment file, by partition and offset. */

@@ -15,6 +15,7 @@ import io.tidemark.broker.partition.loop.MetadataPublisher;
 import io.tidemark.broker.partition.loop.PartitionLoop;
 import io.tidemark.broker.partition.loop.Partitions;
 import io.tidemark.broker.storage.directory.DataDirectory;
+import io.tidemark.broker.storage.directory.DiskRoom;
 import io.tidemark.broker.storage.directory.LogStore;
 import io.tidemark.broker.storage.disk.RealDisk;
 import io.tidemark.broker.storage.disk.RocksDbIndex;
@@ -110,7 +111,7 @@ abstract class HandDrivenBroker {
                 blocking::add,
                 Runnable::run,
                 new AlterPartitionSender(1, () -> 1, quorum, Runnable::run),
-                new LogStore(directory, data),
+                new LogStore(directory, data, new DiskRoom(DiskRoom.AUTOMATIC), (log, problem) -> {}),
                 new NotedFailures());
         List<PartitionLoop> all = new ArrayList<>();
         for (int i = 0; i < loops; i++) {
