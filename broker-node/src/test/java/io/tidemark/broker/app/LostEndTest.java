@@ -6,14 +6,17 @@ import static io.tidemark.broker.coordinator.share.QueueClients.take;
 import static io.tidemark.broker.coordinator.share.QueueClients.values;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.backup.restore.Shell;
 import io.tidemark.broker.coordinator.share.QueueClients;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.LongStream;
+import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -103,7 +106,7 @@ class LostEndTest {
 
     @ParameterizedTest(name = "the operator has skipped the lost records: {0}")
     @ValueSource(booleans = {false, true})
-    void q4_16_queueDeliversWhatWasWrittenAfterTheLoss(boolean skipped) {
+    void q4_16_queueDeliversWhatWasWrittenAfterTheLoss(boolean skipped) throws Exception {
         String queue = "jobs-" + skipped;
         TopicPartition partition = create(queue, false);
         queues.seek(queue, 0);
@@ -119,11 +122,53 @@ class LostEndTest {
         electFollower(partition);
         queues.write(queue, numbers(100, 120));
 
-        assertThat(values(queues.workOff(queue, 1))).isEqualTo(numbers(100, 120));
+        assertThat(queues.stored(queue).startOffset()).isEqualTo(90);
+        assertThat(queues.stored(queue).lag()).contains(20L);
+        try (KafkaShareConsumer<String, String> member =
+                queues.member(queue, Map.of("share.acknowledgement.mode", "explicit"))) {
+            List<ConsumerRecord<String, String>> held = take(member, 1);
+            assertThat(values(held)).isEqualTo(numbers(100, 120));
+
+            // Q4.17: a description in a later leader epoch does not fence the leader, which would lose its locks.
+            replaceFormerLeader(partition);
+            assertThat(queues.stored(queue).startOffset()).isEqualTo(90);
+            held.forEach(member::acknowledge);
+            commit(member);
+        }
+    }
+
+    /** Begins a leader epoch without an election. */
+    private static void replaceFormerLeader(TopicPartition partition) throws Exception {
+        int epoch = brokers.partition(partition.topic(), 0).leaderEpoch();
+        cluster.admin()
+                .alterPartitionReassignments(
+                        Map.of(partition, Optional.of(new NewPartitionReassignment(List.of(FOLLOWER, 1)))))
+                .all()
+                .get();
+        await(() -> brokers.partition(partition.topic(), 0).leaderEpoch() > epoch);
+        brokers.awaitSameMetadata();
     }
 
     @Test
-    void q4_16_acceptedRecordsBeforeTheLossStayAccepted() {
+    void q4_17_queueThatIsBackedUpBeforeAMemberFetchesDeliversWhatWasWrittenAfterTheLoss() {
+        TopicPartition partition = create("restored", false);
+        queues.seek("restored", 0);
+        queues.write("restored", numbers(0, 90));
+        stopFollower(partition);
+        queues.write("restored", numbers(90, 100));
+        queues.workOff("restored", 100);
+        electFollower(partition);
+        queues.write("restored", numbers(100, 120));
+
+        Shell shell = Shell.of(brokers);
+        shell.run(0, "backup create --exclude orders", root.resolve("backup"));
+        shell.run(0, "backup restore --topic restored --replace --yes", root.resolve("backup"));
+
+        assertThat(values(queues.workOff("restored", 1))).isEqualTo(numbers(100, 120));
+    }
+
+    @Test
+    void q4_16_acceptedRecordsBeforeTheLossStayAccepted() throws Exception {
         TopicPartition partition = create("gaps", false);
         queues.seek("gaps", 0);
         queues.write("gaps", numbers(0, 90));
@@ -140,6 +185,8 @@ class LostEndTest {
         electFollower(partition);
         queues.write("gaps", numbers(100, 120));
 
+        assertThat(queues.stored("gaps").startOffset()).isEqualTo(5);
+        assertThat(queues.stored("gaps").lag()).contains(21L);
         List<String> delivered = values(queues.workOff("gaps", 21));
         assertThat(delivered).startsWith("5").endsWith("119").hasSize(21);
     }

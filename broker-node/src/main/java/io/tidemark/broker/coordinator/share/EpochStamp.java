@@ -20,8 +20,19 @@ final class EpochStamp {
         return new ShareMemory.Stored(FIRST_OFFSET, FIRST_OFFSET + epoch, RecordState.AVAILABLE.code(), 0);
     }
 
-    static boolean is(ReadShareGroupStateResponseData.StateBatch run) {
+    private static boolean is(ReadShareGroupStateResponseData.StateBatch run) {
         return run.firstOffset() >= FIRST_OFFSET;
+    }
+
+    /** Returns a state that the coordinator has sent, without its stamp. */
+    static ShareMemory without(ReadShareGroupStateResponseData.PartitionResult state) {
+        return new ShareMemory(
+                state.startOffset(),
+                state.stateBatches().stream()
+                        .filter(run -> !is(run))
+                        .map(run -> new ShareMemory.Stored(
+                                run.firstOffset(), run.lastOffset(), run.deliveryState(), run.deliveryCount()))
+                        .toList());
     }
 
     /** Returns {@link ShareMemory#NO_EPOCH} if the runs have no stamp. */

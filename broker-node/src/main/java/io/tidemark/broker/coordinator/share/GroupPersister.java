@@ -1,6 +1,9 @@
 package io.tidemark.broker.coordinator.share;
 
 import com.google.common.primitives.Ints;
+import io.tidemark.broker.coordinator.share.StateStep.AskCoordinator;
+import io.tidemark.broker.coordinator.share.StateStep.AskLeader;
+import io.tidemark.broker.coordinator.share.StateStep.Done;
 import io.tidemark.broker.core.share.ShareEffect;
 import io.tidemark.broker.core.share.ShareMemory;
 import io.tidemark.broker.partition.loop.PartitionLoop;
@@ -22,7 +25,6 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.ReadShareGroupStateSummaryResponse;
 import org.apache.kafka.server.share.persister.DeleteShareGroupStateParameters;
 import org.apache.kafka.server.share.persister.DeleteShareGroupStateResult;
@@ -90,7 +92,7 @@ public final class GroupPersister implements Persister {
     public CompletableFuture<DeleteShareGroupStateResult> deleteState(DeleteShareGroupStateParameters request) {
         return each(
                         request.groupTopicPartitionData(),
-                        (key, row) -> new Step(key.delete(), last -> null),
+                        (key, row) -> new AskCoordinator(key.delete(), Done::new),
                         GroupPersister::deleted)
                 .thenApply(topics -> new DeleteShareGroupStateResult.Builder()
                         .setTopicsData(topics)
@@ -102,7 +104,7 @@ public final class GroupPersister implements Persister {
             ReadShareGroupStateSummaryParameters request) {
         return each(
                         request.groupTopicPartitionData(),
-                        (key, row) -> new Step(key.summary(), last -> null),
+                        (key, row) -> new StateSummary(context, key).first(),
                         GroupPersister::summary)
                 .thenApply(topics -> new ReadShareGroupStateSummaryResult.Builder()
                         .setTopicsData(topics)
@@ -129,30 +131,32 @@ public final class GroupPersister implements Persister {
      * starts again with a deleted group, and so would not fence a leader that still has the old state. It also repeats
      * the first initialization, which must not erase any progress.
      */
-    private Step initialize(StateKey key, PartitionStateData asked, int leastEpoch) {
-        return new Step(key.summary(), outcome -> {
+    private StateStep initialize(StateKey key, PartitionStateData asked, int leastEpoch) {
+        return new AskCoordinator(key.summary(), outcome -> {
             int stored = summary(key, outcome).stateEpoch();
             if (asked.startOffset() == -1 && stored > 0) {
-                return null;
+                return new Done(outcome);
             }
             int epoch = Math.max(stored + 1, leastEpoch);
             long start = Math.max(-1, asked.startOffset());
-            return new Step(key.initialize(epoch, start), initialized -> stamp(key, epoch, start));
+            return new AskCoordinator(
+                    key.initialize(epoch, start), initialized -> stamp(key, epoch, start, initialized));
         });
     }
 
     /**
      * Notes the partition's leader epoch beside a new start offset, because the log may lose its end before a member
-     * joins (Q4.16). Returns null if there is nothing to note.
+     * joins (Q4.16).
      */
-    private Step stamp(StateKey key, int stateEpoch, long start) {
+    private StateStep stamp(StateKey key, int stateEpoch, long start, PeerOutcome initialized) {
         ClusterImage image = context.image().get();
         PartitionState partition = image.partition(key.id());
         if (start <= 0 || partition == null || image.level() < MetadataLevel.STAMPED_SHARE_STATES) {
-            return null;
+            return new Done(initialized);
         }
         ShareEffect.Write write = new ShareEffect.Write(new ShareMemory(start, List.of()), 0);
-        return new Step(key.write(partition.leaderEpoch(), stateEpoch, write, partition.leaderEpoch()), last -> null);
+        return new AskCoordinator(
+                key.write(partition.leaderEpoch(), stateEpoch, write, partition.leaderEpoch()), Done::new);
     }
 
     private static PartitionErrorData error(StateKey key, PeerOutcome outcome) {
@@ -169,11 +173,11 @@ public final class GroupPersister implements Persister {
 
     /** Throws if the state is out of reach: the coordinator would show a row with an error as one without an offset. */
     private static PartitionStateSummaryData summary(StateKey key, PeerOutcome outcome) {
-        if (isUnavailable(outcome)) {
+        if (isUnavailable(outcome) || !(outcome.response() instanceof ReadShareGroupStateSummaryResponse response)) {
             throw Errors.COORDINATOR_NOT_AVAILABLE.exception(
-                    "the offsets cannot be read; check the ISRs of __share_group_state");
+                    "the offsets cannot be read; check the ISRs of __share_group_state and of the group's topics");
         }
-        return ReadShareGroupStateSummaryResult.from(((ReadShareGroupStateSummaryResponse) outcome.response()).data())
+        return ReadShareGroupStateSummaryResult.from(response.data())
                 .topicsData()
                 .get(0)
                 .partitions()
@@ -188,7 +192,7 @@ public final class GroupPersister implements Persister {
     /** Sends a request for each partition, and returns the rows of all outcomes. */
     private <P extends PartitionIdData, R extends PartitionIdData> CompletableFuture<List<TopicData<R>>> each(
             GroupTopicPartitionData<P> asked,
-            BiFunction<StateKey, P, Step> first,
+            BiFunction<StateKey, P, StateStep> first,
             BiFunction<StateKey, PeerOutcome, R> row) {
         Round round = new Round();
         List<TopicData<R>> topics = new ArrayList<>();
@@ -209,10 +213,7 @@ public final class GroupPersister implements Persister {
         return round.done.thenApplyAsync(nothing -> topics, round.loop.ports().readers());
     }
 
-    /** @param next returns the step that follows a success, or null */
-    private record Step(AbstractRequest request, Function<PeerOutcome, Step> next) {}
-
-    private record Item(StateKey key, Supplier<Step> first, Consumer<PeerOutcome> then) {}
+    private record Item(StateKey key, Supplier<StateStep> first, Consumer<PeerOutcome> then) {}
 
     /** The requests of one call. Once it is filled, it is used on its loop only. */
     private final class Round {
@@ -233,16 +234,19 @@ public final class GroupPersister implements Persister {
             }
         }
 
-        private void send(Item item, Step step) {
-            states.ask(
-                    loop,
-                    SharePeers.Lane.ADMINISTRATION,
-                    item.key(),
-                    step.request(),
-                    outcome -> answered(item, step, outcome));
+        private void send(Item item, StateStep step) {
+            SharePeers.Lane lane = SharePeers.Lane.ADMINISTRATION;
+            if (step instanceof AskCoordinator ask) {
+                states.ask(loop, lane, item.key(), ask.request(), outcome -> answered(item, ask.next(), outcome));
+            } else if (step instanceof AskLeader ask) {
+                context.peers()
+                        .send(loop, lane, ask.broker(), ask.request(), outcome -> answered(item, ask.next(), outcome));
+            } else {
+                end(item, ((Done) step).outcome());
+            }
         }
 
-        private void answered(Item item, Step step, PeerOutcome outcome) {
+        private void answered(Item item, Function<PeerOutcome, StateStep> next, PeerOutcome outcome) {
             // The other broker may not have heard of a new topic yet.
             boolean behind = outcome.error() == Errors.UNKNOWN_TOPIC_OR_PARTITION
                     && item.key().isIn(context.image().get());
@@ -250,15 +254,16 @@ public final class GroupPersister implements Persister {
                 loop.at(
                         loop.now().ms() + RETRY_MS,
                         () -> send(item, item.first().get()));
-                return;
+            } else if (outcome.succeeded()) {
+                send(item, next.apply(outcome));
+            } else {
+                end(item, behind ? new PeerOutcome(Errors.COORDINATOR_NOT_AVAILABLE, null) : outcome);
             }
-            Step next = outcome.succeeded() ? step.next().apply(outcome) : null;
-            if (next != null) {
-                send(item, next);
-                return;
-            }
+        }
+
+        private void end(Item item, PeerOutcome outcome) {
             try {
-                item.then().accept(behind ? new PeerOutcome(Errors.COORDINATOR_NOT_AVAILABLE, null) : outcome);
+                item.then().accept(outcome);
             } catch (RuntimeException e) {
                 left.clear();
                 done.completeExceptionally(e);

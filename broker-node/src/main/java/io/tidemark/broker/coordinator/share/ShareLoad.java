@@ -12,7 +12,6 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.apache.kafka.common.message.ReadShareGroupStateResponseData;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.requests.ReadShareGroupStateResponse;
 import org.apache.kafka.coordinator.group.ShareGroupAutoOffsetResetStrategy;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,14 +50,9 @@ final class ShareLoad {
                             Errors.NONE, "the topic is a mirror's copy, and hands out no records before the switch"));
             return;
         }
-        place.askCoordinator(place.key().read(place.epoch()), outcome -> {
+        place.askCoordinator(place.key().read(place.currentEpoch()), outcome -> {
             if (outcome.succeeded()) {
-                read(((ReadShareGroupStateResponse) outcome.response())
-                        .data()
-                        .results()
-                        .get(0)
-                        .partitions()
-                        .get(0));
+                read(StateKey.stateIn(outcome));
             } else if (outcome.error() == Errors.INVALID_REQUEST) {
                 receiver.notLoaded(
                         outcome.error(),
@@ -71,13 +65,7 @@ final class ShareLoad {
 
     private void read(ReadShareGroupStateResponseData.PartitionResult row) {
         stateEpoch = row.stateEpoch();
-        stored = new ShareMemory(
-                row.startOffset(),
-                row.stateBatches().stream()
-                        .filter(run -> !EpochStamp.is(run))
-                        .map(run -> new ShareMemory.Stored(
-                                run.firstOffset(), run.lastOffset(), run.deliveryState(), run.deliveryCount()))
-                        .toList());
+        stored = EpochStamp.without(row);
         int lastEpoch = EpochStamp.among(row.stateBatches());
         Replica replica = place.partition().replica();
         long knownEnd = ShareMemory.knownEnd(lastEpoch, replica.epochs(), replica.logEnd());

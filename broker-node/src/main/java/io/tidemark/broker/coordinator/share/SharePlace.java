@@ -20,8 +20,7 @@ import org.apache.kafka.common.requests.AbstractRequest;
  * Gives a {@link ShareHost} and the classes that work for it access to the partition's log, the group's settings and
  * the stored state. It is valid while this broker leads without a break (Q3.11). Used on the partition loop only.
  *
- * @param epoch the leader epoch in which the access began. All requests about the state name it: it is above those of
- *     all earlier leaders, and below those of all later ones
+ * @param epoch the leader epoch in which the access began
  */
 record SharePlace(
         ShareContext context,
@@ -49,6 +48,14 @@ record SharePlace(
                 : partition.replica().highWatermark();
     }
 
+    /**
+     * Returns the leader epoch for a request about the state. It is above those of all earlier leaders, and below those
+     * of all later ones. It follows the epochs of reassignments, because a {@link StateSummary} may have named them.
+     */
+    int currentEpoch() {
+        return partition.coordinator().leadsSince(epoch) ? partition.state().leaderEpoch() : epoch;
+    }
+
     void askCoordinator(AbstractRequest request, Consumer<PeerOutcome> then) {
         states.ask(loop, SharePeers.Lane.STATE, key, request, then);
     }
@@ -61,7 +68,7 @@ record SharePlace(
     void write(int stateEpoch, ShareEffect.Write write, Consumer<PeerOutcome> then) {
         int lastEpoch =
                 stampsState() ? write.memory().lastEpochIn(partition.replica().epochs()) : ShareMemory.NO_EPOCH;
-        askCoordinator(key.write(epoch, stateEpoch, write, lastEpoch), then);
+        askCoordinator(key.write(currentEpoch(), stateEpoch, write, lastEpoch), then);
     }
 
     /** Returns a message about a request to the coordinator that has failed. */

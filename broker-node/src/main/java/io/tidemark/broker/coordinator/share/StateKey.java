@@ -13,12 +13,14 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.DeleteShareGroupStateRequestData;
 import org.apache.kafka.common.message.InitializeShareGroupStateRequestData;
 import org.apache.kafka.common.message.ReadShareGroupStateRequestData;
+import org.apache.kafka.common.message.ReadShareGroupStateResponseData;
 import org.apache.kafka.common.message.ReadShareGroupStateSummaryRequestData;
 import org.apache.kafka.common.message.WriteShareGroupStateRequestData;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.DeleteShareGroupStateRequest;
 import org.apache.kafka.common.requests.InitializeShareGroupStateRequest;
 import org.apache.kafka.common.requests.ReadShareGroupStateRequest;
+import org.apache.kafka.common.requests.ReadShareGroupStateResponse;
 import org.apache.kafka.common.requests.ReadShareGroupStateSummaryRequest;
 import org.apache.kafka.common.requests.WriteShareGroupStateRequest;
 import org.apache.kafka.server.share.SharePartitionKey;
@@ -75,6 +77,16 @@ record StateKey(String group, Uuid topic, int partition, int hash) {
                         .setTopicId(topic)
                         .setPartitions(List.of(row)));
         return new ReadShareGroupStateRequest.Builder(request).build();
+    }
+
+    /** @param outcome of a {@link #read} that has succeeded */
+    static ReadShareGroupStateResponseData.PartitionResult stateIn(PeerOutcome outcome) {
+        return ((ReadShareGroupStateResponse) outcome.response())
+                .data()
+                .results()
+                .get(0)
+                .partitions()
+                .get(0);
     }
 
     AbstractRequest summary() {
