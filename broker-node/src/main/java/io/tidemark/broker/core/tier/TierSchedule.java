@@ -15,7 +15,7 @@ public final class TierSchedule {
         SWEEP,
         /** Uploads segments, drops deleted objects, and commits a new manifest. */
         ROUND,
-        /** Commits an object that compaction has written, or the end of its round (H21). */
+        /** Commits objects that compaction has written, or the end of its round (H21). */
         REPLACE,
         /** Commits the same manifest again, to raise the local start or to make garbage dead. Does not call the store. */
         COMMIT

@@ -21,14 +21,16 @@ import io.tidemark.model.metadata.TierPointer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs one {@link ColdRound}: loads its ranges, lets the cleaner's thread work in slices, and has the leader commit each new
- * object. Uploads go on between these commits. The next object waits for the commit of the one before, so that the last
- * commit can declare all of them settled (H21).
+ * Runs one {@link ColdRound}: loads its ranges, lets the cleaner's thread work in slices, and has the leader commit the
+ * new objects, several at a time. Uploads go on between these commits. The round waits for each of them, so that the
+ * last commit can declare all objects settled (H21).
  */
 final class ColdJob {
     private static final Logger LOG = LoggerFactory.getLogger(ColdJob.class);
@@ -50,8 +52,8 @@ final class ColdJob {
     private long pauseNanos;
     private boolean waits;
 
-    /** The object for the next commit; null if that only ends the round. */
-    private Rewrite rewrite;
+    /** The objects for the next commit; none if that only ends the round. */
+    private List<Rewrite> rewrites = List.of();
 
     private TierPointer proposed;
 
@@ -66,7 +68,12 @@ final class ColdJob {
         this.cleaner = offer.cleaner();
         this.lookAgain = lookAgain;
         // A local round may have a whole table at the same time.
-        this.round = new ColdRound(log, tier.sizes, cleaner.limits().tableBytes() / 2, tier.ports.random()::getAsLong);
+        this.round = new ColdRound(
+                log,
+                tier.sizes,
+                cleaner.limits().tableBytes() / 2,
+                ColdRound.OBJECTS_PER_COMMIT,
+                tier.ports.random()::getAsLong);
         this.urgent = log.backlog().overdueMs() > 0;
         this.beganMs = tier.nowMs();
     }
@@ -117,23 +124,23 @@ final class ColdJob {
                 }));
     }
 
-    private Rewrite slice() throws IOException {
+    private List<Rewrite> slice() throws IOException {
         Cleaner.Limits limits = cleaner.limits();
         long startNanos = cleaner.nanoTime();
         long bytesBefore = round.ioBytes();
-        Rewrite finished = round.work(limits.sliceBytes());
+        List<Rewrite> finished = round.work(limits.sliceBytes());
         long leastNanos = (long) ((round.ioBytes() - bytesBefore) * 1e9 / limits.bytesPerSecond());
         pauseNanos = pace.pauseAfter(cleaner.nanoTime() - startNanos, cleaner.loopsLate(), urgent, leastNanos);
         return finished;
     }
 
-    private void sliced(Rewrite finished) {
+    private void sliced(List<Rewrite> finished) {
         if (ended.isDone()) {
             return;
         }
         partition.status(partition.status().with(round.progress()));
-        rewrite = finished;
-        waits = finished != null || round.done();
+        rewrites = finished;
+        waits = !finished.isEmpty() || round.done();
         if (waits) {
             lookAgain.run();
         } else {
@@ -141,11 +148,11 @@ final class ColdJob {
         }
     }
 
-    /** Writes the new object and the manifest of the next commit. */
+    /** Writes the new objects and the manifest of the next commit. */
     CompletableFuture<Proposal> write(LeaderView view) {
         waits = false;
         ManifestFiles files = new ManifestFiles(tier, led.id, RemoteStore.Lane.UPLOAD);
-        long end = rewrite == null ? 0 : rewrite.end();
+        long end = rewrites.isEmpty() ? 0 : rewrites.get(rewrites.size() - 1).end();
         return tier.identity
                 .check()
                 .thenCompose(right -> patiently(ATTEMPTS, () -> files.manifest(view.pointer())))
@@ -162,21 +169,28 @@ final class ColdJob {
         Compacted state = round.state(current.compacted());
         ManifestEdit edit = new ManifestEdit(current, pages);
         edit.compacted(state);
-        if (rewrite == null || rewrite.end() <= current.start()) {
-            return CompletableFuture.completedFuture(edit);
+        List<ObjectWriter.Written> objects = new ArrayList<>();
+        for (Rewrite rewrite : rewrites) {
+            // Retention may have dropped its originals meanwhile.
+            if (rewrite.end() > current.start()) {
+                RemoteName name = RemoteName.object(commit, tier.ports.random().getAsLong());
+                ObjectWriter.Written written = rewrite.finish(name, state.settlement());
+                edit.replace(written.object());
+                objects.add(written);
+            }
         }
-        RemoteName name = RemoteName.object(commit, tier.ports.random().getAsLong());
-        ObjectWriter.Written written = rewrite.finish(name, state.settlement());
-        edit.replace(written.object());
+        return TierContext.inOrder(objects, this::upload).thenApply(put -> edit);
+    }
+
+    private CompletableFuture<Void> upload(ObjectWriter.Written written) {
+        String path = tier.folder(led.id).path(written.object().name());
         return tier.quota
                 .admit(written.object().bytes())
-                .thenCompose(admitted ->
-                        patiently(ATTEMPTS, () -> tier.put(tier.folder(led.id).path(name), written.content())))
-                .thenApply(put -> edit);
+                .thenCompose(admitted -> patiently(ATTEMPTS, () -> tier.put(path, written.content())));
     }
 
     private Proposal written(Proposal proposal) {
-        rewrite = null;
+        rewrites = List.of();
         proposed = proposal.pointer();
         if (round.done() && ended.complete(null)) {
             CompactionStatus.Done done = round.summary(tier.wallMs(), tier.nowMs() - beganMs);

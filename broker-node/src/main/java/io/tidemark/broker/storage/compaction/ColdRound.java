@@ -12,14 +12,21 @@ import io.tidemark.broker.storage.remote.Span;
 import io.tidemark.model.Settlement;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
  * Compacts the objects of a tiered log once, in the phases of {@link Round} (H21). It does no I/O: the caller loads each
- * range that it {@link #needs}, and commits each new object before it goes on. One thread at a time.
+ * range that it {@link #needs}, and commits the new objects that it gets before it goes on. One thread at a time.
  */
 public final class ColdRound {
+    /** The most new objects in one commit. The partition's uploads wait while these are written to the store. */
+    public static final int OBJECTS_PER_COMMIT = 32;
+
+    /** A commit takes no further object once it has this size. So the round holds this much beside one object. */
+    private static final int BYTES_PER_COMMIT = 8 << 20;
+
     private enum Phase {
         MARKING,
         PROBING,
@@ -30,6 +37,7 @@ public final class ColdRound {
     private final ColdLog log;
     private final List<RemoteObject> objects;
     private final RemoteSizes sizes;
+    private final int objectsPerCommit;
     private final KeyTable keys;
     private final Purge purge;
     private final Sieve sieve;
@@ -42,9 +50,10 @@ public final class ColdRound {
 
     private Gatherer gatherer;
 
-    /** An object that the caller has not taken yet. */
-    private Rewrite finished;
+    /** The objects for the next commit, and their size. */
+    private final List<Rewrite> finished = new ArrayList<>();
 
+    private long finishedBytes;
     private long ioBytes;
     private long freedBytes;
 
@@ -52,10 +61,11 @@ public final class ColdRound {
      * @param log with at least one object
      * @param secrets must be unpredictable for clients
      */
-    public ColdRound(ColdLog log, RemoteSizes sizes, long tableBytes, RandomGenerator secrets) {
+    public ColdRound(ColdLog log, RemoteSizes sizes, long tableBytes, int objectsPerCommit, RandomGenerator secrets) {
         this.log = log;
         this.objects = log.objects();
         this.sizes = sizes;
+        this.objectsPerCommit = objectsPerCommit;
         this.current = Math.min(Span.indexFrom(objects, log.firstDirty()), objects.size() - 1);
         this.cursor = new ObjectCursor(object());
         this.keys = new KeyTable(tableBytes, Math.max(log.firstDirty(), object().first()), secrets);
@@ -70,7 +80,11 @@ public final class ColdRound {
 
     /** See {@link ObjectCursor#needs}. */
     public ObjectCursor.Range needs() {
-        return done() || finished != null ? null : cursor.needs();
+        return commitIsDue() ? null : cursor.needs();
+    }
+
+    private boolean commitIsDue() {
+        return done() || finished.size() >= objectsPerCommit || finishedBytes >= BYTES_PER_COMMIT;
     }
 
     /** See {@link ObjectCursor#give}. */
@@ -87,13 +101,14 @@ public final class ColdRound {
     }
 
     /**
-     * Handles about {@code sliceBytes} of batches, or less if it needs a range or has a new object.
+     * Handles about {@code sliceBytes} of batches, or less if it needs a range or a commit is due.
      *
-     * @return a new object, which the caller commits with {@link #state} before the next call; else null
+     * @return the new objects, which the caller commits with {@link #state} before the next call; empty until there
+     *     are enough for a commit, or the round is done
      */
-    public Rewrite work(int sliceBytes) throws IOException {
+    public List<Rewrite> work(int sliceBytes) throws IOException {
         long until = ioBytes + sliceBytes;
-        while (finished == null && !done() && ioBytes < until && needs() == null) {
+        while (!commitIsDue() && ioBytes < until && needs() == null) {
             BatchHeader batch = cursor.next();
             if (batch == null) {
                 if (phase == Phase.PROBING) {
@@ -104,8 +119,12 @@ public final class ColdRound {
                 handle(batch);
             }
         }
-        Rewrite result = finished;
-        finished = null;
+        if (!commitIsDue()) {
+            return List.of();
+        }
+        List<Rewrite> result = List.copyOf(finished);
+        finished.clear();
+        finishedBytes = 0;
         return result;
     }
 
@@ -161,7 +180,11 @@ public final class ColdRound {
         if (out != null) {
             gatherer.coverTo(out.end());
             freedBytes -= out.writer().bytes();
-            finished = out;
+            finished.add(out);
+            finishedBytes += out.writer().bytes();
+            if (!commitIsDue()) {
+                out.writer().trim();
+            }
             out = null;
             gatherer = null;
         }

@@ -35,9 +35,11 @@ public final class ObjectWriter {
         this.first = first;
         this.end = first;
         this.blockFirst = first;
-        int batchBytes = (int) Math.min(expectedBytes, sizes.objectBytes());
-        int usualFooterBytes = 256 + batchBytes / 1024;
-        this.content = buffers.apply(batchBytes + usualFooterBytes);
+        this.content = buffers.apply(withUsualFooter((int) Math.min(expectedBytes, sizes.objectBytes())));
+    }
+
+    private static int withUsualFooter(int batchBytes) {
+        return batchBytes + 256 + batchBytes / 1024;
     }
 
     public long first() {
@@ -70,6 +72,14 @@ public final class ObjectWriter {
         end = batch.nextOffset();
         blockTimestamp = Math.max(blockTimestamp, batch.newestRecordMs());
         firstTimestamp = firstTimestamp < 0 ? blockTimestamp : firstTimestamp;
+    }
+
+    /** Frees the memory that was meant for further batches. */
+    public void trim() {
+        int needed = withUsualFooter(bytes());
+        if (needed < content.capacity()) {
+            content = ByteBuffer.allocate(needed).put(content.flip());
+        }
     }
 
     /**

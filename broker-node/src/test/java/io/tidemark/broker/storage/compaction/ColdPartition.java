@@ -49,6 +49,7 @@ final class ColdPartition {
             .withCompaction(new LogSettings.Compaction(0, 0, Long.MAX_VALUE, 100, true));
     long nowMs = 1_000;
     long tableBytes = 1 << 20;
+    int objectsPerCommit = ColdRound.OBJECTS_PER_COMMIT;
     boolean removes = true;
     Manifest manifest =
             new ManifestEdit(0).finish(0, 0, () -> 0, TOPIC, 0, SIZES).manifest();
@@ -137,25 +138,24 @@ final class ColdPartition {
     /** Returns null if no round is due. */
     ColdRound begin(long localStart) throws IOException {
         ColdLog log = look(localStart);
-        return log.backlog().due() ? new ColdRound(log, SIZES, tableBytes, random) : null;
+        return log.backlog().due() ? new ColdRound(log, SIZES, tableBytes, objectsPerCommit, random) : null;
     }
 
     /** Runs the round up to its next commit. */
     void advance(ColdRound round) throws IOException {
-        Rewrite rewrite = null;
-        round.startsAt(manifest.start());
-        while (rewrite == null && !round.done()) {
+        List<Rewrite> rewrites;
+        do {
+            round.startsAt(manifest.start());
             ObjectCursor.Range range = round.needs();
             if (range != null) {
                 round.give(files.get(range.file()).slice(range.position(), range.length()));
             }
-            rewrite = round.work(200);
-            round.startsAt(manifest.start());
-        }
+            rewrites = round.work(200);
+        } while (rewrites.isEmpty() && !round.done());
         Compacted state = round.state(manifest.compacted());
         ManifestEdit edit = new ManifestEdit(manifest, pages);
         edit.compacted(state);
-        if (rewrite != null) {
+        for (Rewrite rewrite : rewrites) {
             edit.replace(put(rewrite.finish(nextName(), state.settlement())));
         }
         commit(edit);
@@ -173,7 +173,7 @@ final class ColdPartition {
     }
 
     private RemoteName nextName() {
-        return RemoteName.object(manifest.name().commit() + 1, 0);
+        return RemoteName.object(manifest.name().commit() + 1, random.nextLong());
     }
 
     private RemoteObject put(ObjectWriter.Written written) {
@@ -186,6 +186,11 @@ final class ColdPartition {
         result.pages().forEach(page -> files.put(page.name(), page.write()));
         result.dropped().forEach(files::remove);
         manifest = result.manifest();
+    }
+
+    /** Returns the size of the buffer in which the object was built. */
+    int heapBytes(RemoteObject object) {
+        return files.get(object.name()).array().length;
     }
 
     List<RemoteObject> objects() throws IOException {

@@ -17,6 +17,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("core")
@@ -96,6 +97,41 @@ class ColdRoundTest {
         assertThat(cold.read(true)).hasSize(10);
     }
 
+    /** Each object is too large to be merged, and loses a record. */
+    @ParameterizedTest(name = "{0} objects of {1} bytes")
+    @CsvSource({"100, 1000, 4", "25, 900000, 3"})
+    void backlogTakesFewCommitsOfBoundedSize(int objects, int bytes, int commits) throws IOException {
+        for (int i = 0; i < objects; i++) {
+            cold.write("k" + i + "=old", "k" + i + "=" + "x".repeat(bytes)).upload(2);
+        }
+        ColdRound round = cold.begin(cold.manifest.end());
+        List<List<RemoteObject>> written = new ArrayList<>();
+
+        while (!round.done()) {
+            List<RemoteObject> before = cold.objects();
+            cold.advance(round);
+            written.add(cold.objects().stream()
+                    .filter(object -> !before.contains(object))
+                    .toList());
+        }
+
+        assertThat(written).hasSize(commits).allSatisfy(ofCommit -> {
+            assertThat(ofCommit).hasSizeLessThanOrEqualTo(32);
+            assertThat(ofCommit.stream().skip(1).mapToLong(RemoteObject::bytes).sum())
+                    .isLessThan(8 << 20);
+        });
+        assertThat(cold.read(true)).hasSize(objects).noneMatch(record -> record.endsWith("=old"));
+    }
+
+    @Test
+    void objectThatWaitsForItsCommitKeepsNoMemoryForRemovedRecords() throws IOException {
+        cold.write("a=" + "x".repeat(1_300), "a=1").upload(2);
+        cold.write("b=" + "x".repeat(1_400), "b=1").upload(2);
+        cold.compact(4);
+
+        assertThat(cold.heapBytes(cold.objects().get(0))).isLessThan(500);
+    }
+
     @Test
     void youngObjectsWaitForTheMinimumLag() throws IOException {
         cold.settings = cold.settings.withCompaction(new LogSettings.Compaction(0, 50, Long.MAX_VALUE, 100, true));
@@ -127,6 +163,7 @@ class ColdRoundTest {
             ColdPartition compacted = new ColdPartition().write(history);
             ColdPartition plain = new ColdPartition().write(history);
             compacted.tableBytes = seed % 2 == 0 ? 1 : 1 << 20;
+            compacted.objectsPerCommit = 1 + seed % 5;
             ColdRound round = null;
             for (int size = 1; compacted.upload(size) && plain.upload(size); size = 1 + random.nextInt(14)) {
                 compacted.nowMs += random.nextInt(150);
