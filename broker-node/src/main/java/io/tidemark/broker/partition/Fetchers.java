@@ -25,8 +25,8 @@ public interface Fetchers {
     void copy(PartitionId partition, int replica, int leaderEpoch, long offset, Consumer<Copy> then);
 
     /**
-     * Compares a log that has left this broker with the leader's, if {@code departure} asks for that (B27). {@code then}
-     * is called on this loop, perhaps at once, with the records to keep; with null if there are none.
+     * Compares a log that has left this broker with the leader's, if {@code departure} asks for that (B27).
+     * {@code then} is called on this loop, perhaps at once, with the records to keep; with null if there are none.
      */
     void compare(PartitionId partition, Departure departure, Consumer<Effect.SetAside> then);
 

@@ -77,8 +77,9 @@ public final class LeavingLog {
         if (SetAsideRecords.mostCopiedBytes(log, keep.offset())
                 > directory.room().spareBytes()) {
             OpenPartition.LOG.error(
-                    "[{}] the leader lacks the records from offset {} on, which may have been acknowledged: {}. The disk"
-                            + " has no room for a copy, so the whole folder is kept; see docs/operating/backup.md",
+                    "[{}] the leader lacks the records from offset {} on, which may have been acknowledged: {}. The"
+                            + " disk has no room for a copy, so the whole folder is kept; see"
+                            + " docs/operating/backup.md",
                     name,
                     keep.offset(),
                     keep.reason());
