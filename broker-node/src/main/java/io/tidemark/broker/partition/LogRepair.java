@@ -113,6 +113,9 @@ final class LogRepair {
             beside(() -> repair.skip(skip), this::step);
         } else if (source == partition.replicaSettings().self()) {
             beside(repair::readAgain, this::step);
+        } else if (segment.size() == 0 && partition.directory().room().low()) {
+            // The size of a lost segment is unknown, and an operator may have deleted it to make room.
+            failed(new IOException("the disk has no room for the lost segment"));
         } else {
             // A part of a gap costs a whole segment to write. That is worth it only when no replica has had all of it.
             Copy otherwise =

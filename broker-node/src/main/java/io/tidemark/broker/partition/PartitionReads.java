@@ -106,7 +106,7 @@ public final class PartitionReads {
         private final long limit;
         private final long timeoutMs;
         private final BiConsumer<Optional<TimestampLookup.Found>, ErrorCode> sink;
-        /** Null until the log has been searched. */
+        /** Null until the log has been searched, and if a lost segment may have had the record. */
         private Optional<TimestampLookup.Found> found;
 
         /** The offset from which the local segments were searched. */
@@ -137,9 +137,16 @@ public final class PartitionReads {
 
         private void search() throws IOException {
             SegmentLog log = partition.log();
-            found = timestamp == ListOffsetsRequest.MAX_TIMESTAMP
-                    ? log.offsetOfMaxTimestamp(Long.MAX_VALUE)
-                    : log.offsetForTimestamp(timestamp, limit);
+            boolean largest = timestamp == ListOffsetsRequest.MAX_TIMESTAMP;
+            Optional<TimestampLookup.Found> local =
+                    largest ? log.offsetOfMaxTimestamp(Long.MAX_VALUE) : log.offsetForTimestamp(timestamp, limit);
+            // G3.13: a consumer that began at a later record would skip the lost ones.
+            boolean unsure = largest
+                    ? log.mayHaveLost(
+                            local.map(TimestampLookup.Found::timestamp).orElse(0L), limit)
+                    : log.mayHaveLost(
+                            timestamp, local.map(TimestampLookup.Found::offset).orElse(limit));
+            found = unsure ? null : local;
         }
 
         @Override

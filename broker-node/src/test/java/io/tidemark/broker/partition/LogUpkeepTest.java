@@ -341,14 +341,14 @@ class LogUpkeepTest {
         assertThat(host.replica().logStart()).isEqualTo(30);
     }
 
-    /** G2.4: each rename waits for the device. */
+    /** G2.4: each rename of a segment waits for the device. */
     @Test
     void partitionIsNotPausedWhileFilesAreRenamed() {
         leadsWithRecords();
         PartitionHost host = hosts.get(0);
         List<Boolean> pausedAtRename = new ArrayList<>();
         disk.faults((operation, path, bytes) -> {
-            if (operation == SimDisk.Operation.RENAME) {
+            if (operation == SimDisk.Operation.RENAME && path.toString().endsWith(".log")) {
                 pausedAtRename.add(host.paused());
             }
         });

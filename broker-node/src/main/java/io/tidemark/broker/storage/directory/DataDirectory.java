@@ -12,6 +12,7 @@ import io.tidemark.broker.storage.log.PartitionMetadata;
 import io.tidemark.broker.storage.log.SegmentLog;
 import io.tidemark.broker.storage.log.SetAsideRecords;
 import io.tidemark.model.Check;
+import io.tidemark.model.OffsetRange;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.QuorumCommand.DirectoryState;
 import io.tidemark.node.DirectoryIdentity;
@@ -272,12 +273,49 @@ public final class DataDirectory implements AutoCloseable {
         mount.tie(index, guardOf(mount.folder));
         OpenedLog opened =
                 LogRecovery.open(mount.folder, mount.index(), log.id(), log.directory(), settings, known, mount);
+        if (!opened.log().lost().isEmpty()) {
+            long committed = Math.max(known.highWatermark(), recent.of(log.id()).offset());
+            opened = cutAtUncommittedLoss(opened, Math.max(committed, opened.highWatermark()), mount);
+        }
         synchronized (this) {
             opened.log().cleaned().firstDirty(checkpoints.firstDirty(log.name()));
             open.put(log.name(), opened.log());
             movable.put(log.name(), mount);
         }
         return opened;
+    }
+
+    /**
+     * Cuts a log at its first lost segment that is not known to be committed, and sets the records behind that aside
+     * (G3.13). No other replica may have that segment, and then no follower of this one could ever get past it.
+     */
+    private OpenedLog cutAtUncommittedLoss(OpenedLog opened, long committed, LogMount mount) throws IOException {
+        SegmentLog log = opened.log();
+        OffsetRange lost = log.lost().stream()
+                .filter(range -> range.to() > committed)
+                .findFirst()
+                .orElse(null);
+        if (lost == null) {
+            return opened;
+        }
+        mount.beforeLoss();
+        String aside = "";
+        if (lost.to() < log.logEndOffset()) {
+            SetAsideRecords.Range kept =
+                    new SetAsideRecords(mount.folder, root).keep(mount.folder.name(), log, index, lost.from());
+            aside = ". The records behind them were set aside in " + kept.directory();
+        }
+        if (lost.from() < log.logStartOffset()) {
+            log.truncateFullyAndStartAt(log.logStartOffset());
+        } else {
+            log.truncateTo(lost.from());
+        }
+        LOG.warn(
+                "[{}] the log was cut, because the lost {} may not be committed. It continues from the leader{}",
+                mount.folder.name(),
+                lost,
+                aside);
+        return new OpenedLog(log, Math.min(opened.highWatermark(), log.logEndOffset()), true);
     }
 
     private SegmentLog.CheckpointGuard guardOf(MovableFolder folder) {

@@ -165,6 +165,11 @@ final class MovableFolder implements Disk {
     }
 
     @Override
+    public void move(Path from, Path to) throws IOException {
+        run(() -> disk.move(now(from), now(to)));
+    }
+
+    @Override
     public void delete(Path path) throws IOException {
         run(() -> disk.delete(now(path)));
     }

@@ -77,7 +77,7 @@ public interface Disk {
     /** Renames within one directory, atomically and durably. Replaces a file that has the new name. */
     void rename(Path from, Path to) throws IOException;
 
-    /** Gives a directory a free name in its parent, atomically. Durable after the next sync of the parent. */
+    /** Gives a file or a directory a free name in its parent, atomically. Durable after the next sync of the parent. */
     default void move(Path from, Path to) throws IOException {
         rename(from, to);
     }

@@ -91,7 +91,8 @@ final class FlushProgress {
             lastSnapshot = end;
             unindexedBytes = 0;
         }
-        FlushTask task = new FlushTask(dirty, segments, directoryDirty, end, part);
+        long lastBase = settings.disk().synced() ? segments.active().base() : -1;
+        FlushTask task = new FlushTask(dirty, segments, directoryDirty, end, lastBase, part);
         directoryDirty = false;
         unsyncedBytes = 0;
         return task;

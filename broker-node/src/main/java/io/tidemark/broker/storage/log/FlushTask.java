@@ -32,14 +32,24 @@ public final class FlushTask {
     private final SegmentList directory;
     private final boolean syncDirectory;
     private final long end;
+    /** The base offset of the last segment, if the log acknowledges only synced records; else -1. */
+    private final long lastBase;
+
     private final IndexPart indexPart;
     private volatile boolean succeeded;
 
-    FlushTask(List<Segment> segments, SegmentList directory, boolean syncDirectory, long end, IndexPart indexPart) {
+    FlushTask(
+            List<Segment> segments,
+            SegmentList directory,
+            boolean syncDirectory,
+            long end,
+            long lastBase,
+            IndexPart indexPart) {
         this.segments = segments;
         this.directory = directory;
         this.syncDirectory = syncDirectory;
         this.end = end;
+        this.lastBase = lastBase;
         this.indexPart = indexPart;
     }
 
@@ -51,6 +61,10 @@ public final class FlushTask {
             segment.sync();
         }
         if (syncDirectory) {
+            directory.syncDirectory();
+        }
+        // G3.14: the note needs a sync of its own, or it could survive a loss of power without the segment.
+        if (lastBase >= 0 && directory.note.synced(lastBase)) {
             directory.syncDirectory();
         }
         if (indexPart != null) {

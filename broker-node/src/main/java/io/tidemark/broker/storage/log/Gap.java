@@ -19,6 +19,11 @@ public record Gap(OffsetRange offsets, int start, int end, long afterMs, long be
         return new Gap(new OffsetRange(offset, offsets.to()), newStart, newEnd, afterMs, beforeMs);
     }
 
+    /** True if the file has not even damaged bytes for these offsets, as after the loss of a segment (G3.13). */
+    boolean hasNoBytes() {
+        return start == end;
+    }
+
     /** Names the offsets, bytes and times (G3.9). */
     public String words() {
         return offsets + " (" + (end - start) + " bytes"

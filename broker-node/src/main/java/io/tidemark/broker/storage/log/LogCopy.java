@@ -237,6 +237,9 @@ public final class LogCopy {
                 // The log has not needed that file yet.
             }
         }
+        if (segments.note.exists()) {
+            files.put(segments.note.bases().fileName(), new byte[0]);
+        }
         return files;
     }
 

@@ -26,7 +26,8 @@ import org.slf4j.LoggerFactory;
  * Unless the stop was orderly or the page cache is a new one, {@link DeviceCheck} runs first. The log is cut before
  * the first batch that is partial, has a wrong checksum or offset, or a smaller epoch than the batch before it (B22).
  * After an orderly stop it is not cut if whole batches follow: the damaged offsets cannot be read then. Index, epoch
- * history and producer states are rebuilt if they are missing or do not match the log (B10).
+ * history and producer states are rebuilt if they are missing or do not match the log (B10). {@link
+ * LostSegments} looks for missing files before anything is scanned.
  */
 public final class LogRecovery {
     private static final Logger LOG = LoggerFactory.getLogger(LogRecovery.class);
@@ -52,6 +53,11 @@ public final class LogRecovery {
             this(clean, sameBoot, highWatermark, logStart, recoveryPoint, true, false);
         }
 
+        /** True if the files have everything that the last run has written, synced or not. */
+        boolean asWritten() {
+            return clean || sameBoot;
+        }
+
         private Known withLostWrites() {
             return new Known(clean, false, highWatermark, logStart, recoveryPoint, own, newCache);
         }
@@ -67,6 +73,7 @@ public final class LogRecovery {
     private final SegmentLog.CheckpointGuard guard;
     private final EpochCheckpoint epochCheckpoint;
     private final SegmentList segments;
+    private final LostSegments lost;
 
     private Known known;
     private EpochHistory history = EpochHistory.EMPTY;
@@ -91,6 +98,7 @@ public final class LogRecovery {
         this.known = known;
         this.epochCheckpoint = new EpochCheckpoint(disk, directory);
         this.segments = SegmentList.recover(disk, directory);
+        this.lost = new LostSegments(id, segments, index, settings, guard);
     }
 
     /** Blocking: recovers the log in {@code directory}, which must exist. */
@@ -113,6 +121,8 @@ public final class LogRecovery {
     }
 
     private OpenedLog run() throws IOException {
+        boolean lastIsLost = lost.missesLast(known);
+        lost.replaceFirst();
         RemoteBase remote = new RemoteBase(id, segments, index, guard);
         boolean tiered = remote.recover();
         if (segments.isEmpty()) {
@@ -128,6 +138,7 @@ public final class LogRecovery {
             LOG.warn("{} is damaged: rebuilding it from the batches of the log", epochCheckpoint.path());
         }
         history = checkpointed.orElse(EpochHistory.EMPTY);
+        lost.markAll(known, history);
         if (tiered && segments.base == null) {
             remote.rebuild(history, known.logStart());
         }
@@ -137,6 +148,15 @@ public final class LogRecovery {
         }
         if (!known.clean() && !known.sameBoot()) {
             forgetBehindEnd();
+        }
+
+        if (lastIsLost || (known.asWritten() && end < Math.max(known.highWatermark(), known.recoveryPoint()))) {
+            // A new segment may get the name of the lost one.
+            index.truncate(id, end, end);
+            forgetBehindEnd();
+        }
+        if (segments.noteAll()) {
+            segments.syncDirectory();
         }
 
         long logStart = Math.max(
@@ -209,8 +229,7 @@ public final class LogRecovery {
      * (R3.16).
      */
     private long exposed() {
-        boolean asWritten = known.clean() || known.sameBoot();
-        return asWritten ? known.highWatermark() : Math.min(known.highWatermark(), known.recoveryPoint());
+        return known.asWritten() ? known.highWatermark() : Math.min(known.highWatermark(), known.recoveryPoint());
     }
 
     /**
@@ -241,8 +260,8 @@ public final class LogRecovery {
     }
 
     private void scan() throws IOException {
-        boolean trustWrites = known.clean() || known.sameBoot();
-        long from = trustWrites ? segments.active().base() : known.recoveryPoint();
+        boolean trustWrites = known.asWritten();
+        long from = trustWrites ? segments.active().base() : Math.max(known.recoveryPoint(), lost.end());
         long trustIndexTo = trustWrites ? Long.MAX_VALUE : from;
         List<Segment> suspects = List.copyOf(segments.from(from));
         Segment first = suspects.get(0);
@@ -332,7 +351,7 @@ public final class LogRecovery {
 
     private void cutAt(Segment segment, int position) throws IOException {
         cut = true;
-        if (!settings.disk().synced() || end < known.recoveryPoint()) {
+        if (!settings.disk().synced() || end < known.recoveryPoint() || lost.wasSyncedBehind(segment)) {
             guard.beforeLoss();
         }
         index.truncate(id, segment.base(), end);

@@ -83,7 +83,7 @@ final class LogTruncation {
     void fully(LogBase base, RemoteBase file) throws IOException {
         index.deleteLog(id);
         boolean tiered = segments.base != null || !base.equals(LogBase.empty(base.offset()));
-        if (tiered) {
+        if (segments.first() != segments.active()) {
             // A power loss must not keep a later segment without the first, as if the log began there.
             segments.deleteFrom(segments.first().base() + 1);
         }
@@ -92,6 +92,7 @@ final class LogTruncation {
             file.store(base);
         }
         segments.create(base.offset());
+        segments.noteAll();
         segments.syncDirectory();
     }
 }

@@ -52,6 +52,8 @@ final class SegmentList {
     /** The state at the first segment; null unless the log has a {@link RemoteBase}. */
     volatile LogBase base;
 
+    final SegmentNote note;
+
     SegmentList(Disk disk, Path directory) {
         this(disk, directory, new ConcurrentSkipListMap<>());
     }
@@ -61,6 +63,7 @@ final class SegmentList {
         this.disk = disk;
         this.directory = directory;
         this.byBase = byBase;
+        this.note = new SegmentNote(disk, directory);
     }
 
     /** Finishes the deletions and swaps that an earlier run has begun, and then finds the segments. */
@@ -71,22 +74,31 @@ final class SegmentList {
                 disk.delete(directory.resolve(name));
             }
         }
-        SegmentSwap.recover(disk, directory, names);
-        return load(disk, directory, names.stream().anyMatch(SegmentSwap::isDecided) ? disk.list(directory) : names);
+        SegmentList segments = new SegmentList(disk, directory);
+        segments.note.find(names);
+        String note = segments.note.bases().fileName();
+        SegmentSwap.recover(
+                disk,
+                directory,
+                names.stream().filter(name -> !name.equals(note)).toList());
+        segments.load(names.stream().anyMatch(SegmentSwap::isDecided) ? disk.list(directory) : names);
+        return segments;
     }
 
-    private static SegmentList load(Disk disk, Path directory, List<String> names) throws IOException {
-        SegmentList segments = new SegmentList(disk, directory);
+    private void load(List<String> names) throws IOException {
         for (String name : names) {
-            long base = Segment.baseOf(name);
-            if (base >= 0) {
-                int size = Math.toIntExact(disk.size(directory.resolve(name)));
-                segments.add(new Segment(disk, directory, base, size));
+            long offset = Segment.baseOf(name);
+            if (offset >= 0) {
+                add(new Segment(disk, directory, offset, Math.toIntExact(disk.size(directory.resolve(name)))));
             }
         }
-        segments.measure();
-        segments.indexedFrom = segments.isEmpty() ? 0 : segments.active().base();
-        return segments;
+        measure();
+        indexedFrom = isEmpty() ? 0 : active().base();
+    }
+
+    /** Makes the note name the present segments. Returns true if an earlier note named others. */
+    boolean noteAll() throws IOException {
+        return note.set(first().base(), active().base());
     }
 
     /** Adds up the sizes of the segments. Called again after the size of a sealed segment has changed. */
@@ -208,10 +220,27 @@ final class SegmentList {
         return segment;
     }
 
+    /** Adds an empty file in the place of a lost segment, below the active one. */
+    void addEmpty(long base) throws IOException {
+        Segment segment = new Segment(disk, directory, base, 0);
+        disk.create(segment.path()).close();
+        segment.bytesBefore = byBase.higherEntry(base).getValue().bytesBefore;
+        add(segment);
+    }
+
     /**
      * Deletes the segments that start at or above {@code base}. The newest goes first, so that a crash leaves no gap.
      */
     void deleteFrom(long base) throws IOException {
+        if (!isEmpty() && active().base() >= base) {
+            Long kept = byBase.lowerKey(base);
+            if (kept == null) {
+                note.delete();
+            } else {
+                note.last(kept);
+            }
+            syncDirectory();
+        }
         while (!byBase.isEmpty() && byBase.lastKey() >= base) {
             Segment segment = active();
             byBase.remove(segment.base());
@@ -254,6 +283,7 @@ final class SegmentList {
     List<Long> deleteExpired(Executor beside) throws IOException {
         List<Long> bases = expired.stream().map(Segment::base).toList();
         if (!expired.isEmpty()) {
+            note.first(first().base());
             // The names of the remaining segments may be new. A power loss could keep the deletions and lose those
             // names, and the empty log would begin at offset 0 again.
             syncDirectory();

@@ -298,6 +298,7 @@ public final class SegmentLog {
         old.agesFromMs = old.maxTimestamp;
         segments.dropIndexes(settings.disk().hotBytes());
         segments.create(tail.end());
+        segments.note.last(tail.end());
         flushes.directoryChanged();
         flushes.snapshotAt(tail.end());
     }
@@ -370,6 +371,11 @@ public final class SegmentLog {
                 .flatMap(segment -> segment.gaps().stream())
                 .filter(gap -> gap.offsets().to() > logStart)
                 .toList();
+    }
+
+    /** The offsets of the lost segments that no repair has brought back, as far as they end above the log start offset. */
+    public List<OffsetRange> lost() {
+        return gaps().stream().filter(Gap::hasNoBytes).map(Gap::offsets).toList();
     }
 
     /** Blocking: rolls and syncs as far as necessary for all known damage to be in {@link #sealed} segments. */
@@ -711,6 +717,18 @@ public final class SegmentLog {
      */
     public Optional<TimestampLookup.Found> offsetOfMaxTimestamp(long maxOffset) throws IOException {
         return times().largest(localStartOffset(), maxOffset);
+    }
+
+    /** Blocking: true if a lost segment that begins below {@code maxOffset} may have had this or a later timestamp. */
+    public boolean mayHaveLost(long timestamp, long maxOffset) throws IOException {
+        for (OffsetRange range : lost()) {
+            Segment segment = segments.holding(range.from());
+            long newest = segment.size == 0 ? times().maxTimestampOf(segment) : -1;
+            if (range.from() < maxOffset && (newest < 0 || newest >= timestamp)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     TimestampLookup times() {

@@ -353,10 +353,12 @@ class MoveCrashTest {
         NewSegment late = before.rewrite(before.segments().get(1));
         late.discard();
 
-        assertThat(disk.list(LogFileNames.directory(target.path(), NAME))).anyMatch(name -> name.endsWith(".cleaned"));
+        assertThat(disk.list(LogFileNames.directory(target.path(), NAME)))
+                .anyMatch(name -> name.matches(".*\\.log.*\\.cleaned"));
         assertThat(log.cleaned().swap(late, 0)).isEmpty();
         assertWhole(restart("boot", -1).get(1).take(ID));
-        assertThat(disk.list(LogFileNames.directory(target.path(), NAME))).noneMatch(name -> name.endsWith(".cleaned"));
+        assertThat(disk.list(LogFileNames.directory(target.path(), NAME)))
+                .noneMatch(name -> name.matches(".*\\.log.*\\.cleaned"));
     }
 
     @Test

@@ -46,7 +46,7 @@ class CompactionCrashTest {
                             .isEqualTo(all.size());
                 }
                 assertThat(rig.disk.list(Path.of("/sim/keyed-0")))
-                        .noneMatch(name -> name.endsWith(".swap") || name.endsWith(".cleaned"));
+                        .noneMatch(name -> name.endsWith(".swap") || name.endsWith(".log.cleaned"));
                 compact(rig);
                 rig.crash(CrashRig.Crash.POWER);
                 rig.start();

@@ -47,7 +47,8 @@ final class CrashRig {
 
     final SimDisk disk;
     private final Random random;
-    private final MemoryOffsetIndex index = new MemoryOffsetIndex();
+    private final LogSettings settings;
+    final MemoryOffsetIndex index = new MemoryOffsetIndex();
     private final OffsetIndex countedIndex;
     private int operations;
     private int endBefore = Integer.MAX_VALUE;
@@ -63,6 +64,12 @@ final class CrashRig {
 
     /** Creates a directory with both logs, which have synced and unsynced batches. */
     CrashRig(long seed) throws IOException {
+        this(seed, false);
+    }
+
+    /** @param synced true for a broker that acknowledges only synced records */
+    CrashRig(long seed, boolean synced) throws IOException {
+        settings = SETTINGS.withSynced(synced);
         random = new Random(seed);
         disk = new SimDisk(random);
         disk.createDirectory(ROOT);
@@ -115,7 +122,7 @@ final class CrashRig {
 
     LogCourse create(LogName name, PartitionId id) throws IOException {
         LogCourse course = known.computeIfAbsent(id, LogCourse::new);
-        course.opened(directory.createLog(name, id, SETTINGS));
+        course.opened(directory.createLog(name, id, settings));
         logs.put(name, course);
         return course;
     }
@@ -131,10 +138,10 @@ final class CrashRig {
         logs.clear();
         for (DataDirectory.FoundLog found : directory.logs()) {
             LogCourse course = known.get(found.id());
-            course.opened(directory.openLog(found, SETTINGS));
+            course.opened(directory.openLog(found, settings));
             logs.put(found.name(), course);
         }
-        directory.allLogsOpened();
+        directory.allLogsOpened(settings.disk().synced());
     }
 
     /** The number of disk operations that {@code work} takes. */

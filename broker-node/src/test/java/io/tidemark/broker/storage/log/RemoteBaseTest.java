@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.broker.storage.log.CrashRig.Crash;
 import io.tidemark.broker.storage.log.TransactionalLog.Stop;
 import io.tidemark.model.EpochHistory;
+import io.tidemark.model.OffsetRange;
 import io.tidemark.model.metadata.Floor;
 import io.tidemark.model.metadata.SeatReport;
 import java.io.IOException;
@@ -142,7 +143,10 @@ class RemoteBaseTest {
         rig.restart(Stop.KILLED, 7);
 
         assertThat(rig.log.logStartOffset()).isZero();
-        assertThat(rig.log.localStartOffset()).isEqualTo(6);
+        assertThat(rig.log.localStartOffset())
+                .as("the store may lack its records")
+                .isEqualTo(4);
+        assertThat(rig.log.damaged()).containsExactly(new OffsetRange(4, 6));
     }
 
     @Test

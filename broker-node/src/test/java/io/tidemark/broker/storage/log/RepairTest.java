@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -121,6 +122,46 @@ class RepairTest {
         rig.disk.cut(FILE, 150);
         repairFromOther(rig);
         assertThat(rig.disk.read(FILE)).isEqualTo(other.disk.read(FILE));
+    }
+
+    /** G3.13. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void lostFileIsRepaired(boolean compacted) throws IOException {
+        if (compacted) {
+            keyed(rig).compact();
+            keyed(other).compact();
+        }
+        loseFile();
+
+        assertThat(repair(rig, SegmentRepair::readAgain)).isFalse();
+        assertThat(repair(rig, repair -> repair.take(copy(repair.wanted())))).isTrue();
+
+        rig.crash(CrashRig.Crash.POWER);
+        rig.start();
+        assertThat(log(rig).damaged()).isEmpty();
+        assertThat(keyed(rig).shape()).isEqualTo(keyed(other).shape());
+    }
+
+    /** G3.13. */
+    @Test
+    void restOfALostFileIsKnownAfterARestart() throws IOException {
+        damage(other, "d=1");
+        loseFile();
+        repair(rig, repair -> repair.take(copy(repair.wanted())));
+
+        rig.crash(CrashRig.Crash.PROCESS);
+        rig.start();
+
+        assertThat(log(rig).damaged()).containsExactly(new OffsetRange(3, 8));
+    }
+
+    private void loseFile() throws IOException {
+        rig.directory.checkpointHighWatermarks(Map.of(ID, 8L));
+        rig.crash(CrashRig.Crash.PROCESS);
+        rig.disk.lose(FILE);
+        rig.start();
+        assertThat(log(rig).damaged()).containsExactly(new OffsetRange(0, 8));
     }
 
     @Test
