@@ -77,7 +77,8 @@ final class Convergence {
             if (replica.state().partitionEpoch() != state.partitionEpoch()) {
                 return "broker " + id + " is at " + replica.state();
             }
-            if (sim.decays() && Decay.isLeft(sim.machine(id), host(id, state))) {
+            if (SegmentLosses.lacksSegment(host(id, state))
+                    || (sim.decays() && Decay.isLeft(sim.machine(id), host(id, state)))) {
                 return "broker " + id + " has damage: " + replica.damage();
             }
             if (replica.logStart() < leader.logStart()) {

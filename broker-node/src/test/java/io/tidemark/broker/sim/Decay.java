@@ -38,6 +38,7 @@ record Decay(Simulation sim, Machine machine, Chance chance, Scrubber scrubber) 
             SealedSegment segment = sealed.get(chance.between(0, sealed.size() - 2));
             Path file = file(machine, host, segment);
             if (machine.disk().exists(file)
+                    && segment.size() > 0
                     && damage == null
                     && IntStream.rangeClosed(1, sim.profile().brokers())
                             .allMatch(id -> rotten(sim.machine(id), host).isEmpty())) {

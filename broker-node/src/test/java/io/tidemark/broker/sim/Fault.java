@@ -42,6 +42,7 @@ enum Fault {
     KILL_IN_OPERATION("broker {broker} is killed in the middle of a disk operation"),
     LOST_DISK("broker {broker} loses its only disk, and starts with an empty one after {time}", 100, 5_000),
     LOST_FILE("broker {broker} is killed and loses a file or a folder, and starts after {time}", 100, 5_000),
+    LOST_SEGMENT("broker {broker} is killed and loses a {subject} segment, and starts after {time}", 100, 5_000),
     SLOW_MACHINE("broker {broker} is slow for {time}", 3_000, 8_000, Feature.SLOW_MACHINES),
     SNAPSHOT("a snapshot of the running broker {broker} is taken, and restored a little later", Feature.SNAPSHOTS),
     DISK_HANGS("a disk of broker {broker} hangs", Feature.DISKS),
@@ -93,7 +94,7 @@ enum Fault {
     /** True if the fault may take synced data from its broker too, or make the broker doubt that data. */
     boolean losesFiles() {
         return switch (this) {
-            case DISK_ERROR, DISK_FULL, OLDER_COPY, CUT_LOG, LOST_DISK, LOST_FILE -> true;
+            case DISK_ERROR, DISK_FULL, OLDER_COPY, CUT_LOG, LOST_DISK, LOST_FILE, LOST_SEGMENT -> true;
             case SNAPSHOT, DISK_HANGS, DISK_DIES, BROKEN_MOVE -> true;
             default -> false;
         };

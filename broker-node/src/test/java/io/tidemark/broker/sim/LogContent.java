@@ -89,12 +89,11 @@ final class LogContent {
             if (file == null || file.limit() - position < BatchHeader.SIZE) {
                 Path next = segmentOf(end);
                 if (next.equals(segment)) {
-                    throw new Violation(
-                            "log",
-                            "broker " + machine.id() + " " + host.name() + " ends at " + end + ", not at " + target);
+                    takeLost(target, news);
+                } else {
+                    segment = next;
+                    position = 0;
                 }
-                segment = next;
-                position = 0;
                 continue;
             }
             BatchHeader header = BatchHeader.read(file, position);
@@ -102,25 +101,40 @@ final class LogContent {
                 if (!BatchHeader.checksumMatches(file, position, header.sizeInBytes())) {
                     throw new Violation("log", "broker " + machine.id() + " " + host.name() + " is damaged at " + end);
                 }
-                PartitionHistory.Batch batch = batch(header, file.getInt(position + 17));
-                for (PartitionHistory.Batch original : originals(batch, file.slice(position, header.sizeInBytes()))) {
-                    if (original.next() > end) {
-                        batches.put(original.base(), original);
-                        news.add(original);
-                        if (keepsRecords) {
-                            history.stored(original, file.slice(position, header.sizeInBytes()));
-                        }
-                        if (transactions != null) {
-                            transactions.stored(machine.id(), original, file.slice(position, header.sizeInBytes()));
-                        }
-                        end = original.next();
-                    }
-                }
+                take(file.slice(position, header.sizeInBytes()), news);
             }
             position += header.sizeInBytes();
         }
         identity = segment == null ? null : identity();
         return news;
+    }
+
+    /** G3.13: the files may lack a batch only if it was in a lost segment, and the replica knows that. */
+    private void takeLost(long target, List<PartitionHistory.Batch> news) {
+        boolean known = host.log().lost().stream().anyMatch(range -> range.from() <= end && end < range.to());
+        ByteBuffer bytes = known ? machine.segments.batchAt(host.id(), end) : null;
+        if (bytes == null) {
+            throw new Violation(
+                    "log", "broker " + machine.id() + " " + host.name() + " ends at " + end + ", not at " + target);
+        }
+        take(bytes, news);
+    }
+
+    private void take(ByteBuffer bytes, List<PartitionHistory.Batch> news) {
+        PartitionHistory.Batch batch = batch(BatchHeader.read(bytes, 0), bytes.getInt(17));
+        for (PartitionHistory.Batch original : originals(batch, bytes.slice())) {
+            if (original.next() > end) {
+                batches.put(original.base(), original);
+                news.add(original);
+                if (keepsRecords) {
+                    history.stored(original, bytes.slice());
+                }
+                if (transactions != null) {
+                    transactions.stored(machine.id(), original, bytes.slice());
+                }
+                end = original.next();
+            }
+        }
     }
 
     /** Returns the batches that the history has for a stored one. */

@@ -60,6 +60,8 @@ public final class Machine {
 
     private int lostDisks;
 
+    final SegmentLosses segments = new SegmentLosses(this);
+
     Machine(Simulation sim, int id, Chance chance) {
         this.sim = sim;
         this.id = id;
@@ -272,7 +274,9 @@ public final class Machine {
         for (String name : names(volume.root)) {
             Path path = volume.root.resolve(name);
             paths.add(path);
-            names(path).stream().filter(file -> !file.endsWith(".log")).forEach(file -> paths.add(path.resolve(file)));
+            names(path).stream()
+                    .filter(file -> !file.endsWith(".log") && !file.endsWith(".swap"))
+                    .forEach(file -> paths.add(path.resolve(file)));
         }
         if (!paths.isEmpty()) {
             Path lost = choice.of(paths);
@@ -281,7 +285,7 @@ public final class Machine {
         }
     }
 
-    private void damaged(String how, String where) {
+    void damaged(String how, String where) {
         damagedAt = sim.queue().now();
         sim.checks().histories().values().forEach(history -> history.replaced(id, 0));
         sim.checks().care.seen.add(how);

@@ -142,7 +142,7 @@ final class ReplicaChecks {
         if (incomplete && host.replica().leads()) {
             history.compaction.incompleteLeader(host.replica().logEnd());
         }
-        if (state == null || incomplete || host.paused()) {
+        if (state == null || incomplete || host.paused() || SegmentLosses.lacksSegment(host)) {
             return;
         }
         List<Object> now = List.of(

@@ -78,6 +78,7 @@ final class ScheduleDraw {
             // The loss looks like a write that the power has cut short, which is no loss to a broker that syncs.
             case CUT_LOG -> !syncs();
             case LOST_DISK -> twin || !has(Feature.DISKS);
+            case LOST_SEGMENT -> false;
             case DISK_HANGS, DISK_DIES, BROKEN_MOVE, MIRROR_CUT -> !twin;
             // The slow application of a seed with mirrors seldom reaches the moment of a plot.
             case TRANSACTION_PLOT -> !has(Feature.MIRROR);
@@ -99,7 +100,15 @@ final class ScheduleDraw {
                 fault.sentence.contains("{broker}") ? broker : 0,
                 fault.sentence.contains("{other}") ? other : 0,
                 (int) chance.delay(fault.shortestMs, fault.longestMs),
-                fault == Fault.TRANSACTION_PLOT ? plot().name() : "");
+                subject(fault));
+    }
+
+    private String subject(Fault fault) {
+        return switch (fault) {
+            case TRANSACTION_PLOT -> plot().name();
+            case LOST_SEGMENT -> chance.of(SegmentLosses.PLACES);
+            default -> "";
+        };
     }
 
     private Plot plot() {

@@ -26,7 +26,7 @@ record Strike(Simulation sim, Step step, Chance chance) {
         Runnable fault = switch (step.fault()) {
             case PROCESS_CRASH, POWER_LOSS, BLACKOUT, STOP, PAUSE, SLOW_MACHINE, DOWN_FOR_GOOD -> this::hitMachine;
             case CRASH_IN_OPERATION, KILL_IN_OPERATION, DISK_ERROR, DISK_FULL -> this::hitDiskOperation;
-            case OLDER_COPY, CUT_LOG, LOST_DISK, LOST_FILE -> this::hitFiles;
+            case OLDER_COPY, CUT_LOG, LOST_DISK, LOST_FILE, LOST_SEGMENT -> this::hitFiles;
             case CUT, ONE_WAY_CUT, ISOLATION, NO_CONTROLLERS, TROUBLED_LINK, SLOW_LINK, FEED_LAG -> this::hitNetwork;
             case ISOLATED_FOR_GOOD, NO_CONTROLLERS_FOR_GOOD, ONE_WAY_CUT_FOR_GOOD -> this::sever;
             case QUORUM_LEADER, QUORUM_OUTAGE, GHOST_ENTRY, SLOW_APPLY, CLOCK_JUMP -> this::hitControllers;
@@ -136,8 +136,13 @@ record Strike(Simulation sim, Step step, Chance chance) {
             if (!sim.profile().log().disk().synced() && atlas().mayLose(machine.id())) {
                 operator().atRest(machine, true, machine::cutALog);
             }
-        } else if (atlas().mayLose(machine.id())) {
-            Runnable loss = step.fault() == Fault.LOST_DISK ? machine::loseDisk : () -> machine.loseFile(chance);
+        } else if (atlas().mayLose(machine.id())
+                && !(step.fault() == Fault.LOST_FILE && machine.segments.hasUnrepaired())) {
+            Runnable loss = switch (step.fault()) {
+                case LOST_DISK -> machine::loseDisk;
+                case LOST_SEGMENT -> machine.segments.prepare(step.subject(), chance);
+                default -> () -> machine.loseFile(chance);
+            };
             operator().atRest(goingDown(), true, loss);
         }
     }

@@ -252,7 +252,8 @@ final class TransactionChecks {
         scan.purgedTo(host.log().cleaned().settlement().purgedTo());
         long most = now.highWatermark();
         long least = 0;
-        if (scan.intact()) {
+        // G3.12: a replica that was opened without a segment knows its transactions only after the repair.
+        if (scan.intact() && !host.log().transactions().hasDoubts(host.log().localStartOffset())) {
             // H10: a base may come from a log whose committed records had lost their transactional flag (G1.13).
             long compactedInBase =
                     Math.min(host.log().base().map(LogBase::offset).orElse(0L), scan.history.compactedLocallyTo);

@@ -1,0 +1,116 @@
+package io.tidemark.broker.sim;
+
+import io.tidemark.broker.partition.PartitionHost;
+import io.tidemark.broker.storage.log.BatchHeader;
+import io.tidemark.model.PartitionId;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Deletes segment files of one machine, and keeps their bytes for {@link LogContent}. The checks of a replica then go on
+ * with the batches that its repair must bring back. No client is served from these bytes.
+ */
+final class SegmentLosses {
+    /** The segments that a step can name. */
+    static final List<String> PLACES = List.of("first", "middle", "last");
+
+    private record Lost(PartitionId id, ByteBuffer bytes) {}
+
+    private final Machine machine;
+    /** The newest first. */
+    private final Deque<Lost> lost = new ArrayDeque<>();
+
+    SegmentLosses(Machine machine) {
+        this.machine = machine;
+    }
+
+    /** Notes the folders of the running broker's logs. The returned task deletes one segment, once that broker is down. */
+    Runnable prepare(String place, Chance chance) {
+        if (!PLACES.contains(place)) {
+            throw new IllegalArgumentException("a lost segment is one of " + PLACES + ", not " + place);
+        }
+        Map<PartitionId, Path> folders = new TreeMap<>();
+        for (PartitionHost host : machine.up() ? machine.process().hosts() : List.<PartitionHost>of()) {
+            if (!host.failed()
+                    && host.state() != null
+                    && host.state().replicas().size() > 1) {
+                folders.put(host.id(), Machine.ROOT.resolve(machine.folder(host)));
+            }
+        }
+        return () -> {
+            folders.values().removeIf(folder -> candidates(folder, place).isEmpty());
+            if (!folders.isEmpty()) {
+                PartitionId id = chance.of(List.copyOf(folders.keySet()));
+                lose(id, chance.of(candidates(folders.get(id), place)), place);
+            }
+        };
+    }
+
+    private List<Path> candidates(Path folder, String place) {
+        List<Path> all = machine.names(folder).stream()
+                .filter(name -> name.endsWith(".log"))
+                .sorted()
+                .map(folder::resolve)
+                .toList();
+        int count = all.size();
+        return switch (place) {
+            case "first" -> count < 2 ? List.of() : all.subList(0, 1);
+            case "middle" -> count < 3 ? List.of() : all.subList(1, count - 1);
+            default -> all.subList(Math.max(0, count - 1), count);
+        };
+    }
+
+    private void lose(PartitionId id, Path file, String place) {
+        ByteBuffer bytes = machine.file(file);
+        lost.addFirst(new Lost(id, ByteBuffer.allocate(bytes.limit()).put(bytes).flip()));
+        try {
+            // A later loss of power must not take the note of the segments too, see hasUnrepaired.
+            machine.volume(file).disk.syncDirectory(file.getParent());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        machine.volume(file).disk.lose(file);
+        machine.damaged("lost " + place + " segment", file.toString());
+    }
+
+    /**
+     * True if a lost segment may still await its discovery or its repair. Its log must keep the other files until then:
+     * docs/reference/storage.md says that the loss of both a segment and its note can go unnoticed.
+     */
+    boolean hasUnrepaired() {
+        Process process = machine.process();
+        return !lost.isEmpty()
+                && (process == null
+                        || process.brokerEpoch() < 0
+                        || process.hosts().stream().anyMatch(SegmentLosses::lacksSegment));
+    }
+
+    static boolean lacksSegment(PartitionHost host) {
+        return !host.failed() && host.replica() != null && !host.log().lost().isEmpty();
+    }
+
+    /** Returns the lost batch that contains this offset; null if there is none. */
+    ByteBuffer batchAt(PartitionId id, long offset) {
+        for (Lost one : lost) {
+            ByteBuffer file = one.bytes;
+            for (int at = 0; one.id.equals(id) && file.limit() - at >= BatchHeader.SIZE; ) {
+                BatchHeader header = BatchHeader.read(file, at);
+                int size = header.sizeInBytes();
+                if (size < BatchHeader.SIZE || size > file.limit() - at || header.baseOffset() > offset) {
+                    break;
+                } else if (header.nextOffset() > offset) {
+                    return file.slice(at, size);
+                }
+                at += size;
+            }
+        }
+        return null;
+    }
+}
