@@ -28,9 +28,9 @@
 #
 # A drill starts its own cluster in its own directory. It refuses steps that would destroy what it must keep: a majority
 # of the controllers, a replica in the ISR or ELR of each partition, and their data. When a drill ends, also with
-# Ctrl-C, it removes its processes, networks, mounts and files. Drills that cut or impair networks, slow disks or change
-# clocks need root and some packages; the error names what is missing. docs/operating/drills.md describes the files and the
-# reports.
+# Ctrl-C, it removes its processes, networks, mounts and files. Drills that cut or impair networks, slow disks, cut the
+# power or change clocks need root and some packages; the error names what is missing. docs/operating/drills.md
+# describes the files and the reports.
 #
 # Exit status: 0 all promises held, 1 one did not, 2 a bad file or wrong usage, 3 the drill could not be completed.
 set -euo pipefail

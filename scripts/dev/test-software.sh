@@ -13,7 +13,7 @@ source "$(dirname "$0")/../lib.sh"
 
 NAMES=(git kcat kafka-python confluent-kafka kafkajs oidc-provider java-3 hosts sshd slow-disks small-disks faketime
   browser browser-driver prometheus sslscan prlimit containers images cgroups shells loop-devices helm kubernetes
-  seaweedfs s3proxy)
+  seaweedfs s3proxy power-cuts)
 KAFKAJS_VERSION=2.2.4
 OIDC_PROVIDER_VERSION=8.8.1
 JAVA_3_VERSION=3.9.1
@@ -88,6 +88,10 @@ check() {
     loop-devices)
       command -v mkfs.ext4 >/dev/null && command -v debugfs >/dev/null || return $MISSING
       can_mount && [[ -w $(losetup --find 2>/dev/null) ]] && unshare --mount true 2>/dev/null || return $NOT_ALLOWED
+      ;;
+    power-cuts)
+      command -v xfs_io >/dev/null || return $MISSING
+      check loop-devices
       ;;
     faketime) has_faketime || return $MISSING ;;
     browser) has_browser || return $MISSING ;;
@@ -165,6 +169,7 @@ install_all() {
   check sshd || packages+=(openssh-server openssh-client)
   has_fusepy || packages+=(python3-fusepy)
   command -v debugfs >/dev/null || packages+=(e2fsprogs)
+  command -v xfs_io >/dev/null || packages+=(xfsprogs)
   has_faketime || packages+=(libfaketime)
   local program
   for program in buildah containerd runc docker-compose; do

@@ -68,6 +68,20 @@ public final class Servers implements NodeProcesses {
         call(List.of("bash", "-c", "kill -" + name + " " + pid(node)));
     }
 
+    /** Sends SIGSTOP to running nodes at the same moment, and returns when all have stopped. */
+    public void pauseTogether(Collection<Integer> nodes) {
+        List<String> pids = nodes.stream().map(node -> Long.toString(pid(node))).toList();
+        if (!pids.isEmpty()) {
+            call(List.of("bash", "-c", "kill -STOP " + String.join(" ", pids)));
+        }
+        for (String pid : pids) {
+            Waiting.until(
+                    "process " + pid + " to pause",
+                    60,
+                    () -> afterName(read(Long.parseLong(pid), "stat")).startsWith("T"));
+        }
+    }
+
     /** Throws DrillException if the node has no process. */
     public long pid(int node) {
         Long pid = pids().get(node);

@@ -31,6 +31,8 @@ public enum TestSoftware {
     SMALL_DISKS("small-disks"),
     /** ext4 on loop devices, which can fail a sync and be mounted again. */
     LOOP_DEVICES("loop-devices"),
+    /** Loop devices, and xfs_io, which shuts a file system down without a flush. */
+    POWER_CUTS("power-cuts"),
     FAKETIME("faketime"),
     /** debootstrap, and namespaces for mounts, networks and processes. */
     CONTAINERS("containers"),

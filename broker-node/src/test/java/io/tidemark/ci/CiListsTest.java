@@ -88,7 +88,8 @@ class CiListsTest {
                         + (drill.needsFuse() ? " slow-disks" : "")
                         + (drill.cluster().diskMb().isEmpty() && drill.soak().isEmpty() ? "" : " small-disks")
                         + (drill.tier().isPresent() || drill.soak().isPresent() ? " seaweedfs" : "")
-                        + (drill.jumpsClocks() ? " faketime" : ""));
+                        + (drill.jumpsClocks() ? " faketime" : "")
+                        + (drill.cutsPower() ? " power-cuts" : ""));
             }
         }
         assertThat(inParts("drill")).as("the drills in .ci/parts.txt").containsExactlyInAnyOrderElementsOf(shipped);

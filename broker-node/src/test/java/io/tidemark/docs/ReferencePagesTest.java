@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -47,8 +48,9 @@ class ReferencePagesTest {
             Map.entry("soak-breaches", ReferencePagesTest::breaches),
             Map.entry("soak-curves", ReferencePagesTest::curves),
             Map.entry("idle-keys", KeyTables::ofNodesWithoutEffect),
-            Map.entry("drills", () -> drills(false)),
-            Map.entry("tier-drills", () -> drills(true)));
+            Map.entry("drills", () -> drills(drill -> drill.tier().isEmpty() && !drill.cutsPower())),
+            Map.entry("power-drills", () -> drills(Drill::cutsPower)),
+            Map.entry("tier-drills", () -> drills(drill -> drill.tier().isPresent())));
 
     static Stream<String> pages() {
         return REFERENCE.filesEndingIn(".md").stream()
@@ -106,11 +108,11 @@ class ReferencePagesTest {
         return table.toString();
     }
 
-    private static String drills(boolean withTier) {
+    private static String drills(Predicate<Drill> listed) {
         Table table = new Table("drill", "promise");
         for (Path file : new Tree(Tree.SOURCES.root().resolve("config/drills")).filesEndingIn(".yaml")) {
             Drill drill = DrillReader.read(file.toString(), Tree.read(file));
-            if (drill.soak().isEmpty() && drill.tier().isPresent() == withTier) {
+            if (drill.soak().isEmpty() && listed.test(drill)) {
                 table.row(Table.code(drill.name()), drill.promise().strip());
             }
         }

@@ -9,6 +9,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -28,11 +29,24 @@ public record ExactlyOnce(String processor, List<String> topics, List<Input> inp
     /**
      * @param readers for each reader, the keys of the records that it received, once for each offset. Keys of other
      *     writers are ignored.
+     * @param excused the serials of transactions that a cut of power may have lost, also in part. Their inputs may have
+     *     no results, or further ones. The results of an aborted one must not be read all the same.
      */
-    public void judge(List<? extends Collection<Long>> readers, Findings findings) {
+    public void judge(List<? extends Collection<Long>> readers, Set<Integer> excused, Findings findings) {
         findings.count(Measure.COMMITTED, count(Outcome.COMMITTED));
         findings.count(Measure.ABORTED, count(Outcome.ABORTED));
-        judgeReadings(readers.stream().map(Reading::new).toList(), findings);
+        findings.count(Measure.EXCUSED, excused.size());
+        List<Attempt> judged = new ArrayList<>();
+        Set<Input> due = new LinkedHashSet<>(inputs);
+        for (Attempt attempt : attempts) {
+            if (attempt.outcome() != Outcome.ABORTED && excused.contains(attempt.serial())) {
+                attempt.results().forEach(result -> due.remove(result.input()));
+            } else {
+                judged.add(attempt);
+            }
+        }
+        new ExactlyOnce(processor, topics, List.copyOf(due), judged)
+                .judgeReadings(readers.stream().map(Reading::new).toList(), findings);
     }
 
     /**

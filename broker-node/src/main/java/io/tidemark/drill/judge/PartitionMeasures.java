@@ -4,9 +4,13 @@ import io.tidemark.drill.plan.Measure;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** Takes the measures that each partition has, and combines them to those of the whole drill. */
 public final class PartitionMeasures {
+    private static final Set<Measure> TIMES =
+            Set.of(Measure.UNAVAILABLE_MS, Measure.FULL_ISR_MS, Measure.OLDEST_LOST_MS);
+
     private PartitionMeasures() {}
 
     /**
@@ -46,10 +50,8 @@ public final class PartitionMeasures {
     public static Map<Measure, Long> together(List<Map<Measure, Long>> partitions) {
         Map<Measure, Long> all = new EnumMap<>(Measure.class);
         for (Map<Measure, Long> partition : partitions) {
-            partition.forEach((measure, value) -> all.merge(
-                    measure,
-                    value,
-                    measure == Measure.UNAVAILABLE_MS || measure == Measure.FULL_ISR_MS ? Math::max : Long::sum));
+            partition.forEach(
+                    (measure, value) -> all.merge(measure, value, TIMES.contains(measure) ? Math::max : Long::sum));
         }
         partitions.forEach(partition -> all.keySet().retainAll(partition.keySet()));
         return all;

@@ -10,6 +10,7 @@ import java.util.TreeSet;
 public enum Action {
     KILL("kill", Nodes.NEEDED, "kill -9"),
     STOP("stop", Nodes.NEEDED, "SIGTERM: a clean shutdown"),
+    CUT_POWER("cut-power", Nodes.NEEDED, "silences the node, and drops its unsynced data", "may-lose?"),
     PAUSE("pause", Nodes.NEEDED, "SIGSTOP"),
     RESUME("resume", Nodes.NEEDED, "SIGCONT"),
     START("start", Nodes.NEEDED, "starts a stopped node and waits until it is ready"),
@@ -113,7 +114,7 @@ public enum Action {
     /** True if the action stops nodes from doing useful work, whatever its arguments. */
     boolean harms() {
         return switch (this) {
-            case KILL, STOP, PAUSE, RESTART, ROLL, FILL_DISK, UNPLUG, CUT, EXPIRE_CERTIFICATE -> true;
+            case KILL, STOP, CUT_POWER, PAUSE, RESTART, ROLL, FILL_DISK, UNPLUG, CUT, EXPIRE_CERTIFICATE -> true;
             case FAIL_DISK, HANG_DISK, FREEZE_DISK -> true;
             default -> false;
         };
@@ -123,7 +124,7 @@ public enum Action {
     public boolean lasts() {
         return switch (this) {
             case KILL, STOP, PAUSE, FILL_DISK, UNPLUG, CUT, IMPAIR, SLOW_DISK, JUMP_CLOCK, WIPE -> true;
-            case EXPIRE_CERTIFICATE, FAIL_DISK, HANG_DISK, FREEZE_DISK -> true;
+            case CUT_POWER, EXPIRE_CERTIFICATE, FAIL_DISK, HANG_DISK, FREEZE_DISK -> true;
             default -> false;
         };
     }
@@ -132,7 +133,7 @@ public enum Action {
     public Optional<Action> remedy() {
         return Optional.ofNullable(
                 switch (this) {
-                    case KILL, STOP -> START;
+                    case KILL, STOP, CUT_POWER -> START;
                     case PAUSE -> RESUME;
                     case FILL_DISK -> FREE_DISK;
                     case UNPLUG, CUT, IMPAIR -> PLUG;

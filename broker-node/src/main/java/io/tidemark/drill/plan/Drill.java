@@ -37,6 +37,7 @@ public record Drill(
         Map<Measure, Bound> expected = new EnumMap<>(Measure.class);
         for (Measure measure : Measure.values()) {
             if (workload.lacksFor(measure) != null
+                    || measure.isOfAllowedLoss() && !allowsLoss()
                     || measure.isOnRequest() && !bounds.ofAll().containsKey(measure)) {
                 continue;
             }
@@ -66,6 +67,16 @@ public record Drill(
                 || steps.stream()
                         .map(Step::action)
                         .anyMatch(Set.of(Action.UNPLUG, Action.CUT, Action.IMPAIR)::contains);
+    }
+
+    /** True if the disks of all nodes must be on loop devices. */
+    public boolean cutsPower() {
+        return soak.isPresent() || steps.stream().anyMatch(step -> step.action() == Action.CUT_POWER);
+    }
+
+    /** True if a cut of power may lose acknowledged records. */
+    public boolean allowsLoss() {
+        return steps.stream().anyMatch(step -> step.number("may-lose") > 0);
     }
 
     /** True if the steps need a secured cluster. */

@@ -74,6 +74,11 @@ public final class DrillReader {
         if (drill.slowDisks().stream().anyMatch(cluster.directories()::containsKey)) {
             throw required(root, fields, "cluster").wrong("slow-disk is for brokers with one directory");
         }
+        for (Measure measure : drill.bounds().ofAll().keySet()) {
+            if (measure.isOfAllowedLoss() && !drill.allowsLoss()) {
+                throw fields.get("expect").wrong(measure.key() + " is measured only if a cut-power has may-lose");
+            }
+        }
         SourcePlan.problem(drill).or(() -> TierPlan.problem(drill)).ifPresent(problem -> {
             throw fields.get("steps").wrong(problem);
         });

@@ -25,6 +25,9 @@ public enum Measure {
     P99_US("p99-us", Bound.ANY, "p99 of that wait during the faults, without their first second"),
     P99_LATE_US("p99-late-us", Bound.ANY, "p99 of that wait in the second half of the time of the faults"),
     FULL_ISR_MS("full-isr-ms", Bound.ANY, "time from the last repair until all replicas were in sync"),
+    LOST_IN_CUT(
+            "lost-in-cut", Bound.ANY, "acknowledged shortly before a cut of power, and missing: may-lose allows that"),
+    OLDEST_LOST_MS("oldest-lost-ms", Bound.ANY, "longest time from the ack of a missing record to the cut of power"),
     COMMITTED("committed", new Bound(1, Long.MAX_VALUE), "transactions that processors committed"),
     ABORTED("aborted", Bound.ANY, "transactions that processors aborted, or left open when they crashed"),
     TORN("torn", Bound.exactly(0), "transactions of which read_committed delivered some results but not all"),
@@ -33,6 +36,10 @@ public enum Measure {
     ABORTED_READ("aborted-read", Bound.exactly(0), "results of aborted transactions that read_committed delivered"),
     HANGING("hanging", Bound.exactly(0), "partitions and coordinators with a transaction that is open in the end"),
     PROCESSOR_ERRORS("processor-errors", Bound.ANY, "errors after which a processor had to replace its producer"),
+    EXCUSED(
+            "excused",
+            Bound.ANY,
+            "transactions that may be incomplete, because they ran shortly before a cut of power"),
     DELETED_RETURNED("deleted-returned", Bound.exactly(0), "deleted keys of tables that a reader got with a value"),
     ABORTED_RETURNED("aborted-returned", Bound.exactly(0), "aborted records of tables that read_committed delivered"),
     KEYS_LOST("keys-lost", Bound.exactly(0), "keys of tables that a reader did not get with their last value"),
@@ -121,6 +128,11 @@ public enum Measure {
         };
     }
 
+    /** True if only drills whose cuts of power may lose records take this measure. */
+    public boolean isOfAllowedLoss() {
+        return this == LOST_IN_CUT || this == OLDEST_LOST_MS || this == EXCUSED;
+    }
+
     /** True if only drills with tables take this measure. */
     public boolean isOfTables() {
         return switch (this) {
@@ -132,7 +144,7 @@ public enum Measure {
     /** True if only drills with processors take this measure. */
     public boolean isOfTransactions() {
         return switch (this) {
-            case COMMITTED, ABORTED, TORN, HANGING, PROCESSOR_ERRORS -> true;
+            case COMMITTED, ABORTED, TORN, HANGING, PROCESSOR_ERRORS, EXCUSED -> true;
             case RESULTS_MISSING, RESULTS_DUPLICATED, ABORTED_READ -> true;
             default -> false;
         };

@@ -39,6 +39,7 @@ public record Step(long atMs, Action action, String node, String as, Map<String,
             "delay",
             "loss",
             "by",
+            "may-lose",
             "for");
 
     private static final int HARMFUL_LOSS_PERCENT = 30;
@@ -109,7 +110,7 @@ public record Step(long atMs, Action action, String node, String as, Map<String,
 
     private static String unit(String name) {
         return switch (name) {
-            case "delay", "by", "for" -> " ms";
+            case "delay", "by", "may-lose", "for" -> " ms";
             case "loss" -> " %";
             default -> "";
         };

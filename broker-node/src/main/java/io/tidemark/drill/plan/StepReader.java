@@ -153,6 +153,9 @@ final class StepReader {
                         : cluster.diskMb().isEmpty())) {
             throw item.wrong("fill-disk needs a node to which cluster.disks gives a small disk");
         }
+        if (action == Action.CUT_POWER && !cluster.diskMb().isEmpty()) {
+            throw item.wrong("cut-power gives each node disks of its own; leave out cluster.disks");
+        }
         if (action == Action.CUT && arguments.get("way").equals("both")) {
             throw item.wrong("cut is for one direction, in or out; unplug is for both");
         }
@@ -302,7 +305,7 @@ final class StepReader {
             case "mb" -> {
                 return Long.toString(value.number(1, 100_000));
             }
-            case "within", "for" -> {
+            case "within", "for", "may-lose" -> {
                 return Long.toString(value.durationMs());
             }
             case "from" -> {

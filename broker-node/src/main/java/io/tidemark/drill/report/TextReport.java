@@ -106,7 +106,7 @@ public final class TextReport {
                 outcome.found().getOrDefault(Measure.ACKS_ONE_LOST, 0L),
                 figure(outcome, Measure.UNAVAILABLE_MS),
                 figure(outcome, Measure.FULL_ISR_MS),
-                furtherClients(outcome) + missedAdvice(outcome));
+                furtherMeasures(outcome) + missedAdvice(outcome));
     }
 
     private static String missedAdvice(DrillOutcome outcome) {
@@ -116,10 +116,10 @@ public final class TextReport {
                 .collect(Collectors.joining());
     }
 
-    private static String furtherClients(DrillOutcome outcome) {
+    private static String furtherMeasures(DrillOutcome outcome) {
         return outcome.lines().stream()
                 .map(Line::measure)
-                .filter(Measure::isOfFurtherClients)
+                .filter(measure -> measure.isOfFurtherClients() || measure.isOfAllowedLoss())
                 .map(measure -> "  " + figure(outcome, measure) + " " + measure.key())
                 .collect(Collectors.joining());
     }

@@ -10,6 +10,7 @@ import java.util.List;
 /** Records the transactions and errors of all incarnations of one processor. Thread-safe. */
 final class AttemptLog {
     private final List<Attempt> attempts = new ArrayList<>();
+    private final List<Long> beginMs = new ArrayList<>();
     private final List<String> errors = new ArrayList<>();
     private long nextNumber;
     private long commits;
@@ -27,6 +28,7 @@ final class AttemptLog {
         }
         Attempt attempt = new Attempt(attempts.size() + 1, Outcome.ABORTED, results);
         attempts.add(attempt);
+        beginMs.add(System.currentTimeMillis());
         return attempt;
     }
 
@@ -49,6 +51,11 @@ final class AttemptLog {
 
     synchronized List<Attempt> attempts() {
         return List.copyOf(attempts);
+    }
+
+    /** Returns when each of the attempts began, by the wall clock. */
+    synchronized List<Long> beginMs() {
+        return List.copyOf(beginMs);
     }
 
     synchronized List<String> errors() {

@@ -86,6 +86,9 @@ final class ClusterMaker {
         }
         Surroundings surroundings = surroundings(drill, work);
         DrillCluster cluster = kafka ? kafka(drill, work, surroundings) : tidemark(drill, work, surroundings);
+        if (drill.cutsPower()) {
+            cluster.nodes().forEach(node -> mountLoopDisks(drill, cluster, node));
+        }
         drill.slowDisks().forEach(node -> surroundings.disks().mount(node, cluster.directory(node)));
         plan.diskMb().forEach((node, size) -> cluster.directories(node).forEach(disk -> Disks.mount(disk, size)));
         for (int node : plan.directories().keySet()) {
@@ -98,6 +101,20 @@ final class ClusterMaker {
             cluster.up();
         }
         return cluster;
+    }
+
+    /** A disk that is slowed or broken has its file system behind FUSE. */
+    private static void mountLoopDisks(Drill drill, DrillCluster cluster, int node) {
+        Surroundings surroundings = cluster.surroundings();
+        for (int disk = 1; disk <= cluster.directories(node).size(); disk++) {
+            Path real = cluster.disk(node, disk);
+            if (drill.slowDisks().contains(node)) {
+                real = surroundings.disks().behind(node);
+            } else if (drill.breakingDisks(node).contains(disk)) {
+                real = surroundings.disks().behind(node, disk);
+            }
+            surroundings.loopDisks().mount(node, real);
+        }
     }
 
     /**
@@ -132,6 +149,7 @@ final class ClusterMaker {
         return new Surroundings(
                 network,
                 drill.needsFuse() ? new SlowDisks(programs, work) : null,
+                drill.cutsPower() ? new LoopDisks(work) : null,
                 drill.jumpsClocks() ? new Clocks(work, drill.cluster().layout().nodes()) : null);
     }
 

@@ -1,8 +1,10 @@
 package io.tidemark.drill.run;
 
+import com.google.common.collect.ImmutableList;
 import io.tidemark.drill.DrillException;
 import io.tidemark.model.metadata.DiskFill;
 import io.tidemark.node.DiskSpace;
+import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -31,6 +33,25 @@ final class Disks {
         } catch (DrillException e) {
             throw new DrillException("cannot mount a small disk (this needs root): " + e.getMessage(), e);
         }
+    }
+
+    /**
+     * Unmounts a directory in all mount namespaces. A node with a network of its own has copies of all mounts, and the
+     * kernel removes these only with the mount point.
+     */
+    static void unmount(Path directory) {
+        Tool.output(List.of("umount", "--lazy", directory.toString()));
+        try {
+            Files.delete(directory);
+            Files.createDirectory(directory);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Lists with {@link File}, which does not throw if a node deletes a file meanwhile. */
+    static List<File> below(Path directory) {
+        return ImmutableList.copyOf(com.google.common.io.Files.fileTraverser().breadthFirst(directory.toFile()));
     }
 
     /** True if {@link #mount} made the directory. */

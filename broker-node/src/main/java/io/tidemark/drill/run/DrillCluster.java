@@ -190,6 +190,11 @@ final class DrillCluster {
         inParallel(nodes, node -> processes.signal(node, name));
     }
 
+    /** Pauses running nodes of the drill's own cluster at the same moment. */
+    void pauseTogether(Collection<Integer> nodes) {
+        new Servers(data, script).pauseTogether(nodes);
+    }
+
     void awaitGone(Collection<Integer> nodes) {
         nodes.forEach(processes::awaitGone);
     }

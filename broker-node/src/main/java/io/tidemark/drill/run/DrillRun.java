@@ -4,6 +4,7 @@ import io.tidemark.drill.DrillException;
 import io.tidemark.drill.ReadRecord;
 import io.tidemark.drill.Waiting;
 import io.tidemark.drill.judge.AckDelays;
+import io.tidemark.drill.judge.AllowedLoss;
 import io.tidemark.drill.judge.Availability;
 import io.tidemark.drill.judge.Change;
 import io.tidemark.drill.judge.Fault;
@@ -255,7 +256,8 @@ final class DrillRun {
         }
         journal.tell("the load has ended; reading everything back");
         attempt("ending the processors", load.processors()::finish);
-        attempt("reading the results", () -> add(load.processors().judge(admins)));
+        AllowedLoss allowed = injector.allowedLoss();
+        attempt("reading the results", () -> add(load.processors().judge(admins, allowed)));
         attempt("reading the tables", () -> add(load.tables().judge(admins)));
         attempt("reading the queues", () -> add(load.queues().judge()));
         Map<TopicPartition, List<ReadRecord>> records = new HashMap<>();
@@ -271,10 +273,13 @@ final class DrillRun {
         TreeMap<String, DrillOutcome.Partition> shown = new TreeMap<>();
         List<Promises> original = new ArrayList<>();
         for (TopicPartition partition : partitions) {
-            Promises promises = load.promises(partition, records.getOrDefault(partition, List.of()));
+            Promises all = load.promises(partition, records.getOrDefault(partition, List.of()));
+            Promises promises = allowed.rest(all);
             reckoning.add(promises);
             original.add(promises);
-            shown.put(partition.toString(), partition(load, sampler, promises, faults, repairedMs));
+            shown.put(
+                    partition.toString(),
+                    partition(load, sampler, promises, faults, repairedMs, allowed.measures(all)));
         }
         found.putAll(PartitionMeasures.together(
                 shown.values().stream().map(DrillOutcome.Partition::found).toList()));
@@ -317,7 +322,7 @@ final class DrillRun {
                 examples,
                 problems,
                 notes,
-                reckoning.acked(),
+                reckoning.acked() + found.get(Measure.LOST_IN_CUT),
                 reckoning.ackedOne());
     }
 
@@ -358,8 +363,14 @@ final class DrillRun {
         return takeOvers;
     }
 
+    /** @param ofCuts the measures of the loss that cuts of power may cause */
     private DrillOutcome.Partition partition(
-            Load load, Sampler sampler, Promises promises, List<Fault> faults, long repairedMs) {
+            Load load,
+            Sampler sampler,
+            Promises promises,
+            List<Fault> faults,
+            long repairedMs,
+            Map<Measure, Long> ofCuts) {
         TopicPartition id = promises.partition();
         List<Change> changes = new ArrayList<>();
         if (cluster.isKafka()) {
@@ -380,14 +391,9 @@ final class DrillRun {
         List<Change> judged = changes.stream()
                 .filter(change -> !cluster.isKafka() || change.before() == null || change.timeMs() >= startMs)
                 .toList();
-        return new DrillOutcome.Partition(
-                id,
-                changes,
-                sampler.marks(id),
-                ackMs,
-                until,
-                availability,
-                PartitionMeasures.of(promises, availability, judged, faults, repairedMs));
+        Map<Measure, Long> measures = new EnumMap<>(ofCuts);
+        measures.putAll(PartitionMeasures.of(promises, availability, judged, faults, repairedMs));
+        return new DrillOutcome.Partition(id, changes, sampler.marks(id), ackMs, until, availability, measures);
     }
 
     private static List<Change> seen(Sampler sampler, TopicPartition partition) {
@@ -469,6 +475,7 @@ final class DrillRun {
         boolean own = !drill.cluster().diskMb().isEmpty()
                 || !drill.cluster().directories().isEmpty()
                 || drill.cutsNetworks()
+                || drill.cutsPower()
                 || drill.jumpsClocks()
                 || !drill.slowDisks().isEmpty()
                 || drill.steps().stream().anyMatch(step -> step.action().destroys());

@@ -2,6 +2,7 @@ package io.tidemark.drill.run;
 
 import io.tidemark.drill.DrillException;
 import io.tidemark.drill.PartitionView;
+import io.tidemark.drill.judge.AllowedLoss;
 import io.tidemark.drill.judge.Fault;
 import io.tidemark.drill.judge.PartitionStateView;
 import io.tidemark.drill.judge.Survival;
@@ -39,6 +40,7 @@ final class FaultInjector {
     private final Set<Integer> paused = new TreeSet<>();
     private final Hindrances hindrances;
     private final SeveralDisks disks;
+    private final PowerCuts power;
     private final SecurityChanges security;
     private final Set<Integer> expired = new TreeSet<>();
     private final Set<Integer> full = new TreeSet<>();
@@ -72,6 +74,7 @@ final class FaultInjector {
         this.hindrances = new Hindrances(cluster.surroundings());
         this.security = new SecurityChanges(cluster, admins, tell);
         this.disks = new SeveralDisks(cluster, admins);
+        this.power = new PowerCuts(cluster, tell);
         this.survival = survival;
         this.guard = guard;
         this.conditions = conditions;
@@ -221,9 +224,18 @@ final class FaultInjector {
     }
 
     private void act(Step step, Set<Integer> nodes) {
+        if (!step.node().isEmpty() && step.action() != Action.NOTE) {
+            // No action may meet the stopped process or the dead disks of a node without power.
+            power.restore(nodes);
+        }
         switch (step.action()) {
             case KILL -> end(nodes, "KILL");
             case STOP -> end(nodes, "TERM");
+            case CUT_POWER -> {
+                cluster.running().stream().filter(nodes::contains).forEach(down::add);
+                power.cut(nodes, step.number("may-lose"));
+                noLongerPaused(nodes);
+            }
             case PAUSE -> {
                 Set<Integer> running = running(nodes);
                 paused.addAll(running);
@@ -371,7 +383,7 @@ final class FaultInjector {
             down.removeAll(up);
             damaged.removeAll(up);
             died.removeAll(up);
-            faults.over(up, Action.KILL, Action.STOP, Action.RESTART, Action.WIPE);
+            faults.over(up, Action.KILL, Action.STOP, Action.CUT_POWER, Action.RESTART, Action.WIPE);
         }
     }
 
@@ -448,6 +460,7 @@ final class FaultInjector {
         List<String> failures = new ArrayList<>();
         attempt(failures, this::noteDied);
         boolean anything = !gone().isEmpty();
+        attempt(failures, () -> power.restore(Set.copyOf(cluster.nodes())));
         for (Action action : List.of(Action.PLUG, Action.RESTORE_DISK, Action.RESTORE_CLOCK)) {
             Set<Integer> hindered = hindrances.endedBy(action);
             anything = anything || !hindered.isEmpty();
@@ -505,6 +518,10 @@ final class FaultInjector {
     /** Returns all faults so far, in order. */
     List<Fault> faults() {
         return faults.all();
+    }
+
+    AllowedLoss allowedLoss() {
+        return power.allowedLoss();
     }
 
     /** Returns when the last repair began, wall clock in ms; 0 if there was none. */

@@ -2,7 +2,6 @@ package io.tidemark.drill.run;
 
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.ListMultimap;
-import com.google.common.io.Files;
 import io.tidemark.drill.DrillException;
 import io.tidemark.drill.soak.Curve;
 import io.tidemark.drill.soak.Gauge;
@@ -59,11 +58,16 @@ final class Gauges implements AutoCloseable {
             throw new DrillException("cannot take a sample: " + e.getMessage(), e);
         }
         List<File> onDisks = new ArrayList<>();
-        site.cluster().brokers().forEach(broker -> site.realDisks(broker).forEach(disk -> onDisks.addAll(below(disk))));
+        site.cluster()
+                .brokers()
+                .forEach(broker -> site.realDisks(broker).forEach(disk -> onDisks.addAll(Disks.below(disk))));
         add(Gauge.DISK_FILES, atMs, onDisks.size());
         add(Gauge.DISK_SIZE, atMs, megabytes(onDisks));
-        add(Gauge.BACKUP_SIZE, atMs, megabytes(below(Path.of(site.backups().location()))));
-        List<File> metadata = below(site.cluster().directory(storms.witnessController()));
+        add(
+                Gauge.BACKUP_SIZE,
+                atMs,
+                megabytes(Disks.below(Path.of(site.backups().location()))));
+        List<File> metadata = Disks.below(site.cluster().directory(storms.witnessController()));
         add(Gauge.METADATA_LOG, atMs, megabytes(metadata));
         metadata.stream()
                 .filter(file -> file.getName().matches("snapshot\\.\\d+_\\d+"))
@@ -74,13 +78,6 @@ final class Gauges implements AutoCloseable {
 
     private void add(Gauge gauge, long atMs, double value) {
         points.put(gauge, new Curve.Point(atMs, value));
-    }
-
-    /** Lists with {@link File}, which does not throw if a node deletes a file meanwhile. */
-    private static List<File> below(Path directory) {
-        List<File> files = new ArrayList<>();
-        Files.fileTraverser().breadthFirst(directory.toFile()).forEach(files::add);
-        return files;
     }
 
     private static double megabytes(List<File> files) {

@@ -4,6 +4,7 @@ import io.tidemark.drill.DrillException;
 import io.tidemark.drill.ReadBack;
 import io.tidemark.drill.ReadRecord;
 import io.tidemark.drill.Waiting;
+import io.tidemark.drill.judge.AllowedLoss;
 import io.tidemark.drill.judge.Attempt.Input;
 import io.tidemark.drill.judge.ExactlyOnce;
 import io.tidemark.drill.judge.Findings;
@@ -144,7 +145,7 @@ final class Processor {
     }
 
     /** Judges what the watching consumer has received, and what a new consumer receives now. */
-    void judge(Findings findings) {
+    void judge(AllowedLoss allowed, Findings findings) {
         findings.addAll(Measure.PROCESSOR_ERRORS, log.errors());
         Map<TopicPartition, List<ReadRecord>> readBack = new HashMap<>();
         outputs.forEach(partition -> readBack.put(partition, ReadBack.committed(bootstrap, partition)));
@@ -154,7 +155,10 @@ final class Processor {
                         .allMatch(output -> new HashSet<>(reader.reads(output)).containsAll(readBack.get(output))));
         List<String> topics = plan.to().stream().map(TopicPlan::name).toList();
         new ExactlyOnce(plan.name(), topics, inputs(), log.attempts())
-                .judge(List.of(numbers(readBack::get), numbers(reader::reads)), findings);
+                .judge(
+                        List.of(numbers(readBack::get), numbers(reader::reads)),
+                        allowed.transactions(log.beginMs()),
+                        findings);
     }
 
     /** Judges the results and the group's offsets in a cluster that was restored from a backup. */

@@ -1,6 +1,7 @@
 package io.tidemark.drill.run;
 
 import io.tidemark.drill.Waiting;
+import io.tidemark.drill.judge.AllowedLoss;
 import io.tidemark.drill.judge.Findings;
 import io.tidemark.drill.judge.Promises;
 import io.tidemark.drill.plan.Measure;
@@ -87,12 +88,12 @@ final class Processors {
     }
 
     /** Takes all measures of transactions; none if the drill has no processor. */
-    Findings judge(Admins admins) {
+    Findings judge(Admins admins, AllowedLoss allowed) {
         Findings findings = new Findings();
         byName.forEach((id, processor) -> {
             Waiting.atMost(MARKERS_S, () -> open(admins, id).isEmpty());
             findings.addAll(Measure.HANGING, open(admins, id));
-            processor.judge(findings);
+            processor.judge(allowed, findings);
         });
         return findings;
     }

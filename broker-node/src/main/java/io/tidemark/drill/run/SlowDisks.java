@@ -9,7 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -24,7 +24,12 @@ final class SlowDisks {
     private final Path program;
     private final Path place;
     private final String python;
-    private final Map<String, Path> delays = new TreeMap<>();
+
+    /** By the node's id, which a dot and the disk's number follow if the node has several. */
+    private final Map<String, Served> served = new ConcurrentHashMap<>();
+
+    /** A mounted directory, and the program that serves it. */
+    private record Served(Path directory, Process program) {}
 
     /**
      * Throws DrillException if Python or its FUSE module is missing.
@@ -50,6 +55,11 @@ final class SlowDisks {
         mount(node + "." + disk, directory);
     }
 
+    /** Returns the real directory behind a node's only disk. */
+    Path behind(int node) {
+        return behind(Integer.toString(node));
+    }
+
     /** Returns the real directory behind one of a broker's several disks. */
     Path behind(int node, int disk) {
         return behind(node + "." + disk);
@@ -59,14 +69,33 @@ final class SlowDisks {
         return place.resolve("disk-" + node);
     }
 
+    private Path delayFile(String node) {
+        return place.resolve("disk-" + node + ".delay");
+    }
+
+    /** Runs work on the real directories of a node that has no process. The disks keep their delays and failures. */
+    void whileUnmounted(int node, Runnable work) {
+        List<String> names = served.keySet().stream()
+                .filter(name -> name.split("\\.", -1)[0].equals(Integer.toString(node)))
+                .toList();
+        for (String name : names) {
+            Disks.unmount(served.get(name).directory);
+            served.get(name).program.destroyForcibly().onExit().join();
+        }
+        work.run();
+        names.forEach(name -> mount(name, served.get(name).directory));
+    }
+
     private void mount(String node, Path directory) {
         Path real = behind(node);
-        Path delay = place.resolve("disk-" + node + ".delay");
+        Path delay = delayFile(node);
         Path log = place.resolve("disk-" + node + ".log");
         try {
             Files.createDirectories(real);
             Files.createDirectories(directory);
-            Files.writeString(delay, "0");
+            if (!served.containsKey(node)) {
+                Files.writeString(delay, "0");
+            }
             Path mounted = directory.toRealPath();
             Process process =
                     Python.start(python, program, List.of(real.toString(), mounted.toString(), delay.toString()), log);
@@ -78,10 +107,10 @@ final class SlowDisks {
                 throw new DrillException("cannot mount a slow disk (this needs root and FUSE): "
                         + Files.readString(log).strip());
             }
+            served.put(node, new Served(mounted, process));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        delays.put(node, delay);
     }
 
     private static boolean isMounted(Path directory) {
@@ -123,10 +152,9 @@ final class SlowDisks {
 
     /** @param state as the first lines of disk.py describe it */
     void set(String node, String state) {
-        Path file = delays.get(node);
-        if (file == null) {
+        if (!served.containsKey(node)) {
             throw new DrillException("the disk of node " + node + " cannot be slowed");
         }
-        Replacing.write(file, state);
+        Replacing.write(delayFile(node), state);
     }
 }

@@ -56,7 +56,7 @@ final class SoakRun {
     private final List<SoakOutcome.Latency> latencies = new ArrayList<>();
     private final Recorder latencyUs = new Recorder(2);
 
-    /** Is held from the destruction of a disk or a broker until all is in sync again. Records have only two sure copies. */
+    /** Is held from the loss of a broker's records until all is in sync again. Records have only two sure copies. */
     private final Semaphore oneCopy = new Semaphore(1);
 
     private long startMs;
@@ -160,7 +160,7 @@ final class SoakRun {
     private void storm(SoakTroubles troubles) {
         while (rest(CALM_S)) {
             List<Blow> storm = storms.next();
-            int copies = storm.stream().anyMatch(blow -> blow.trouble() == Trouble.REPLACE_DISK) ? 1 : 0;
+            int copies = Storms.destroysACopy(storm) ? 1 : 0;
             oneCopy.acquireUninterruptibly(copies);
             if (!goesOn()) {
                 return;

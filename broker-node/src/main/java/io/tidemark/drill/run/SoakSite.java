@@ -14,8 +14,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
- * The secured cluster of a soak, with its store and its backups. Each node has a network of its own, and each broker two
- * small disks: the first can be filled, and the second can fail.
+ * The secured cluster of a soak, with its store and its backups. Each node has a network of its own, and small disks
+ * that can lose power. A broker has two: the first can be filled, and the second can fail.
  *
  * @param maker makes further clusters with the same store
  */
@@ -24,7 +24,6 @@ record SoakSite(
     static final int FILLING_DISK = 1;
     static final int FAILING_DISK = 2;
 
-    private static final int DISK_MB = 512;
     private static final int RETRY_S = 2;
 
     static SoakSite start(Drill drill, ClusterMaker plain, Path work) throws IOException {
@@ -37,9 +36,11 @@ record SoakSite(
                 served.gate(), Tool.apart(DrillCluster.with(served.launcher(), options)), served.pastTheGate());
         ClusterMaker maker = store.serve(plain);
         DrillCluster cluster = maker.tidemark(drill, work, surroundings);
+        LoopDisks disks = surroundings.loopDisks();
+        cluster.controllers().forEach(controller -> disks.mount(controller, cluster.directory(controller)));
         for (int broker : cluster.brokers()) {
-            Disks.mount(cluster.disk(broker, FILLING_DISK), DISK_MB);
-            Disks.mount(surroundings.disks().behind(broker, FAILING_DISK), DISK_MB);
+            disks.mount(broker, cluster.disk(broker, FILLING_DISK));
+            disks.mount(broker, surroundings.disks().behind(broker, FAILING_DISK));
             surroundings.disks().mount(broker, FAILING_DISK, cluster.disk(broker, FAILING_DISK));
         }
         cluster.secure();

@@ -32,6 +32,7 @@ final class SoakTroubles {
     private final Storms storms;
     private final Breaches breaches;
     private final Consumer<String> tell;
+    private final PowerCuts power;
     private final List<QuorumVoter> healthPorts;
 
     /** A trouble holds a node's lock while it has stopped or paused the process. */
@@ -47,6 +48,7 @@ final class SoakTroubles {
         this.storms = storms;
         this.breaches = breaches;
         this.tell = tell;
+        power = new PowerCuts(cluster, tell);
         healthPorts = cluster.nodes().stream().map(site::healthPort).toList();
     }
 
@@ -60,6 +62,7 @@ final class SoakTroubles {
         Runnable last = () -> Waiting.seconds(blow.forMs() / 1e3);
         switch (blow.trouble()) {
             case KILL_BROKER, KILL_CONTROLLER -> restart(node, "KILL", last);
+            case CUT_POWER_OF_BROKER, CUT_POWER_OF_CONTROLLER -> cutPower(node, last);
             case PAUSE_BROKER, PAUSE_CONTROLLER -> pause(node, last);
             case CUT_BROKER, CUT_CONTROLLER -> cut(node, "all", last);
             case CUT_BROKER_FROM_CONTROLLERS -> cut(node, "controllers", last);
@@ -159,6 +162,16 @@ final class SoakTroubles {
             cluster.signal(Set.of(node), signal);
             cluster.awaitGone(Set.of(node));
             meanwhile.run();
+            start(node);
+        }
+    }
+
+    private void cutPower(int node, Runnable meanwhile) {
+        synchronized (lockOf(node)) {
+            revive(node);
+            power.cut(Set.of(node), 0);
+            meanwhile.run();
+            power.restore(Set.of(node));
             start(node);
         }
     }

@@ -10,16 +10,18 @@ import java.nio.file.attribute.PosixFilePermissions;
 /** The networks, disks and clocks that a drill has made for the nodes of its cluster; only those that it needs. */
 final class Surroundings {
     /** For a cluster that runs without any of them. */
-    static final Surroundings NONE = new Surroundings(null, null, null);
+    static final Surroundings NONE = new Surroundings(null, null, null, null);
 
     private final Network network;
     private final SlowDisks disks;
+    private final LoopDisks loopDisks;
     private final Clocks clocks;
 
     /** Takes null for each that the drill does not need. */
-    Surroundings(Network network, SlowDisks disks, Clocks clocks) {
+    Surroundings(Network network, SlowDisks disks, LoopDisks loopDisks, Clocks clocks) {
         this.network = network;
         this.disks = disks;
+        this.loopDisks = loopDisks;
         this.clocks = clocks;
     }
 
@@ -33,6 +35,20 @@ final class Surroundings {
 
     SlowDisks disks() {
         return need(disks, "disks that can be slowed");
+    }
+
+    LoopDisks loopDisks() {
+        return need(loopDisks, "loop devices");
+    }
+
+    /** Mounts the disks of a node again after a cut of power, also those behind FUSE. */
+    void mountAgain(int node) {
+        Runnable mount = () -> loopDisks().of(node).forEach(LoopDisk::mountAgain);
+        if (disks == null) {
+            mount.run();
+        } else {
+            disks.whileUnmounted(node, mount);
+        }
     }
 
     Clocks clocks() {

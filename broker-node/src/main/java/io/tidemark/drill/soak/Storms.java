@@ -66,7 +66,7 @@ public final class Storms {
         List<Blow> storm = new ArrayList<>();
         for (int wanted = 2 + random.nextInt(3); storm.size() < wanted && !deck.isEmpty(); ) {
             int node = victim(deck.get(0).victim, storm);
-            if (node < 0) {
+            if (node < 0 || deck.get(0).destroysACopy() && destroysACopy(storm)) {
                 break;
             }
             storm.add(
@@ -75,14 +75,21 @@ public final class Storms {
         return storm;
     }
 
+    public static boolean destroysACopy(List<Blow> storm) {
+        return storm.stream().anyMatch(blow -> blow.trouble.destroysACopy());
+    }
+
     /** Returns -1 if the storm has no such node left. */
     private int victim(Victim victim, List<Blow> storm) {
         Predicate<Integer> soundDisks = node -> !suffers(node, Victim.DISK, storm);
         Predicate<Integer> heard = node -> !suffers(node, Victim.SILENT_BROKER, storm);
+        Predicate<Integer> powered = node -> !suffers(node, Victim.POWERLESS_BROKER, storm);
         return switch (victim) {
             case NONE -> 0;
             case MORTAL_BROKER -> anyOf(layout.brokers(), this::isMortal);
-            case SILENT_BROKER, DISK -> anyOf(layout.brokers(), soundDisks.and(heard));
+            case POWERLESS_BROKER -> anyOf(layout.brokers(), soundDisks.and(this::isMortal));
+            case SILENT_BROKER -> anyOf(layout.brokers(), soundDisks.and(heard));
+            case DISK -> anyOf(layout.brokers(), soundDisks.and(heard).and(powered));
             case MORTAL_CONTROLLER -> anyOf(layout.controllers(), this::isMortal);
             case CONTROLLER -> anyOf(layout.controllers(), node -> !suffers(node, Victim.CONTROLLER, storm));
         };

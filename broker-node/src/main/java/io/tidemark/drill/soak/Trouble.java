@@ -5,11 +5,13 @@ import java.util.Locale;
 /** The faults and operations of a soak. */
 public enum Trouble {
     KILL_BROKER(Victim.MORTAL_BROKER),
+    CUT_POWER_OF_BROKER(Victim.POWERLESS_BROKER),
     PAUSE_BROKER(Victim.SILENT_BROKER),
     CUT_BROKER(Victim.SILENT_BROKER),
     CUT_BROKER_FROM_CONTROLLERS(Victim.SILENT_BROKER),
     CUT_BROKER_FROM_BROKERS(Victim.SILENT_BROKER),
     KILL_CONTROLLER(Victim.MORTAL_CONTROLLER),
+    CUT_POWER_OF_CONTROLLER(Victim.MORTAL_CONTROLLER),
     PAUSE_CONTROLLER(Victim.CONTROLLER),
     CUT_CONTROLLER(Victim.CONTROLLER),
     FAIL_DISK(Victim.DISK),
@@ -34,7 +36,9 @@ public enum Trouble {
         MORTAL_BROKER,
         /** A broker without a trouble of its disks. One that cannot report a failed disk may shut down. */
         SILENT_BROKER,
-        /** A broker that is not silent, and whose other disk works. */
+        /** Any broker but the witness, without a trouble of its disks. */
+        POWERLESS_BROKER,
+        /** A broker that has power and is not silent, and whose other disk works. */
         DISK,
         /** Any controller but the witness. */
         MORTAL_CONTROLLER,
@@ -46,6 +50,11 @@ public enum Trouble {
 
     Trouble(Victim victim) {
         this.victim = victim;
+    }
+
+    /** True if a broker loses records. Each record has only two sure copies, so one such trouble comes at a time. */
+    public boolean destroysACopy() {
+        return this == REPLACE_DISK || this == CUT_POWER_OF_BROKER;
     }
 
     public String key() {

@@ -12,6 +12,7 @@ import io.tidemark.drill.judge.Attempt.Result;
 import io.tidemark.drill.plan.Measure;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -94,6 +95,26 @@ class ExactlyOnceTest {
     }
 
     @Test
+    void excusedTransactionMayBeTornLostOrRepeated() {
+        List<Attempt> twice = List.of(attempt(1, COMMITTED), attempt(2, COMMITTED));
+
+        assertThat(violations(judge(List.of(attempt(1, COMMITTED)), List.of(List.of(), List.of(10L)), 1)))
+                .isEmpty();
+        assertThat(violations(judge(twice, List.of(List.of(10L, 11L, 20L, 21L)), 1)))
+                .isEmpty();
+    }
+
+    @Test
+    void excuseCoversNoOtherTransactionAndNoAbortedResult() {
+        List<Attempt> twice = List.of(attempt(1, COMMITTED), attempt(2, COMMITTED));
+
+        assertThat(violations(judge(twice, List.of(List.of(20L)), 1)))
+                .isEqualTo(Map.of(Measure.TORN, 1L, Measure.RESULTS_MISSING, 1L));
+        assertThat(violations(judge(ABORT_THEN_COMMIT, List.of(List.of(10L, 11L)), 1, 2)))
+                .isEqualTo(Map.of(Measure.ABORTED_READ, 2L));
+    }
+
+    @Test
     void backupHasATransactionWithItsOffsetsOrNotAtAll() {
         assertThat(restored(List.of(INPUT), 20L, 21L)).isEmpty();
         assertThat(restored(List.of())).isEmpty();
@@ -116,9 +137,9 @@ class ExactlyOnceTest {
                 List.of(new Result(10L * serial, INPUT, "a"), new Result(10L * serial + 1, INPUT, "b")));
     }
 
-    private static Findings judge(List<Attempt> attempts, List<List<Long>> readers) {
+    private static Findings judge(List<Attempt> attempts, List<List<Long>> readers, Integer... excused) {
         Findings findings = new Findings();
-        new ExactlyOnce("p", List.of("a", "b"), List.of(INPUT), attempts).judge(readers, findings);
+        new ExactlyOnce("p", List.of("a", "b"), List.of(INPUT), attempts).judge(readers, Set.of(excused), findings);
         return findings;
     }
 

@@ -118,6 +118,7 @@ class DrillReaderTest {
             'lost: {least: 1}'          | 'lost: {advisory: true}' | 30 | least, most, or both
             'lost: {least: 1}'          | 'lost: {}'              | 30 | least, most, or both
             'given-up: any'             | 'orders-2: {lost: 0}'   | 28 | no partition orders-2
+            'given-up: any'             | 'lost-in-cut: 0'        | 27 | only if a cut-power has may-lose
             'given-up: any'             | 'orders-1: {died: 0}'   | 28 | not for a partition
             'disks: {2: 64}'            | 'racks: {a: [7]}'       | 9  | unknown node 7
             'disks: {2: 64}'            | 'racks: {a: [1], b: [1]}' | 9 | in a rack already
@@ -207,6 +208,8 @@ class DrillReaderTest {
             do: kill, node: []                                                  | kill needs a node
             do: kill, node: rack a                                              | unknown rack a
             do: unplug, node: [1, 101], from: brokers                           | from: all
+            do: cut-power, node: 1                                              | leave out cluster.disks
+            do: cut-power, node: 1, may-lose: 5                                 | must be a time
             do: restart, node: 1, for: 1s                                       | does not take for
             """)
     void mistakeInAFaultIsReportedWithItsLine(String instead, String message) {
@@ -226,6 +229,21 @@ class DrillReaderTest {
         assertThat(drill.steps().get(0).argument("by")).isEqualTo("-3600000");
         assertThat(drill.jumpsClocks()).isTrue();
         assertThat(drill.cutsNetworks()).isFalse();
+    }
+
+    @Test
+    void onlyACutThatMayLoseRecordsAddsTheMeasuresOfThatLoss() {
+        String cut =
+                instead("do: cut-power, node: all nodes, may-lose: 5s, for: 3s").replace("disks: {2: 64}", "");
+        Drill drill = read(cut);
+
+        assertThat(drill.cutsPower()).isTrue();
+        assertThat(drill.steps().get(0).words()).isEqualTo("cut-power all nodes may-lose 5000 ms for 3000 ms");
+        assertThat(drill.expected(false))
+                .containsEntry(Measure.LOST, Bound.exactly(0))
+                .containsKeys(Measure.LOST_IN_CUT, Measure.OLDEST_LOST_MS);
+        assertThat(read(cut.replace("may-lose: 5s, ", "")).expected(false)).doesNotContainKey(Measure.LOST_IN_CUT);
+        assertThat(read(SOUND).cutsPower()).isFalse();
     }
 
     @Test

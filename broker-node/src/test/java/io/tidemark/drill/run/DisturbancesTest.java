@@ -1,6 +1,7 @@
 package io.tidemark.drill.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 import static org.awaitility.Awaitility.await;
 
@@ -102,7 +103,7 @@ class DisturbancesTest {
         opened.add(network);
         // Two nodes: with one, the switch would have no cable while it is impaired.
         network.build(List.of(1, 2));
-        Process server = launch(new Surroundings(network, null, null), "python3", "-c", SERVER);
+        Process server = launch(new Surroundings(network, null, null, null), "python3", "-c", SERVER);
         assertThat(new BufferedReader(new InputStreamReader(server.getInputStream(), StandardCharsets.UTF_8))
                         .readLine())
                 .isEqualTo("ready");
@@ -260,6 +261,71 @@ class DisturbancesTest {
         });
     }
 
+    /** Returns a disk that can lose power, at the directory {@code name}. */
+    private LoopDisk loopDisk(String name) throws Exception {
+        TestSoftware.require(TestSoftware.POWER_CUTS);
+        Path place = directory.resolve("image of " + name);
+        LoopDisk disk = new LoopDisk(place, directory.resolve(name));
+        opened.add(() -> List.of(directory.resolve(name), place).forEach(Disks::unmount));
+        return disk;
+    }
+
+    @Test
+    void cutOfPowerKeepsOnlySyncedDataAlsoIfAnotherNamespaceHasTheMount() throws Exception {
+        LoopDisk disk = loopDisk("node");
+        Process neighbour = new ProcessBuilder("unshare", "--mount", "sh", "-c", "echo ready; read line").start();
+        opened.add(neighbour::destroyForcibly);
+        assertThat(neighbour.inputReader(StandardCharsets.UTF_8).readLine()).isEqualTo("ready");
+        Path file = directory.resolve("node/log");
+
+        for (String synced : List.of("first", "firstfirst")) {
+            writeAndSync(file, "first");
+            Files.write(file, new byte[10_000], StandardOpenOption.APPEND);
+            disk.shutDown();
+            disk.mountAgain();
+
+            assertThat(disk.checkLoss()).isEqualTo(10_000);
+            assertThat(file).content().isEqualTo(synced);
+        }
+    }
+
+    @Test
+    void cutOfPowerThatDropsNothingIsAnError() throws Exception {
+        LoopDisk disk = loopDisk("node");
+        disk.shutDown();
+        disk.mountAgain();
+        writeAndSync(directory.resolve("node").resolve(LoopDisk.MARKER), LoopDisk.MARKER_TEXT);
+
+        assertThatThrownBy(disk::checkLoss).hasMessageContaining("has survived without a sync");
+    }
+
+    @Test
+    void cutOfPowerSparesAnotherFileSystemAtItsDirectory() throws Exception {
+        LoopDisk disk = loopDisk("node");
+        loopDisk("other");
+        Path node = directory.resolve("node");
+        Tool.output(List.of("mount", "--bind", directory.resolve("other").toString(), node.toString()));
+        opened.add(() -> Tool.output(List.of("umount", node.toString())));
+
+        assertThatThrownBy(disk::shutDown).hasMessageContaining("is not on the disk that the drill has made");
+
+        assertThat(node).isEmptyDirectory();
+        writeAndSync(node.resolve("log"), "still works");
+    }
+
+    /** The drill everything fills such a disk, and needs the room again at once. */
+    @Test
+    void diskThatCanLosePowerCanBeFilledAndFreed() throws Exception {
+        loopDisk("node");
+        Path node = directory.resolve("node");
+
+        Disks.fill(node);
+        assertThat(Disks.percentUsed(node)).isGreaterThan(99);
+        Disks.free(node);
+        writeAndSync(node.resolve("log"), "fits");
+        await().until(() -> Disks.percentUsed(node) < 10);
+    }
+
     private static Duration writeAndSync(Path file, String text) throws IOException {
         long before = System.nanoTime();
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
@@ -274,7 +340,7 @@ class DisturbancesTest {
         TestSoftware.require(TestSoftware.FAKETIME);
         Clocks clocks = new Clocks(directory, List.of(1));
         Process probe = launch(
-                new Surroundings(null, null, clocks),
+                new Surroundings(null, null, null, clocks),
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-cp",
                 System.getProperty("java.class.path"),

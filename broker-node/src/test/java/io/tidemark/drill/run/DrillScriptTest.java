@@ -170,10 +170,14 @@ class DrillScriptTest {
                 - {name: steady, acks: all, rate: 100}
             keeps: {replicas: none}
             steps:
+              # The other nodes have copies of this broker's mounts in their namespaces, and its disk is behind FUSE.
+              - {at: 0s, do: cut-power, node: 3}
+              - {at: 0s, do: start, node: 3}
               - {at: 0s, do: impair, node: 1, from: brokers, delay: 20ms, loss: 1}
               - {at: 0s, do: cut, node: 2, from: controllers, way: in}
               - {at: 0s, do: slow-disk, node: 3, delay: 20ms}
               - {at: 0s, do: jump-clock, node: 3, by: 60s}
+              - {at: 0s, do: cut-power, node: 2}
               - {at: 0s, do: await, until: isr-size, partition: orders-0, size: 0, within: 600s}
             length: 1s
             """;
@@ -214,7 +218,8 @@ class DrillScriptTest {
         private final String prefix;
 
         Hindered(String... more) throws IOException, InterruptedException {
-            TestSoftware.require(TestSoftware.HOSTS, TestSoftware.SLOW_DISKS, TestSoftware.FAKETIME);
+            TestSoftware.require(
+                    TestSoftware.HOSTS, TestSoftware.SLOW_DISKS, TestSoftware.FAKETIME, TestSoftware.POWER_CUTS);
             Path file = Files.writeString(directory.resolve("hindered.yaml"), EVERYTHING_AT_ONCE);
             Path output = directory.resolve("output");
             List<String> arguments = new ArrayList<>(
@@ -228,7 +233,7 @@ class DrillScriptTest {
                 String work = made.findFirst().orElseThrow().getFileName().toString();
                 prefix = "td" + work.substring(work.length() - 4);
             }
-            assertThat(traces(prefix, parent)).as("before").hasSize(4).allMatch(trace -> trace.endsWith(": there"));
+            assertThat(traces(prefix, parent)).as("before").hasSize(5).allMatch(trace -> trace.endsWith(": there"));
         }
 
         /** The script's exit status, when nothing runs, is mounted or connected any more. */
@@ -236,7 +241,9 @@ class DrillScriptTest {
             assertThat(script.waitFor(120, TimeUnit.SECONDS))
                     .as("the script ends")
                     .isTrue();
-            assertThat(traces(prefix, parent)).as("after").allMatch(trace -> trace.endsWith(": gone"));
+            // The kernel frees a loop device a moment after its last use.
+            await().untilAsserted(() ->
+                    assertThat(traces(prefix, parent)).as("after").allMatch(trace -> trace.endsWith(": gone")));
             return script.exitValue();
         }
     }
@@ -250,6 +257,10 @@ class DrillScriptTest {
                 "mounts: "
                         + thereIf(Files.readString(Path.of("/proc/mounts"))
                                 .contains(parent.toString().replace(" ", "\\040") + "/")),
+                "loop devices: "
+                        + thereIf(Tool.output(List.of("losetup", "--all"))
+                                .lines()
+                                .anyMatch(line -> line.contains("/" + LoopDisk.IMAGE))),
                 "processes: "
                         + thereIf(Tool.output(List.of("sh", "-c", "cat /proc/[0-9]*/cmdline 2>/dev/null || true"))
                                 .contains(parent + "/tidemark-drill")));

@@ -65,7 +65,11 @@ class PlantedLeaksTest {
     @Test
     void eachPlantedLeakFailsTheDrill() throws Exception {
         TestSoftware.require(
-                TestSoftware.HOSTS, TestSoftware.SLOW_DISKS, TestSoftware.SMALL_DISKS, TestSoftware.SEAWEEDFS);
+                TestSoftware.HOSTS,
+                TestSoftware.SLOW_DISKS,
+                TestSoftware.SMALL_DISKS,
+                TestSoftware.SEAWEEDFS,
+                TestSoftware.POWER_CUTS);
         Path output = directory.resolve("output");
         ProcessBuilder builder = new ProcessBuilder(
                         Path.of("../scripts/drill.sh").toAbsolutePath().toString(),

@@ -42,13 +42,29 @@ class StormsTest {
         for (List<Blow> storm : storms(seed)) {
             assertThat(storm).isNotEmpty();
             assertThat(storm)
-                    .filteredOn(blow -> blow.trouble().key().startsWith("kill"))
+                    .filteredOn(blow -> blow.trouble().key().matches("(kill|cut-power).*"))
                     .allMatch(blow -> witnesses.isMortal(blow.node()));
             assertThat(storm)
                     .filteredOn(blow ->
                             blow.trouble().victim == Victim.DISK || blow.trouble().victim == Victim.SILENT_BROKER)
                     .extracting(Blow::node)
                     .doesNotHaveDuplicates();
+        }
+    }
+
+    /** A record has two sure copies, and a disk can only be filled or broken while it has power. */
+    @Property(tries = 200)
+    void aCutOfPowerMeetsNoOtherLossAndNoTroubleOfItsDisks(@ForAll long seed) {
+        for (List<Blow> storm : storms(seed)) {
+            List<Blow> cuts = storm.stream()
+                    .filter(blow -> blow.trouble() == Trouble.CUT_POWER_OF_BROKER)
+                    .toList();
+            for (Blow cut : cuts) {
+                assertThat(Storms.destroysACopy(storm)).isTrue();
+                assertThat(storm)
+                        .noneMatch(blow -> blow.trouble() == Trouble.REPLACE_DISK)
+                        .noneMatch(blow -> blow.trouble().victim == Victim.DISK && blow.node() == cut.node());
+            }
         }
     }
 }
