@@ -1,5 +1,5 @@
 # A soak: all kinds of clients, and faults that the seed chooses. --minutes and --seed replace the values here.
-# It needs root, Python with fusepy, SeaweedFS and jcmd.
+# It needs root, Python with fusepy, SeaweedFS, loop devices, xfs_io and jcmd.
 name: everything
 promise: >
   Under overlapping faults and operations of every kind, clients of every kind lose and repeat nothing, the cluster

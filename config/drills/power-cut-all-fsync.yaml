@@ -32,3 +32,7 @@ steps:
   - {after: 0s, do: start, node: machines}
   - {after: 0s, do: await, until: commits}
 length: 15s
+expect:
+  loss-notices: 0
+expect-on-kafka:
+  loss-notices: any

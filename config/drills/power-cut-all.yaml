@@ -2,7 +2,7 @@
 name: power-cut-all
 promise: >
   If all machines lose power at once, the cluster recovers by itself. No record is lost that was acknowledged more than
-  5 s before the cut, and none of a topic with flush.messages=1.
+  5 s before the cut, and none of a topic with flush.messages=1. The health check names all records that are lost.
 cluster:
   topics:
     - {name: orders, partitions: 2, configs: {flush.messages: 1}}
@@ -27,7 +27,10 @@ steps:
   - {after: 0s, do: await, until: commits}
 length: 20s
 expect:
+  lost-unnamed: 0
   # Consumers have read the records that are lost.
   vanished: any
   orders-0: {lost-in-cut: 0, vanished: 0}
   orders-1: {lost-in-cut: 0, vanished: 0}
+expect-on-kafka:
+  lost-unnamed: any

@@ -29,3 +29,7 @@ steps:
   - {after: 0s, do: await, until: moved, partition: moved-0}
   - {after: 0s, do: await, until: commits}
 length: 15s
+expect:
+  loss-notices: 0
+expect-on-kafka:
+  loss-notices: any

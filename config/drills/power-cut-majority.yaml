@@ -28,6 +28,7 @@ steps:
   - {after: 0s, do: await, until: commits}
 length: 20s
 expect:
+  lost-unnamed: 0
   # Consumers have read the records that are lost.
   vanished: any
   orders-0: {lost-in-cut: 0, vanished: 0}
@@ -35,3 +36,5 @@ expect:
   invoices-0: {lost-in-cut: 0, vanished: 0}
   invoices-1: {lost-in-cut: 0, vanished: 0}
   moved-0: {lost-in-cut: 0, vanished: 0}
+expect-on-kafka:
+  lost-unnamed: any

@@ -30,3 +30,6 @@ steps:
 length: 15s
 expect:
   take-overs: {least: 2}
+  loss-notices: 0
+expect-on-kafka:
+  loss-notices: any

@@ -1,8 +1,8 @@
 package io.tidemark.drill.judge;
 
 import com.google.common.collect.Maps;
-import io.tidemark.drill.ReadRecord;
 import io.tidemark.drill.judge.Promises.Ledger;
+import io.tidemark.drill.judge.Promises.Missing;
 import io.tidemark.drill.plan.Measure;
 import java.util.HashSet;
 import java.util.List;
@@ -31,9 +31,6 @@ public record AllowedLoss(List<Window> windows) {
         }
     }
 
-    /** A record that was acknowledged with acks=all, and is not in the log. */
-    private record Missing(long number, long offset, long ackMs) {}
-
     /** Returns the promises without the acks of the records that were lost as allowed. */
     public Promises rest(Promises promises) {
         Set<Long> lost = lost(promises).map(Missing::number).collect(Collectors.toSet());
@@ -50,27 +47,17 @@ public record AllowedLoss(List<Window> windows) {
 
     /** Measures what the cuts have lost in one partition. */
     public Map<Measure, Long> measures(Promises promises) {
-        long oldestMs = missing(promises)
+        long oldestMs = promises.missing()
                 .flatMap(record -> windows.stream()
-                        .filter(window -> record.ackMs <= window.toMs)
+                        .filter(window -> record.ackMs() <= window.toMs)
                         .limit(1)
-                        .map(window -> window.cutMs - record.ackMs))
+                        .map(window -> window.cutMs - record.ackMs()))
                 .reduce(0L, Math::max);
         return Map.of(Measure.LOST_IN_CUT, lost(promises).count(), Measure.OLDEST_LOST_MS, oldestMs);
     }
 
     private Stream<Missing> lost(Promises promises) {
-        return missing(promises).filter(record -> touches(record.ackMs, record.ackMs));
-    }
-
-    private static Stream<Missing> missing(Promises promises) {
-        Set<Long> present = promises.records().stream().map(ReadRecord::number).collect(Collectors.toSet());
-        return promises.ledgers().stream()
-                .filter(ledger -> ledger.producer().promises())
-                .flatMap(ledger -> ledger.acks().entrySet().stream()
-                        .filter(ack -> !present.contains(ack.getKey()))
-                        .map(ack -> new Missing(
-                                ack.getKey(), ack.getValue(), ledger.ackMs().get(ack.getKey()))));
+        return promises.missing().filter(record -> touches(record.ackMs(), record.ackMs()));
     }
 
     /**

@@ -4,7 +4,10 @@ import io.tidemark.drill.ReadRecord;
 import io.tidemark.drill.plan.WorkloadPlan.ProducerPlan;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
 /** What the clients of one partition were promised, and the records that it contains in the end. */
@@ -17,6 +20,20 @@ public record Promises(TopicPartition partition, List<Ledger> ledgers, List<Read
         readers = List.copyOf(readers);
         records = List.copyOf(records);
     }
+
+    /** Returns the records that were acknowledged with acks=all, and are not in the partition. */
+    Stream<Missing> missing() {
+        Set<Long> present = records.stream().map(ReadRecord::number).collect(Collectors.toSet());
+        return ledgers.stream()
+                .filter(ledger -> ledger.producer().promises())
+                .flatMap(ledger -> ledger.acks().entrySet().stream()
+                        .filter(ack -> !present.contains(ack.getKey()))
+                        .map(ack -> new Missing(
+                                ack.getKey(), ack.getValue(), ledger.ackMs().get(ack.getKey()))));
+    }
+
+    /** A missing record, with the offset and the time of its ack. */
+    record Missing(long number, long offset, long ackMs) {}
 
     /**
      * What one producer was promised.

@@ -28,6 +28,8 @@ public enum Measure {
     LOST_IN_CUT(
             "lost-in-cut", Bound.ANY, "acknowledged shortly before a cut of power, and missing: may-lose allows that"),
     OLDEST_LOST_MS("oldest-lost-ms", Bound.ANY, "longest time from the ack of a missing record to the cut of power"),
+    LOSS_NOTICES("loss-notices", Bound.ANY, "notices of health that records of the drill's topics may be missing"),
+    LOST_UNNAMED("lost-unnamed", Bound.ANY, "missing records (acks=all) whose offsets no such notice covers"),
     COMMITTED("committed", new Bound(1, Long.MAX_VALUE), "transactions that processors committed"),
     ABORTED("aborted", Bound.ANY, "transactions that processors aborted, or left open when they crashed"),
     TORN("torn", Bound.exactly(0), "transactions of which read_committed delivered some results but not all"),
@@ -117,10 +119,10 @@ public enum Measure {
         return this == LEADER_MOVE_MS || this == MOVE_PAUSE_MS || this == DISK_GAP;
     }
 
-    /** True if the measure needs disks, backups, a source or a tier, and is reported only if the file expects it. */
+    /** True if the measure needs disks, backups, health, a source or a tier, and is reported only on request. */
     boolean isOnRequest() {
         return switch (this) {
-            case CUT_HOLD_MS, RESTORED -> true;
+            case CUT_HOLD_MS, RESTORED, LOSS_NOTICES, LOST_UNNAMED -> true;
             case SWITCH_MS, COPY_PAUSE_MS, RESETS, SET_ASIDE, UNSAVED -> true;
             case USUAL_P99_US, OUTAGE_P99_PERCENT, RESUME_MS, CATCH_UP_MS, GARBAGE -> true;
             case FIRST_RECORD_MS, COLD_MB_PER_S, LOCAL_MB_PER_S, GETS_PER_GIB, PUTS_PER_GIB, CPU_MS_PER_GB -> true;

@@ -1,5 +1,6 @@
 package io.tidemark.drill.run;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.drill.DrillException;
 import io.tidemark.drill.NodeProcesses;
 import io.tidemark.drill.Servers;
@@ -168,6 +169,11 @@ final class DrillCluster {
                 with(script, "safe-to-stop"),
                 nodes.stream().map(String::valueOf).toArray(String[]::new)));
         return ended.status() == 0 ? Optional.empty() : Optional.of((ended.out() + ended.err()).strip());
+    }
+
+    /** Returns what {@code health} reports, whatever its exit status. */
+    JsonNode health() {
+        return Tool.json(Tool.run(with(script, "health", "--json")).out());
     }
 
     /** Returns the product and the version that the nodes run; several versions during an upgrade. */

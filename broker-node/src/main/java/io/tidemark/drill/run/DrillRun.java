@@ -9,6 +9,7 @@ import io.tidemark.drill.judge.Availability;
 import io.tidemark.drill.judge.Change;
 import io.tidemark.drill.judge.Fault;
 import io.tidemark.drill.judge.Findings;
+import io.tidemark.drill.judge.LossWarnings;
 import io.tidemark.drill.judge.PartitionMeasures;
 import io.tidemark.drill.judge.Promises;
 import io.tidemark.drill.judge.Reckoning;
@@ -272,11 +273,13 @@ final class DrillRun {
         journal.tell("reading the changes of leaders and ISRs");
         TreeMap<String, DrillOutcome.Partition> shown = new TreeMap<>();
         List<Promises> original = new ArrayList<>();
+        List<Promises> withExcused = new ArrayList<>();
         for (TopicPartition partition : partitions) {
             Promises all = load.promises(partition, records.getOrDefault(partition, List.of()));
             Promises promises = allowed.rest(all);
             reckoning.add(promises);
             original.add(promises);
+            withExcused.add(all);
             shown.put(
                     partition.toString(),
                     partition(load, sampler, promises, faults, repairedMs, allowed.measures(all)));
@@ -290,6 +293,11 @@ final class DrillRun {
                 takeOvers(shown.get(partitions.get(0).toString()).changes());
         if (!drill.cluster().directories().isEmpty()) {
             attempt("measuring the disks", () -> measureDisks(admins, faults, shown));
+        }
+        if (!cluster.isKafka()
+                && Stream.of(Measure.LOSS_NOTICES, Measure.LOST_UNNAMED)
+                        .anyMatch(drill.bounds().ofAll()::containsKey)) {
+            attempt("asking health", () -> add(LossWarnings.judge(cluster.health(), withExcused)));
         }
         if (sites != null) {
             attempt("judging the mirror", () -> {

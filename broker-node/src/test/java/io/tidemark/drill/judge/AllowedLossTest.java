@@ -67,7 +67,7 @@ class AllowedLossTest {
     }
 
     /** Record 0 was acknowledged at offset 7. */
-    private static Promises oneAck(long ackMs, List<ReadRecord> records) {
+    static Promises oneAck(long ackMs, List<ReadRecord> records) {
         ProducerPlan steady = new ProducerPlan("steady", "all", true, 1, Long.MAX_VALUE, false);
         Ledger ledger = new Ledger(0, steady, Map.of(0L, 7L), new TreeMap<>(Map.of(0L, ackMs)), 0);
         return new Promises(new TopicPartition("t", 0), List.of(ledger), List.of(), records);
