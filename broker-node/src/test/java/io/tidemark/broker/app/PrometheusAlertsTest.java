@@ -87,6 +87,9 @@ class PrometheusAlertsTest {
                 QuorumHarness.withCoreAndClock(root, 3, clock),
                 3,
                 Map.of(
+                        // The public alerts look at the average of all loops, and two cores cannot keep eight busy.
+                        "num.network.threads",
+                        "1",
                         "remote.log.manager.task.interval.ms",
                         "1000",
                         "remote.log.storage.url",
