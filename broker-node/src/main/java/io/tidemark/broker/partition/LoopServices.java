@@ -67,7 +67,10 @@ public interface LoopServices {
     /** Returns the schedule of the syncs that nothing waits for; null if unsynced writes may be of any age (G2.9). */
     BackgroundSyncs backgroundSyncs(LogDirectory directory);
 
-    /** B25: notes a slow write. All partitions of the loop have waited for it, and are told so in the next turn. */
+    /**
+     * Notes a slow write, and tells the partitions of all loops in their next turn (B25). Each may have waited for it,
+     * because the connection of one of its followers may lie on this loop.
+     */
     void wroteSlowly(long tookMs);
 
     /** Returns the receiver for the times of writes, and of blocking work that requests wait for. */

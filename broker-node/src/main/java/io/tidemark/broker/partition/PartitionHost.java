@@ -460,7 +460,7 @@ public final class PartitionHost {
         end.close(done);
     }
 
-    /** B25: tells the replica that the loop has stood still in writes for that many milliseconds. */
+    /** B25: tells the replica that a loop has stood still in writes for that many milliseconds. */
     public void loopStood(long ms) {
         work.tell(new ReplicaEvent.Tick(ms));
     }

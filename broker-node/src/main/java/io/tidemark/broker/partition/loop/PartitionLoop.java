@@ -154,6 +154,9 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
     /** The time of the slow writes that the partitions have not been told about yet. */
     private long stoodMs;
 
+    /** The end of the last slow write that was counted. */
+    private long stoodUntilMs = Long.MIN_VALUE;
+
     private MonoTime now;
 
     /** Creates loop number {@code index} of {@code loops}. */
@@ -304,10 +307,19 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
 
     @Override
     public void wroteSlowly(long tookMs) {
-        if (stoodMs == 0) {
-            post(this::reportSlowWrites);
+        long endMs = now.ms();
+        partitions.loops().forEach(loop -> loop.post(() -> loop.noteSlowWrite(tookMs, endMs)));
+    }
+
+    /** Counts a slow write of any loop. Writes of several loops overlap, and their common time counts once. */
+    private void noteSlowWrite(long tookMs, long endMs) {
+        if (endMs > stoodUntilMs) {
+            if (stoodMs == 0) {
+                post(this::reportSlowWrites);
+            }
+            stoodMs += endMs - Math.max(endMs - tookMs, stoodUntilMs);
+            stoodUntilMs = endMs;
         }
-        stoodMs += tookMs;
     }
 
     private void reportSlowWrites() {
