@@ -78,7 +78,8 @@ final class ScheduleDraw {
             // The loss looks like a write that the power has cut short, which is no loss to a broker that syncs.
             case CUT_LOG -> !syncs();
             case LOST_DISK -> twin || !has(Feature.DISKS);
-            case LOST_SEGMENT -> false;
+            // After a loss of records, no other replica may have what the repair needs.
+            case LOST_SEGMENT -> cluster.mode() == Schedule.Mode.STRICT;
             case DISK_HANGS, DISK_DIES, BROKEN_MOVE, MIRROR_CUT -> !twin;
             // The slow application of a seed with mirrors seldom reaches the moment of a plot.
             case TRANSACTION_PLOT -> !has(Feature.MIRROR);

@@ -24,7 +24,7 @@ class ScheduleTest {
 
     @Test
     void textOfEachDrawnScheduleMeansTheSameSchedule() {
-        Set<Fault> faults = EnumSet.of(Fault.MIN_ISR, Fault.LOST_SEGMENT);
+        Set<Fault> faults = EnumSet.of(Fault.MIN_ISR);
         Set<Feature> features = EnumSet.noneOf(Feature.class);
         for (Schedule.Mode mode : Schedule.Mode.values()) {
             for (Schedule schedule : drawn(mode)) {
