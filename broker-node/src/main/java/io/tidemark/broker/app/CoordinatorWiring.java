@@ -110,7 +110,7 @@ final class CoordinatorWiring implements Part {
     @Override
     public void close() {
         groups.close();
-        shares.states().hosted().close();
+        shares.close();
     }
 
     Groups groups() {

@@ -8,6 +8,7 @@ import io.tidemark.broker.controllers.link.QuorumLink;
 import io.tidemark.broker.coordinator.group.GroupConfigs;
 import io.tidemark.broker.coordinator.group.Groups;
 import io.tidemark.broker.coordinator.group.ShareSettings;
+import io.tidemark.broker.coordinator.share.KafkasCoordinator;
 import io.tidemark.broker.coordinator.share.LetterSearch;
 import io.tidemark.broker.coordinator.share.Queues;
 import io.tidemark.broker.coordinator.share.ShareContext;
@@ -27,6 +28,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 final class ShareWiring {
     private final BrokerConfig config;
     private final ShareContext context;
+    private final KafkasCoordinator coordinator;
     private final ShareStates states;
     private final Queues queues;
     private final LetterSearch letters;
@@ -54,7 +56,8 @@ final class ShareWiring {
                 link,
                 policed,
                 peers);
-        this.states = new ShareStates(context);
+        this.coordinator = new KafkasCoordinator(context);
+        this.states = new ShareStates(context, coordinator);
         this.queues = new Queues(context, states, configs);
         this.letters = new LetterSearch(queues, states, configs);
         this.sessions = new ShareSessions(settings.mostSessions());
@@ -78,14 +81,18 @@ final class ShareWiring {
         registry.apis().register(ApiKeys.SHARE_FETCH, handler).register(ApiKeys.SHARE_ACKNOWLEDGE, handler);
         ShareGroupApis.register(
                 registry.apis(), groups, context, states, config.listeners().interBrokerName());
-        registry.health().watchesLoads(states.hosted()::loadProblems);
+        registry.health().watchesLoads(coordinator.hosted()::loadProblems);
         registry.health().add(new QueueMetrics(queues, sessions));
     }
 
     void published(ClusterImage image) {
-        states.hosted().published(image);
+        coordinator.hosted().published(image);
         context.peers().published(image);
         queues.published(image);
         letters.published(image);
+    }
+
+    void close() {
+        coordinator.hosted().close();
     }
 }

@@ -84,7 +84,7 @@ public final class ShareGroupApis {
             // The sender may have seen the new metadata level first.
             refuse(call, Errors.COORDINATOR_NOT_AVAILABLE);
         } else {
-            GroupCalls.respond(call, states.serve(call.body()));
+            GroupCalls.respond(call, states.local().serve(call.body()));
         }
     }
 

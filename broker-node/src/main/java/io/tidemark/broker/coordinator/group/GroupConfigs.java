@@ -116,7 +116,7 @@ public final class GroupConfigs {
      * Passes the configurations that have changed to the group coordinator. Called on the thread that publishes the
      * metadata.
      */
-    void follow(ClusterImage newer) {
+    public void follow(ClusterImage newer) {
         if (newer.configs() == last) {
             return;
         }

@@ -7,9 +7,10 @@ import io.tidemark.broker.net.peer.PeerResponse;
 import io.tidemark.broker.partition.loop.PartitionLoop;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.Endpoint;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -32,8 +33,8 @@ public final class SharePeers {
     private final String listener;
     private final BiFunction<PartitionLoop, Endpoint, PeerLink> open;
 
-    /** Each inner map is used on its loop only. */
-    private final Map<PartitionLoop, Map<Lane, PeerLinks>> links = new ConcurrentHashMap<>();
+    /** Each inner map is used on its loop only. The order is fixed, so that a simulated run can be repeated. */
+    private final Map<PartitionLoop, Map<Lane, PeerLinks>> links = new ConcurrentSkipListMap<>(Comparator.comparingInt(PartitionLoop::index));
 
     /** @param listener the name of the inter-broker listener */
     public SharePeers(

@@ -8,6 +8,7 @@ import io.tidemark.broker.api.share.ShareHandler;
 import io.tidemark.broker.api.share.ShareSessions;
 import io.tidemark.broker.coordinator.group.GroupConfigs;
 import io.tidemark.broker.coordinator.group.GroupSettings;
+import io.tidemark.broker.coordinator.share.KafkasCoordinator;
 import io.tidemark.broker.coordinator.share.Queues;
 import io.tidemark.broker.coordinator.share.ShareContext;
 import io.tidemark.broker.coordinator.share.SharePeers;
@@ -111,7 +112,8 @@ class ShareFetchAcrossLoopsTest extends ManyLoopsBroker {
                 quorum,
                 quorum,
                 new SharePeers(quorum, TestBroker.LISTENER, (from, endpoint) -> new Coordinator(from)));
-        Queues queues = new Queues(context, new ShareStates(context), new GroupConfigs(settings));
+        Queues queues = new Queues(
+                context, new ShareStates(context, new KafkasCoordinator(context)), new GroupConfigs(settings));
         handler = new ShareHandler(queues, new ShareSessions(10), 1 << 20);
         ask(0, 500, count);
         settle();
