@@ -23,10 +23,11 @@
 #                 clusters of the last five ranges are backed up, and topics are restored from the backups;
 #                 from 13000000000 on, such a cluster mirrors a model of Kafka (even seeds) or a twin (odd seeds)
 #                 from 14000000000 on, such a cluster has a cold tier, and some have backups or mirrors;
-#                 from 15000000000 on, each cluster has all features together, except queues
+#                 from 15000000000 on, each cluster has all these features together
 #   --strict      the same as --from 16000000000: one machine may lose power, disks and files, and a judge that knows only
 #                 what clients sent and were answered accepts no loss (docs/internals/simulation-strict.md)
 #   --loss        the same as --from 17000000000: in each seed a log loses its committed end
+#   --with F      runs only those seeds of --strict or --loss that have this feature, such as queues or tier
 #   --judge-alone ignores the violations that other checks than that judge find
 #   --schedule S  runs the saved schedule of faults with this name, or this file, with its own seed and the next ones
 #   --shrink NAME shrinks the failure of one --seed of --strict or --loss, or of a --schedule, and saves it as a test
@@ -87,7 +88,7 @@ while [[ $# -gt 0 ]]; do
     --strict) options+=(--from 16000000000) ;;
     --loss) options+=(--from 17000000000) ;;
     --each | --judge-alone) options+=("$1" true) ;;
-    --schedule | --shrink)
+    --schedule | --shrink | --with)
       [[ -n ${2:-} ]] || die "$1 needs a name"
       options+=("$1" "$2")
       shift

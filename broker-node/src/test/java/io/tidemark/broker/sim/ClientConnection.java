@@ -134,7 +134,16 @@ final class ClientConnection {
         }
     }
 
-    private void close() {
+    void close() {
+        if (open && !ended && peer.shares() != null) {
+            // The broker notices the end after the last request, and late if the connection loses everything.
+            long now = sim.queue().now();
+            long last = lastArrival == Long.MAX_VALUE ? now + Network.LATEST_MICROS : Math.max(now, lastArrival);
+            sim.queue()
+                    .at(
+                            last + sim.network().delay(node, broker),
+                            () -> peer.shares().disconnected(loop, number));
+        }
         ended = true;
         while (!pending.isEmpty()) {
             pending.poll().then.accept(null);

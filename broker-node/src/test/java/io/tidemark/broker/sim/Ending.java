@@ -54,6 +54,9 @@ final class Ending {
             return sim.mirrors().unfinished();
         }
         String missing = convergence.missing();
+        if (missing == null && sim.queues() != null) {
+            missing = sim.queues().unfinished();
+        }
         return missing == null && sim.tier() != null ? sim.tier().unfinished() : missing;
     }
 
@@ -76,7 +79,7 @@ final class Ending {
     }
 
     private void readForJudge() {
-        if (sim.strict()) {
+        if (sim.strict() || sim.queues() != null) {
             List<LastReader> readers = LastReader.startAll(sim);
             awaitReaders(
                     "readable",

@@ -51,6 +51,10 @@ enum Fault {
     STORE_OUTAGE("the store fails some or all brokers for {time}", 500, 6_000, Feature.TIER),
     MIRROR_CUT("the two clusters cannot reach each other for {time}", 300, 5_000, Feature.MIRROR),
     TRANSACTION_PLOT("the plot {subject} begins", Feature.TRANSACTIONS),
+    TROUBLED_QUEUE_STATES(
+            "the coordinator of the queues is slow and fails calls for {time}", 500, 6_000, Feature.QUEUES),
+    WORKERS_AWAY("the workers of a queue are away for {time}", 500, 8_000, Feature.QUEUES),
+    QUEUE_RESET("the operator stops the workers of a queue, and resets its offsets", Feature.QUEUES),
 
     DOWN_FOR_GOOD("broker {broker} is killed for good"),
     ISOLATED_FOR_GOOD("broker {broker} is cut off from all other nodes for good"),

@@ -28,11 +28,16 @@ enum Feature {
     MIRROR,
     /** The source of the mirror is a second Tidemark. */
     TWIN,
-    TIER;
+    TIER,
+    /** Share groups work on the topics of the clients ({@link QueueWork}). */
+    QUEUES;
 
-    /** Draws two or three features, or seldom all that go together, and adds those that they need. */
+    /**
+     * Draws two or three features, or seldom all that go together, and adds those that they need. Queues only read, and
+     * show most beside other features, so a third of the seeds get them in addition.
+     */
     static Set<Feature> draw(Schedule.Mode mode, Chance chance) {
-        List<Feature> candidates = new ArrayList<>(EnumSet.complementOf(EnumSet.of(FULL_DISKS, TWIN)));
+        List<Feature> candidates = new ArrayList<>(EnumSet.complementOf(EnumSet.of(FULL_DISKS, TWIN, QUEUES)));
         if (mode == Schedule.Mode.STRICT) {
             // The manual says that a restored snapshot can take records back.
             candidates.remove(SNAPSHOTS);
@@ -48,6 +53,9 @@ enum Feature {
                 drawn = more;
                 missing--;
             }
+        }
+        if (chance.oneIn(3)) {
+            drawn.add(QUEUES);
         }
         return drawn;
     }

@@ -8,6 +8,7 @@ import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.TopicState;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.Errors;
@@ -17,8 +18,9 @@ import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.FetchResponse;
 
 /**
- * Reads one partition for the judge, as a consumer with {@code read_committed} does, from its start to its end. A
- * consumer misses a tombstone that compaction removes while it reads, so a compacted log is read until two passes agree.
+ * Reads one partition for the judge and the queues, as a consumer with {@code read_committed} does, from its start to
+ * its end. A consumer misses a tombstone that compaction removes while it reads, so a compacted log is read until two
+ * passes agree.
  */
 final class LastReader {
     private static final int NODE = 289;
@@ -28,7 +30,7 @@ final class LastReader {
     private final Simulation sim;
     private final String topic;
     private final PartitionId id;
-    private final JudgedLog log;
+    private final Optional<JudgedLog> log;
     private List<Delivery> pass = new ArrayList<>();
     private List<Delivery> passBefore;
     private long offset;
@@ -39,10 +41,10 @@ final class LastReader {
         this.sim = sim;
         this.topic = topic;
         this.id = id;
-        this.log = sim.witness().log(topic, id).orElseThrow();
+        this.log = sim.witness().log(topic, id);
     }
 
-    /** Starts a reader for each partition that clients write to. The cluster must be at rest. */
+    /** Starts a reader for each partition that the judge or a queue needs. The cluster must be at rest. */
     static List<LastReader> startAll(Simulation sim) {
         List<LastReader> readers = new ArrayList<>();
         for (TopicState topic : sim.topics()) {
@@ -50,6 +52,7 @@ final class LastReader {
                 topic.partitions().forEach(state -> readers.add(new LastReader(sim, topic.name(), state.id())));
             }
         }
+        readers.removeIf(reader -> reader.log.isEmpty() && !sim.queues().workOn(reader.id));
         readers.forEach(LastReader::fetch);
         return readers;
     }
@@ -87,7 +90,9 @@ final class LastReader {
             offset = Math.max(offset, row.logStartOffset());
         } else if (lastError == Errors.NONE) {
             MemoryRecords records = (MemoryRecords) FetchResponse.recordsOrFail(row);
-            pass.addAll(log.received(offset, records, row.abortedTransactions()));
+            List<FetchResponseData.AbortedTransaction> aborted = row.abortedTransactions();
+            pass.addAll(log.map(judged -> judged.received(offset, records, aborted))
+                    .orElseGet(() -> Delivery.of(offset, records, aborted == null ? List.of() : aborted)));
             if (records.firstBatch() != null) {
                 offset = Math.max(offset, Iterables.getLast(records.batches()).nextOffset());
             }
@@ -102,7 +107,10 @@ final class LastReader {
     private void passEnded() {
         done = pass.equals(passBefore) || !(sim.compacts(topic) || topic.startsWith(MirrorWork.COMPACTED));
         if (done) {
-            log.readWhole(pass);
+            log.ifPresent(judged -> judged.readWhole(pass));
+            if (sim.queues() != null) {
+                sim.queues().readWhole(id, pass);
+            }
         } else {
             passBefore = pass;
             pass = new ArrayList<>();

@@ -37,7 +37,7 @@ record Plan(long seed, Schedule schedule, Set<Feature> features) {
         own.removeAll(
                 schedule == null
                         ? Set.of(Feature.BACKUPS, Feature.TIER)
-                        : Set.of(Feature.BACKUPS, Feature.DISKS, Feature.FULL_DISKS));
+                        : Set.of(Feature.BACKUPS, Feature.DISKS, Feature.FULL_DISKS, Feature.QUEUES));
         if (has(Feature.TIER)) {
             own.add(Feature.TIER);
         }

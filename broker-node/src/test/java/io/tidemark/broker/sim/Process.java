@@ -100,6 +100,8 @@ public final class Process {
     private SimMirrors mirrors;
     /** Null unless the seed has a cold tier. */
     private SimTier tier;
+    /** Null unless the seed has queues. */
+    private SimShares shares;
 
     private long connections;
     private List<OpenedLog> recovered;
@@ -156,6 +158,10 @@ public final class Process {
 
     SimCuts cuts() {
         return cuts;
+    }
+
+    SimShares shares() {
+        return shares;
     }
 
     boolean alive() {
@@ -427,6 +433,10 @@ public final class Process {
         if (sim.tier() != null) {
             tier = new SimTier(sim, this, partitions, quorum, chance.fork());
         }
+        if (sim.queues() != null) {
+            shares = new SimShares(sim.queues().states, this, loops, partitions, topics, quorum);
+            handlers.putAll(shares.handlers());
+        }
         if (drives != null) {
             drives.keep(quorum, partitions, chance);
         }
@@ -562,6 +572,9 @@ public final class Process {
                 drives.keeper.onImage(image);
             }
             publishToCoordinators();
+            if (shares != null) {
+                shares.published(image);
+            }
             if (tier != null) {
                 tier.published(image);
             }

@@ -133,7 +133,7 @@ record Schedule(
         return constant.name().toLowerCase(Locale.ROOT).replace('_', ' ');
     }
 
-    private static <E extends Enum<E>> E constant(Class<E> type, String word) {
+    static <E extends Enum<E>> E constant(Class<E> type, String word) {
         return EnumSet.allOf(type).stream()
                 .filter(constant -> word(constant).equals(word))
                 .findFirst()

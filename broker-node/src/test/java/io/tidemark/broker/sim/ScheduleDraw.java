@@ -81,6 +81,7 @@ final class ScheduleDraw {
             // After a loss of records, no other replica may have what the repair needs.
             case LOST_SEGMENT -> cluster.mode() == Schedule.Mode.STRICT;
             case DISK_HANGS, DISK_DIES, BROKEN_MOVE, MIRROR_CUT -> !twin;
+            case TROUBLED_QUEUE_STATES, WORKERS_AWAY, QUEUE_RESET -> !twin;
             // The slow application of a seed with mirrors seldom reaches the moment of a plot.
             case TRANSACTION_PLOT -> !has(Feature.MIRROR);
             default -> true;

@@ -71,7 +71,8 @@ class ScheduleTest {
     /** The model fails if two steps and one feature meet, and only with an even seed, as a race would. */
     @Test
     void shrinkingKeepsOnlyWhatTheFailureNeeds() {
-        Schedule failing = drawn(Schedule.Mode.STRICT).stream()
+        Schedule failing = LongStream.range(Schedule.Mode.STRICT.firstSeed, Schedule.Mode.LOSS.firstSeed)
+                .mapToObj(ScheduleDraw::of)
                 .filter(one -> one.steps().size() > 20 && one.features().contains(Feature.TIER) && one.seed() % 2 == 0)
                 .filter(one -> one.steps().get(3).fault().needs == null
                         && one.steps().get(17).fault().needs == null)

@@ -1,6 +1,7 @@
 package io.tidemark.broker.sim;
 
 import io.tidemark.broker.api.LocalCall;
+import io.tidemark.broker.net.ConnectionWatcher;
 import java.util.function.Consumer;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
@@ -15,6 +16,9 @@ final class SimCall extends LocalCall {
     private final int loop;
     private final long connection;
     private boolean answered;
+
+    /** Receives the watcher of the connection. Only share sessions set one. */
+    Consumer<ConnectionWatcher> watched;
 
     SimCall(AbstractRequest body, int loop, long connection, Consumer<AbstractResponse> answer) {
         super(body, "sim", 1, LISTENER);
@@ -31,6 +35,11 @@ final class SimCall extends LocalCall {
     @Override
     public int loopIndex() {
         return loop;
+    }
+
+    @Override
+    public void watchConnection(ConnectionWatcher watcher) {
+        watched.accept(watcher);
     }
 
     @Override

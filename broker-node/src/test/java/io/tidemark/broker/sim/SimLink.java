@@ -8,9 +8,12 @@ import io.tidemark.broker.net.peer.PeerResponse;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.ShareFetchResponseData;
+import org.apache.kafka.common.record.internal.BaseRecords;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.FetchResponse;
+import org.apache.kafka.common.requests.ShareFetchResponse;
 import org.apache.kafka.common.requests.WriteTxnMarkersRequest;
 
 /**
@@ -182,21 +185,31 @@ final class SimLink implements PeerLink {
      * arrives.
      */
     static AbstractResponse inMemory(AbstractResponse response) {
-        if (response instanceof FetchResponse fetch) {
-            for (FetchResponseData.FetchableTopicResponse topic : fetch.data().responses()) {
-                for (FetchResponseData.PartitionData row : topic.partitions()) {
-                    if (row.records() instanceof RegionRecords regions) {
-                        try {
-                            row.setRecords(RecordBytes.take(regions));
-                        } catch (IOException e) {
-                            // The connection breaks in the middle of the response.
-                            return null;
-                        }
+        try {
+            if (response instanceof FetchResponse fetch) {
+                for (FetchResponseData.FetchableTopicResponse topic :
+                        fetch.data().responses()) {
+                    for (FetchResponseData.PartitionData row : topic.partitions()) {
+                        row.setRecords(inMemory(row.records()));
+                    }
+                }
+            } else if (response instanceof ShareFetchResponse fetch) {
+                for (ShareFetchResponseData.ShareFetchableTopicResponse topic :
+                        fetch.data().responses()) {
+                    for (ShareFetchResponseData.PartitionData row : topic.partitions()) {
+                        row.setRecords(inMemory(row.records()));
                     }
                 }
             }
+            return response;
+        } catch (IOException e) {
+            // The connection breaks in the middle of the response.
+            return null;
         }
-        return response;
+    }
+
+    private static BaseRecords inMemory(BaseRecords records) throws IOException {
+        return records instanceof RegionRecords regions ? RecordBytes.take(regions) : records;
     }
 
     record Response(AbstractResponse body) implements PeerResponse {

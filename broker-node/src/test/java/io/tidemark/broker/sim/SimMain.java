@@ -23,6 +23,9 @@ public final class SimMain {
 
     private String scheduleName;
 
+    /** Only the seeds that draw this feature run; null if all do. */
+    private Feature wanted;
+
     /** The file for the shrunk failure; null if nothing is shrunk. */
     private Path shrinkTo;
 
@@ -42,6 +45,7 @@ public final class SimMain {
                 case "--events" -> lastEvents = Integer.parseInt(value);
                 case "--judge-alone" -> judgeAlone = Boolean.parseBoolean(value);
                 case "--schedule" -> scheduleName = value;
+                case "--with" -> wanted = Schedule.constant(Feature.class, value);
                 case "--shrink" -> shrinkTo = SavedSchedules.newFile(value);
                 default -> throw new IllegalArgumentException("unknown option " + arguments[i]);
             }
@@ -53,6 +57,9 @@ public final class SimMain {
         if (single) {
             count = 1;
             minutes = 0;
+        }
+        if (wanted != null && (single || schedule != null || first < Schedule.Mode.STRICT.firstSeed)) {
+            throw new IllegalArgumentException("--with needs --strict or --loss, and no --seed or --schedule");
         }
         if (shrinkTo != null && scheduleOf(first) == null) {
             throw new IllegalArgumentException("--shrink needs --schedule, or a --seed of --strict or --loss");
@@ -83,6 +90,9 @@ public final class SimMain {
         Summary summary = new Summary();
         double nextWord = SECONDS_BETWEEN_WORDS;
         for (long seed = first; minutes > 0 ? summary.seconds() < 60 * minutes : summary.done < count; seed++) {
+            if (wanted != null && !scheduleOf(seed).features().contains(wanted)) {
+                continue;
+            }
             Simulation simulation = judged(schedule == null ? errors.watch(seed) : errors.watch(scheduleOf(seed)));
             Simulation.Outcome outcome = simulation.run(lastEvents);
             summary.add(simulation, outcome);

@@ -135,6 +135,8 @@ final class Simulation {
     private final MirrorWork mirrors;
     /** Null unless the seed has a cold tier. */
     private final TierWork tier;
+    /** Null unless the seed has queues. */
+    private final QueueWork queues;
     /** This cluster, and the twin that it runs. */
     private final List<Simulation> clusters = new ArrayList<>(List.of(this));
 
@@ -206,6 +208,7 @@ final class Simulation {
         this.mirrors =
                 first != null ? first.mirrors : plan.has(Feature.MIRROR) ? new MirrorWork(this, chance.fork()) : null;
         this.tier = plan.has(Feature.TIER) ? new TierWork(this, chance.fork()) : null;
+        this.queues = plan.has(Feature.QUEUES) ? new QueueWork(this, chance.fork()) : null;
         if (plan.has(Feature.TWIN) && first == null) {
             clusters.add(new Simulation(plan.twin(chance), null, change, this));
         }
@@ -288,6 +291,11 @@ final class Simulation {
     /** Returns null unless the seed has a cold tier. */
     TierWork tier() {
         return tier;
+    }
+
+    /** Returns null unless the seed has queues. */
+    QueueWork queues() {
+        return queues;
     }
 
     /** True if topics may change their names. */
@@ -537,6 +545,9 @@ final class Simulation {
         machines.forEach(Machine::start);
         // Topics with fewer replicas cannot be created while their broker is still starting.
         queue.after(transactions == null ? SECOND / 2 : 2 * SECOND, operator::createTopic);
+        if (queues != null) {
+            queue.after(SECOND, queues::step);
+        }
     }
 
     private void begin() {
@@ -604,6 +615,9 @@ final class Simulation {
             Consumer consumer = new Consumer(this, nextClient++, topic.name(), id, chance.fork());
             consumers.add(consumer);
             consumer.start();
+            if (queues != null) {
+                queues.groups.forEach(group -> group.subscribe(topic.name(), id));
+            }
         }
     }
 

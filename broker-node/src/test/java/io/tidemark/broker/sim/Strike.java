@@ -42,6 +42,9 @@ record Strike(Simulation sim, Step step, Chance chance) {
             case STORE_OUTAGE -> () -> undo(sim.tier().outage(chance));
             case MIRROR_CUT -> () -> sim.mirrors().cutFor(micros());
             case TRANSACTION_PLOT -> () -> sim.transactions().plots().start(Plot.valueOf(step.subject()));
+            case TROUBLED_QUEUE_STATES -> () -> sim.queues().states.troubleFor(micros());
+            case WORKERS_AWAY -> () -> chance.of(sim.queues().groups).leaveFor(micros());
+            case QUEUE_RESET -> () -> chance.of(sim.queues().groups).reset();
         };
         fault.run();
     }

@@ -34,7 +34,8 @@ public final class SharePeers {
     private final BiFunction<PartitionLoop, Endpoint, PeerLink> open;
 
     /** Each inner map is used on its loop only. The order is fixed, so that a simulated run can be repeated. */
-    private final Map<PartitionLoop, Map<Lane, PeerLinks>> links = new ConcurrentSkipListMap<>(Comparator.comparingInt(PartitionLoop::index));
+    private final Map<PartitionLoop, Map<Lane, PeerLinks>> links =
+            new ConcurrentSkipListMap<>(Comparator.comparingInt(PartitionLoop::index));
 
     /** @param listener the name of the inter-broker listener */
     public SharePeers(

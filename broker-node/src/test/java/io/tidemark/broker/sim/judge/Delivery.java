@@ -1,9 +1,12 @@
 package io.tidemark.broker.sim.judge;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Set;
 import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
@@ -19,7 +22,7 @@ import org.apache.kafka.common.record.internal.RecordBatch;
  */
 public record Delivery(long offset, Judge.Content content, boolean aborted) {
     /** Decodes an answer as Kafka's consumer does: from the fetch offset up to the first batch with a wrong checksum. */
-    static List<Delivery> of(long fetchOffset, MemoryRecords records, List<AbortedTransaction> aborted) {
+    public static List<Delivery> of(long fetchOffset, MemoryRecords records, List<AbortedTransaction> aborted) {
         PriorityQueue<AbortedTransaction> coming =
                 new PriorityQueue<>(Comparator.comparingLong(AbortedTransaction::firstOffset));
         coming.addAll(aborted);
@@ -44,5 +47,17 @@ public record Delivery(long offset, Judge.Content content, boolean aborted) {
             }
         }
         return deliveries;
+    }
+
+    /** Returns the offset of the last committed record of each key. */
+    public static Map<ByteBuffer, Long> lastOfEachKey(List<Delivery> read) {
+        Map<ByteBuffer, Long> last = new HashMap<>();
+        read.stream().filter(one -> !one.aborted).forEach(one -> last.put(one.content.key(), one.offset));
+        return last;
+    }
+
+    /** True if compaction may remove this record: it is a tombstone, or its key has a later record. */
+    public boolean isObsolete(Map<ByteBuffer, Long> lastOfEachKey) {
+        return content.value() == null || lastOfEachKey.getOrDefault(content.key(), offset) > offset;
     }
 }

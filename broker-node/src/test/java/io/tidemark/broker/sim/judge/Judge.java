@@ -20,7 +20,7 @@ import org.apache.kafka.common.record.internal.Record;
  *   <li>No record is there more often than it was sent. The retries of an idempotent producer do not count.
  *   <li>No offset has had two contents.
  *   <li>A transaction has one outcome, which is the one that its client was told.
- *   <li>The workers of a queue have finished every committed record.
+ *   <li>The workers of a queue have finished every committed record, unless the first rule lets it go.
  *   <li>No election is unclean.
  * </ol>
  *
@@ -32,7 +32,7 @@ public final class Judge {
     public static final String CHECK = "judge";
 
     /** A record as a client sees it. The key or the value may be null. */
-    record Content(long timestampMs, ByteBuffer key, ByteBuffer value) {
+    public record Content(long timestampMs, ByteBuffer key, ByteBuffer value) {
         static Content of(Record record) {
             return new Content(record.timestamp(), record.key(), record.value());
         }

@@ -76,6 +76,12 @@ class JudgeTest {
             plain     | subscribe; write 0 a=1; finish 0; end 0 a=1                     |
             plain     | subscribe; write 0 a=1; write 1 b=2; finish 1; end 0 a=1 1 b=2  | never finished
             plain     | subscribe; write 0 t=1; end 0 !t=1                              |
+            plain     | subscribe; write 0 a=1; delete 1; end 0 a=1                     |
+            plain     | subscribe; write 0 a=1; write 1 b=2; delete 1; end 1 b=2        | never finished
+            plain     | subscribe; write 0 a=1; write 1 a=2; finish 1; end 0 a=1 1 a=2  | never finished
+            compacted | subscribe; write 0 a=1; write 1 a=2; finish 1; end 0 a=1 1 a=2  |
+            compacted | subscribe; write 0 a=1; write 1 a=2; finish 0; end 0 a=1 1 a=2  | never finished
+            compacted | subscribe; write 0 a=; end 0 a=                                 |
             plain     | unclean                                                         | is unclean
             """)
     void historyIsJudged(String settings, String history, String verdict) {

@@ -6,7 +6,6 @@ import io.tidemark.broker.sim.judge.Judge.Content;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -145,19 +144,14 @@ public final class JudgedLog {
         for (List<Delivery> read : wasRead() ? lastReads : List.of(List.<Delivery>of())) {
             checkNothingIsLost(read, nowMs);
             checkNothingIsRepeated(read, nowMs);
-            checkQueues(read);
+            checkQueues(read, nowMs);
         }
     }
 
     private void checkNothingIsLost(List<Delivery> read, long nowMs) {
         Set<Long> present = new HashSet<>();
-        Map<ByteBuffer, Long> lastOfKey = new HashMap<>();
-        for (Delivery one : read) {
-            present.add(one.offset());
-            if (!one.aborted()) {
-                lastOfKey.put(one.content().key(), one.offset());
-            }
-        }
+        read.forEach(one -> present.add(one.offset()));
+        Map<ByteBuffer, Long> lastOfKey = Delivery.lastOfEachKey(read);
         known.forEach((offset, content) -> {
             if (sent.contains(content) && !present.contains(offset)) {
                 boolean mayBeGone = mayBeDeleted(offset, content, nowMs)
@@ -213,11 +207,15 @@ public final class JudgedLog {
         }
     }
 
-    private void checkQueues(List<Delivery> read) {
+    /** A leader passes over a record that it has deleted or compacted, and a later leader may still have it. */
+    private void checkQueues(List<Delivery> read, long nowMs) {
+        Map<ByteBuffer, Long> lastOfKey = Delivery.lastOfEachKey(read);
         finished.forEach((queue, offsets) -> {
             for (Delivery job : read) {
                 boolean done = job.aborted() || offsets.contains(job.offset());
-                require(done, job.offset(), job.content(), "was never finished by the queue " + queue);
+                boolean mayBeGone = mayBeDeleted(job.offset(), job.content(), nowMs)
+                        || (settings.compacted() && job.isObsolete(lastOfKey));
+                require(done || mayBeGone, job.offset(), job.content(), "was never finished by the queue " + queue);
             }
         });
     }

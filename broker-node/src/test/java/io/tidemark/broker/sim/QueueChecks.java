@@ -1,0 +1,283 @@
+package io.tidemark.broker.sim;
+
+import io.tidemark.broker.coordinator.share.QueueView;
+import io.tidemark.broker.core.share.Acknowledgement.Verdict;
+import io.tidemark.broker.partition.PartitionHost;
+import io.tidemark.broker.sim.judge.Delivery;
+import io.tidemark.broker.sim.judge.JudgedLog;
+import io.tidemark.model.PartitionId;
+import io.tidemark.model.metadata.ClusterImage;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import org.apache.kafka.common.message.ShareFetchResponseData;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+
+/**
+ * Checks what the workers of one group get from one partition, and tells the judge of it. These checks also hold if the
+ * log loses records, because they tell a new record from a lost one at the same offset:
+ *
+ * <ul>
+ *   <li>Q7.1: a job does not come again once a worker was told that it is finished.
+ *   <li>Q5.6: no aborted record is delivered.
+ *   <li>Q7.4, Q4.16: the workers have finished each record that is in the log in the end.
+ * </ul>
+ */
+final class QueueChecks {
+    /**
+     * An offset that a worker has acquired.
+     *
+     * @param record null if the answer has no record at that offset
+     * @param epoch the leader epoch of the record's batch
+     */
+    record Job(long offset, int deliveries, Delivery record, int epoch) {
+        static final Comparator<Job> BY_OFFSET = Comparator.comparingLong(Job::offset);
+
+        private Place place() {
+            return new Place(offset, epoch);
+        }
+    }
+
+    /** No two records have the same offset and leader epoch (I9). */
+    private record Place(long offset, int epoch) {}
+
+    /**
+     * A worker's request.
+     *
+     * @param leaderEpochs of the broker's replicas when the request arrived
+     */
+    record Request(long sentAt, Map<PartitionId, Integer> leaderEpochs) {
+        void arrivesAt(Process broker) {
+            broker.hosts().stream()
+                    .filter(host -> host.state() != null)
+                    .forEach(host -> leaderEpochs.put(host.id(), host.state().leaderEpoch()));
+        }
+    }
+
+    /** The request that has finished a job, and the time of its answer. */
+    private record Confirmation(Request request, long answeredAt) {}
+
+    private final Simulation sim;
+    private final String group;
+    private final PartitionId id;
+    private final String name;
+    private final Optional<JudgedLog> judged;
+
+    /** The leader epoch with which each record was last delivered. */
+    private final Map<Delivery, Integer> delivered = new HashMap<>();
+
+    /** The records that a worker has tried to accept or to reject. */
+    private final Set<Delivery> finished = new HashSet<>();
+
+    private final Map<Place, Confirmation> confirmed = new HashMap<>();
+
+    /** For each interrupted rewind, its time and the offset from which the stored state has forgotten all. */
+    private final TreeMap<Long, Long> interruptedRewinds = new TreeMap<>();
+
+    QueueChecks(Simulation sim, String group, String topic, PartitionId id) {
+        this.sim = sim;
+        this.group = group;
+        this.id = id;
+        this.name = "the queue " + group + " of " + topic + "-" + id.partition();
+        this.judged = sim.witness().log(topic, id);
+        judged.ifPresent(log -> log.subscribed(group));
+    }
+
+    // ---- what workers do ----
+
+    /** Checks a row of the answer to a fetch, and returns its jobs. */
+    List<Job> received(String member, ShareFetchResponseData.PartitionData row, Request request) {
+        if (row.errorCode() != Errors.NONE.code()) {
+            sim.trace()
+                    .note(
+                            "no jobs",
+                            member,
+                            id.partition(),
+                            Errors.forCode(row.errorCode()).name());
+        }
+        if (row.acquiredRecords().isEmpty()) {
+            return List.of();
+        }
+        MemoryRecords records = (MemoryRecords) row.records();
+        Map<Long, Delivery> byOffset = new HashMap<>();
+        judged.map(log -> log.received(0, records, List.of()))
+                .orElseGet(() -> Delivery.of(0, records, List.of()))
+                .forEach(record -> byOffset.put(record.offset(), record));
+        Map<Long, Integer> epochs = new HashMap<>();
+        records.batches()
+                .forEach(batch -> batch.forEach(record -> epochs.put(record.offset(), batch.partitionLeaderEpoch())));
+        List<Job> jobs = new ArrayList<>();
+        for (ShareFetchResponseData.AcquiredRecords range : row.acquiredRecords()) {
+            sim.trace()
+                    .note(
+                            "jobs",
+                            member,
+                            id.partition(),
+                            range.firstOffset(),
+                            range.lastOffset(),
+                            range.deliveryCount());
+            for (long offset = range.firstOffset(); offset <= range.lastOffset(); offset++) {
+                jobs.add(new Job(offset, range.deliveryCount(), byOffset.get(offset), epochs.getOrDefault(offset, -1)));
+            }
+        }
+        jobs.stream().filter(job -> job.record() != null).forEach(job -> check(job, request));
+        return jobs;
+    }
+
+    private void check(Job job, Request request) {
+        if (delivered.put(job.record(), job.epoch()) != null) {
+            seen("a job comes again");
+        }
+        if (sim.tier() != null && isCold(job.offset())) {
+            seen("a job comes from the cold tier");
+        }
+        if (job.deliveries() >= QueueWork.DELIVERY_LIMIT) {
+            breach("Q7.2", job.record(), "has had all its deliveries, which the workers should never cause");
+        }
+        Confirmation before = confirmed.get(job.place());
+        if (before == null || before.answeredAt() >= request.sentAt()) {
+            return;
+        }
+        if (epochAt(request) < epochAt(before.request())) {
+            seen("a former leader delivers a finished job");
+        } else if (interruptedRewinds.tailMap(before.request().sentAt()).values().stream()
+                .anyMatch(start -> start <= job.offset())) {
+            seen("an interrupted rewind delivers a finished job");
+        } else if (!history().wasGivenUp(batchAt(job.offset()))) {
+            breach("Q7.1", job.record(), "comes again, but was finished at " + before.answeredAt() / 1000 + " ms");
+        }
+    }
+
+    private boolean isCold(long offset) {
+        return sim.processes().stream()
+                .map(process -> process == null ? null : process.host(id))
+                .anyMatch(host -> host != null
+                        && host.state() != null
+                        && offset < host.pointer().localStart());
+    }
+
+    private int epochAt(Request request) {
+        return request.leaderEpochs().getOrDefault(id, -1);
+    }
+
+    /** Notes verdicts that a worker is about to send. */
+    void acknowledges(Map<Job, Verdict> verdicts) {
+        for (Job job : finishedBy(verdicts)) {
+            finished.add(job.record());
+            judged.ifPresent(log -> log.finishes(group, job.offset()));
+        }
+    }
+
+    void answered(String member, Map<Job, Verdict> verdicts, Errors error, Request request) {
+        sim.trace().note("jobs acknowledged", member, id.partition(), verdicts.size(), error.name());
+        if (error == Errors.NONE) {
+            Confirmation confirmation = new Confirmation(request, sim.queue().now());
+            finishedBy(verdicts).forEach(job -> confirmed.put(job.place(), confirmation));
+        } else {
+            seen("an acknowledgement fails");
+        }
+    }
+
+    private static List<Job> finishedBy(Map<Job, Verdict> verdicts) {
+        return verdicts.entrySet().stream()
+                .filter(one -> one.getValue() == Verdict.ACCEPT || one.getValue() == Verdict.REJECT)
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    // ---- the stored state ----
+
+    /** Notes that the group must finish all records once more. */
+    void reset() {
+        finished.clear();
+        confirmed.clear();
+    }
+
+    /** Notes that a leader has erased the state from that offset on, and has failed to write its runs again (Q4.16). */
+    void rewindInterrupted(long start) {
+        interruptedRewinds.merge(sim.queue().now(), start, Math::min);
+    }
+
+    // ---- the end ----
+
+    /** Returns why the queue is not drained; null if it is, or if its topic is deleted. The cluster must be at rest. */
+    String unfinished() {
+        ClusterImage image = sim.controllers().newest();
+        if (image.topic(id.topicId()) == null) {
+            return null;
+        }
+        Process leader = sim.machine(image.partition(id).leader()).process();
+        PartitionHost host = leader.host(id);
+        QueueView view = leader.shares().view(group, id).orElse(null);
+        boolean drained = view != null && view.start() >= host.stableOffset();
+        return drained ? null : name + " has not reached offset " + host.stableOffset() + ": " + view;
+    }
+
+    /** @param log all that a consumer with {@code read_committed} receives after the queue is drained */
+    void atRest(List<Delivery> log) {
+        Map<ByteBuffer, Long> lastOfKey = Delivery.lastOfEachKey(log);
+        for (Delivery record : log) {
+            if (record.aborted()) {
+                seen("a queue passes over an aborted record");
+                Delivery asCommitted = new Delivery(record.offset(), record.content(), false);
+                if (delivered.containsKey(asCommitted) && !hasLostItsMarker(record) && !wasLost(asCommitted)) {
+                    breach("Q5.6", record, "was delivered, but is aborted");
+                }
+            } else if (!finished.contains(record) && !hasLostItsMarker(record) && !mayHaveBeenGone(record, lastOfKey)) {
+                breach("Q7.4", record, "was never finished");
+            }
+        }
+    }
+
+    /** True if the queue may have seen another outcome of the record's transaction than the log has in the end. */
+    private boolean hasLostItsMarker(Delivery record) {
+        return sim.transactions() != null && predatesLoss(record.offset());
+    }
+
+    /** True if the delivered record was lost, so that its producer's retry can have the same offset. */
+    private boolean wasLost(Delivery record) {
+        PartitionHistory.Batch batch = batchAt(record.offset());
+        return batch != null && batch.epoch() != delivered.get(record);
+    }
+
+    /** True if an earlier leader may have deleted or compacted the record, perhaps for one that is lost (Q4.13). */
+    private boolean mayHaveBeenGone(Delivery record, Map<ByteBuffer, Long> lastOfKey) {
+        return record.offset() < history().deletedBelow()
+                || (sim.compacts() && (record.isObsolete(lastOfKey) || predatesLoss(record.offset())));
+    }
+
+    private boolean predatesLoss(long offset) {
+        PartitionHistory.Batch batch = batchAt(offset);
+        return !sim.strict()
+                && batch != null
+                && batch.epoch() < history().state().history().lastLoss();
+    }
+
+    /** Returns the exposed batch that has this offset, or null. */
+    private PartitionHistory.Batch batchAt(long offset) {
+        PartitionHistory.Batch batch = history().exposedAt(offset);
+        return batch != null ? batch : history().exposedAcross(offset);
+    }
+
+    private PartitionHistory history() {
+        return sim.checks().history(id);
+    }
+
+    private void seen(String situation) {
+        sim.checks().care.seen.add(situation);
+    }
+
+    private void breach(String rule, Delivery record, String what) {
+        sim.checks()
+                .breached(new Violation(
+                        rule, name + " at offset " + record.offset() + ": " + record.content() + " " + what));
+    }
+}
