@@ -1,6 +1,7 @@
 package io.tidemark.broker.sim;
 
 import io.tidemark.broker.coordinator.share.LocalCoordinator;
+import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.node.KafkaIds;
@@ -197,6 +198,10 @@ final class QueueStates {
             long start = topic.partitions().get(0).startOffset();
             if (succeeded(response, "queue state erased", key, start)) {
                 sim.checks().care.seen.add("a queue goes back after a loss");
+                PartitionHost host = caller == null ? null : caller.host(key.id());
+                if (host != null && host.stableOffset() < start) {
+                    sim.checks().care.seen.add("a queue has finished jobs behind an open transaction");
+                }
                 endRewind(key, null);
                 rewinds.put(key, new Rewind(start, caller));
             }

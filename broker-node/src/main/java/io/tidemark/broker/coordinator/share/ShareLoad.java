@@ -73,7 +73,8 @@ final class ShareLoad {
         if (stored.isNew()) {
             chooseStart(place.settings().reset());
         } else if (stored.end() > knownEnd) {
-            offset(OffsetQuery.Bound.LATEST, latest -> rewind(Math.min(latest, knownEnd)));
+            // A lost marker lowers the last stable offset, but the records below the loss stay finished.
+            offset(OffsetQuery.Bound.LATEST, false, latest -> rewind(Math.min(latest, knownEnd)));
         } else if (lastEpoch == ShareMemory.NO_EPOCH && place.stampsState()) {
             write(stored, loaded);
         } else {
@@ -148,8 +149,11 @@ final class ShareLoad {
     }
 
     private void offset(OffsetQuery.Bound bound, LongConsumer then) {
-        OffsetQuery query = new OffsetQuery(
-                SharePlace.CURRENT_EPOCH, bound, true, place.settings().committed());
+        offset(bound, place.settings().committed(), then);
+    }
+
+    private void offset(OffsetQuery.Bound bound, boolean committed, LongConsumer then) {
+        OffsetQuery query = new OffsetQuery(SharePlace.CURRENT_EPOCH, bound, true, committed);
         place.partition().reads().offset(query, answer -> found(answer.error(), answer.offset(), then));
     }
 
