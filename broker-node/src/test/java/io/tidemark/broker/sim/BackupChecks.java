@@ -1,6 +1,5 @@
 package io.tidemark.broker.sim;
 
-import com.google.common.collect.Lists;
 import com.google.common.collect.Streams;
 import io.tidemark.backup.format.Catalog;
 import io.tidemark.backup.format.Contents;
@@ -42,10 +41,9 @@ record BackupChecks(Simulation sim, BackupChecks.Run run, KeptBackups.Backup bac
             require(logs.containsKey(state.id()), "log at the cut", () -> "lacks " + state.id());
         }
         logs.forEach(this::checkLog);
+        logs.forEach((id, log) -> sim.lossPlots().passes(TellingMoment.BACKUP, id, Math.max(0, log.end() - 1)));
         backup.catalog().contents().topics().forEach(this::checkGroups);
-        if (summary.atomic()
-                && sim.transactions() != null
-                && sim.transactions().checks().decisionsIntact()) {
+        if (summary.atomic() && sim.transactions() != null) {
             sim.transactions().checks().transactions().forEach(transaction -> checkAtomic(transaction, logs));
         }
     }
@@ -56,13 +54,17 @@ record BackupChecks(Simulation sim, BackupChecks.Run run, KeptBackups.Backup bac
         boolean confirmed = log.problem().isEmpty() && run.cut.problems().isEmpty();
         return !history.deleted()
                 && !sim.checks().restores().mayBeTooLate(id)
-                && history.lastLoss() < (confirmed ? run.beganMicros : 0);
+                && !history.losses().since(confirmed ? run.beganMicros : 0);
     }
 
     private void checkLog(PartitionId id, Contents.Log log) {
         PartitionHistory history = sim.checks().history(id);
         if (!isComparable(id, log)) {
             saw("log not comparable");
+            if (!history.deleted()) {
+                StoredRecord stray = history.unexplained(backup.records().get(id));
+                require(stray == null, "log at the cut", () -> id + " has " + stray + ", which was never exposed");
+            }
             return;
         }
         boolean atCut = log.problem().isEmpty();
@@ -81,25 +83,16 @@ record BackupChecks(Simulation sim, BackupChecks.Run run, KeptBackups.Backup bac
             checkSize(id, log);
         }
         // A partition that could not be read may end within its compacted part. The backup says so (W5).
-        if ((atCut || log.end() >= log.completeFrom()) && !history.compaction.hadIncompleteLeader()) {
+        if (log.end() >= log.completeFrom() || (atCut && !history.compaction.hadIncompleteLeader())) {
             List<StoredRecord> written = history.records(log.start(), log.end());
             List<StoredRecord> copied = backup.records().get(id);
-            String difference =
-                    StoredRecord.difference(certain(history, written), certain(history, copied), sim.compacts());
+            String difference = history.difference(written, copied, sim.compacts());
             require(difference == null, "log at the cut", () -> id + " " + difference + ": " + log);
             saw(!atCut ? "log stale" : copied.size() < written.size() ? "log compacted" : "log equal");
-            if (history.losses() > 0 || history.isCopy()) {
+            if (!history.losses().none() || history.isCopy()) {
                 saw(history.isCopy() ? "log of a restored topic" : "log after an unclean election");
             }
         }
-    }
-
-    /** H8: leaves out the keys that the cold tier compacts by another outcome than the log has. */
-    private List<StoredRecord> certain(PartitionHistory history, List<StoredRecord> records) {
-        List<String> doubtful = Lists.transform(history.withTwoOutcomes, StoredRecord::key);
-        return records.stream()
-                .filter(record -> !sim.compacts() || !doubtful.contains(record.key()))
-                .toList();
     }
 
     /** W7: a run keeps no earlier pieces of a compacted log that have more than twice its size. */
@@ -144,7 +137,9 @@ record BackupChecks(Simulation sim, BackupChecks.Run run, KeptBackups.Backup bac
     private void checkAtomic(ClientTransaction transaction, Map<PartitionId, Contents.Log> logs) {
         Map<PartitionId, Boolean> committed = new TreeMap<>();
         transaction.spans.forEach((id, span) -> {
-            if (!sim.transactions().checks().scan(id).intact()
+            if (sim.transactions().checks().isExcused(transaction, id)
+                    || span.owner != transaction
+                    || sim.checks().history(id).losses().since(run.beganMicros)
                     || sim.checks().restores().mayBeTooLate(id)) {
                 return;
             }

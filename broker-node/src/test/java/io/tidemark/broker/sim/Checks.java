@@ -21,11 +21,15 @@ import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /** Checks all promises of the cluster after every event, and keeps the first violation. */
 final class Checks implements Controllers.Observer {
+    /** The kinds of entries by which an operator can ask for an unclean election. */
+    private static final Set<String> REQUESTS = Set.of("ElectLeaders", "AlterReassignments", "OrderMirror");
+
     private record Outline(
             PartitionState state,
             boolean leads,
@@ -44,6 +48,8 @@ final class Checks implements Controllers.Observer {
     final CareChecks care = new CareChecks();
     private final ReplicaChecks replicas;
     private final RestoreChecks restores;
+    private final ElectionChecks elections;
+    final NoticeChecks notices;
     private final Map<PartitionId, PartitionHistory> histories = new TreeMap<>();
     private final Map<PartitionHost, ReplicaChecks.Before> before = new HashMap<>();
     private ClusterImage newest = ClusterImage.EMPTY;
@@ -56,6 +62,8 @@ final class Checks implements Controllers.Observer {
         this.sim = sim;
         this.replicas = new ReplicaChecks(sim, this);
         this.restores = new RestoreChecks(sim);
+        this.elections = new ElectionChecks(sim);
+        this.notices = new NoticeChecks(sim);
     }
 
     RestoreChecks restores() {
@@ -219,10 +227,9 @@ final class Checks implements Controllers.Observer {
                 if (effective) {
                     care.applied(imageBefore, after, entry);
                 }
-                if (!entry.cause().kind().equals("ElectLeaders")) {
-                    metadata.changed(imageBefore, after)
-                            .forEach(id -> replicas.bestLogLeads(imageBefore.partition(id), after));
-                }
+                boolean requested = REQUESTS.contains(entry.cause().kind());
+                metadata.changed(imageBefore, after)
+                        .forEach(id -> elections.changed(imageBefore.partition(id), after, requested));
                 metadata.changed(imageBefore, after).forEach(id -> committed(after.partition(id)));
                 if (entry.cause().reason().contains(" is slow: ")) {
                     metadata.changed(imageBefore, after)

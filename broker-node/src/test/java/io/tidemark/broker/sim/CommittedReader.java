@@ -149,8 +149,10 @@ final class CommittedReader {
         if (to > row.lastStableOffset() || row.lastStableOffset() > row.highWatermark()) {
             throw breach("stable offset", "has read up to " + to + ", stable is " + row.lastStableOffset());
         }
-        // After an unclean election, replicas differ until they follow the new leader.
-        if (scan.intact() || remaining != null) {
+        // After a loss, replicas differ until they follow the new leader. One that has its batches does so.
+        if (remaining != null
+                || (scan.followed()
+                        && scan.history.losses().precede(batches.get(0).partitionLeaderEpoch()))) {
             List<Entry> aborted = row.abortedTransactions().stream()
                     .map(entry -> new Entry(entry.producerId(), entry.firstOffset()))
                     .toList();

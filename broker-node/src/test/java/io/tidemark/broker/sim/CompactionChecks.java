@@ -96,8 +96,7 @@ final class CompactionChecks {
     Gone check(Machine machine, PartitionHost host) {
         TransactionalWork work = machine.sim().transactions();
         TransactionScan transactions = work == null ? null : work.checks().scan(host);
-        if (transactions != null && !transactions.intact()) {
-            // An unclean election may have aborted records that had replaced others as committed ones.
+        if (transactions != null && !transactions.followed()) {
             return new Gone(0, 0);
         }
         Log log = new Log(machine.id(), host, transactions);
@@ -131,6 +130,9 @@ final class CompactionChecks {
 
         private long gone;
 
+        /** True if the log has lost batches, or lost markers, by which compaction may have removed others. */
+        private boolean stale;
+
         Log(int broker, PartitionHost host, TransactionScan transactions) {
             this.who = "broker " + broker + " " + host.name();
             this.logStart = host.log().logStartOffset();
@@ -147,7 +149,16 @@ final class CompactionChecks {
                 Original original = originals.get(place);
                 String key = original == null ? null : original.key;
                 if (original != null && transactions != null) {
-                    key = transactions.compactionKey(original.batch, key);
+                    PartitionHistory history = transactions.history;
+                    stale |= !history.stands(original.batch) && history.losses().excuse(original.batch);
+                    if (history.losses().unmarked().contains(original.batch)) {
+                        // It may have replaced the earlier records of its key, or have been removed, by its former
+                        // outcome.
+                        last.remove(key);
+                        key = null;
+                    } else {
+                        key = transactions.compactionKey(original.batch, key);
+                    }
                 }
                 boolean there = present.get((int) offset);
                 if (there && offset < settlement.settledTo()) {
@@ -176,7 +187,9 @@ final class CompactionChecks {
 
         /** G0.1, G1.10, G1.37: the log has the last record of each key, or none of a key that was deleted. */
         Gone judge() {
-            if (!unsettled.isEmpty()) {
+            if (stale) {
+                return new Gone(0, 0);
+            } else if (!unsettled.isEmpty()) {
                 throw new Violation("G1.30", who + " has " + settlement + " and " + unsettled.values());
             }
             long purged = 0;

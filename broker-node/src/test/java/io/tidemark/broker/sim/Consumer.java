@@ -191,7 +191,7 @@ final class Consumer {
     private void outOfRange(long logStart) {
         if (offset < logStart) {
             offset = logStart;
-        } else if (sim.checks().history(partition).losses() > 0) {
+        } else if (!sim.checks().history(partition).losses().none()) {
             offset = 0;
         }
     }
@@ -205,15 +205,11 @@ final class Consumer {
             if (header.sizeInBytes() > records.limit() - at) {
                 break;
             }
-            long checksum = records.getInt(at + 17);
-            long judged = header.baseOffset();
+            PartitionHistory.Batch judged = LogContent.batch(header, records.getInt(at + 17));
             if (sim.compacts()) {
                 List<PartitionHistory.Batch> originals = history.compaction.originals(
-                        LogContent.batch(header, header.crc()),
-                        records.slice(at, header.sizeInBytes()),
-                        Math.min(offset, header.lastOffset()));
-                checksum = originals.get(originals.size() - 1).checksum();
-                judged = header.lastOffset();
+                        judged, records.slice(at, header.sizeInBytes()), Math.min(offset, header.lastOffset()));
+                judged = originals.get(originals.size() - 1);
                 if (afterEmpty && header.count() == 0) {
                     throw breach("two empty batches in a row, the second at " + header.baseOffset());
                 }
@@ -223,14 +219,11 @@ final class Consumer {
                 offset = leftOut ? Math.max(offset, header.baseOffset()) : offset;
                 afterEmpty = header.count() == 0;
             }
-            PartitionHistory.Batch exposed = history.exposedAt(judged);
-            boolean same = exposed != null && exposed.epoch() == header.leaderEpoch() && exposed.checksum() == checksum;
-            if (!same && history.losses() == 0) {
-                throw breach(
-                        "offset " + header.baseOffset() + " epoch " + header.leaderEpoch() + ", exposed is " + exposed);
+            if (!history.stands(judged) && !history.losses().excuse(judged)) {
+                throw breach("gets " + judged + ", exposed is " + history.exposedAt(judged.base()));
             }
             if (header.nextOffset() > offset) {
-                if (header.baseOffset() > offset && history.losses() == 0) {
+                if (header.baseOffset() > Math.max(offset, history.comparableFrom())) {
                     throw breach("offsets from " + offset + " to " + header.baseOffset() + " are skipped");
                 }
                 offset = header.nextOffset();

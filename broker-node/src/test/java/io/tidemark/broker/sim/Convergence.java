@@ -121,15 +121,30 @@ final class Convergence {
         }
     }
 
+    /** Compares replicas whose records the history does not know. Each compacts on its own, so those are left out. */
+    private void checkRecords(PartitionState state, long start) {
+        long kinds = sim.compacts()
+                ? 1
+                : state.replicas().stream()
+                        .map(id -> StoredRecord.within(
+                                StoredRecord.of(sim.machine(id), host(id, state)), start, Long.MAX_VALUE))
+                        .distinct()
+                        .count();
+        if (kinds > 1) {
+            throw new Violation("logs equal", "the replicas of " + state + " have different records");
+        }
+    }
+
     private void checkLogs(PartitionState state) {
         PartitionHistory history = sim.checks().history(state.id());
-        if (history.deleted()) {
-            // An unclean election has lost copied records.
-            return;
-        }
+
         long start = 0;
         for (int id : state.replicas()) {
             start = Math.max(start, LogContent.localStart(host(id, state)));
+        }
+        if (history.forfeited()) {
+            checkRecords(state, start);
+            return;
         }
         List<PartitionHistory.Batch> first = null;
         for (int id : state.replicas()) {

@@ -101,7 +101,7 @@ final class CopiedTopicChecks {
                         machine, host, "leads with " + replica.logEnd() + " of " + history.copiedTo() + " offsets");
             } else if (replica.leads()) {
                 sim.backups().saw("restored log lost in an unclean election");
-                history.delete();
+                history.forfeit();
             }
             return false;
         }
@@ -123,11 +123,8 @@ final class CopiedTopicChecks {
                 .equals(StoredRecord.committed(copied))) {
             throw breach(machine, host, "has committed a transaction that was open in the backup");
         }
-        if (!history.compaction.hadIncompleteLeader()) {
-            compare(machine, host, history, history.end(), sim.compacts());
-            sim.backups()
-                    .saw(all.size() > copied.size() ? "restored replica written to" : "restored replica unchanged");
-        }
+        compare(machine, host, history, history.end(), sim.compacts());
+        sim.backups().saw(all.size() > copied.size() ? "restored replica written to" : "restored replica unchanged");
         if (all.size() > copied.size() && all.get(copied.size()).marker() == ControlRecordType.ABORT) {
             sim.backups().saw("restored transaction aborted");
         }
@@ -140,8 +137,8 @@ final class CopiedTopicChecks {
             throw breach(machine, host, "begins at " + start + ", not at " + history.deletedBelow());
         }
         List<StoredRecord> stored = StoredRecord.of(machine, host);
-        String difference = StoredRecord.difference(
-                history.records(start, end), StoredRecord.within(stored, start, end), compacted);
+        String difference =
+                history.difference(history.records(start, end), StoredRecord.within(stored, start, end), compacted);
         if (difference != null) {
             throw breach(machine, host, difference);
         }

@@ -75,6 +75,7 @@ final class Ending {
             awaitRetention();
             convergence.checkLogs();
             sim.checkLedger();
+            checks.notices.checkAtRest();
         }
     }
 

@@ -40,17 +40,14 @@ class EverythingSeedsTest {
     @ParameterizedTest(name = "{0}: {1}")
     @CsvSource(delimiter = '|', textBlock = """
             941   | the copy fetches a record that a leader has exposed before it learned that the topic was deleted
-            1049  | an unclean election loses the last epochs of a transactional id, whose producer starts again (T2.29)
             391   | a restored snapshot is from before a rewind (M18)
             10423 | a restored snapshot is from before a rewind (M18)
-            943   | a twin with a restored snapshot loses its whole ISR twice (B27)
             1551  | a backup has an uploaded record whose marker is lost (H8)
             11017 | a twin has an uploaded record whose marker is lost (H8)
             10012 | a group gets its offsets right after a skip (M13)
             12914 | a follower's high watermark passes the fillers of a skip before its log start does (M13)
             1656  | a follower starts over in the turn that removes it
             10198 | a follower starts over between a compacted record and its marker (H10)
-            10125 | compaction merges an object whose footer names a lost marker (H21)
             7650  | a replica returns to a broker on which its removal waits for a hanging disk
             4929  | a late broker describes a purged copy to a restore (W9)
             4599  | an unclean election loses the end of a compacted log whose start is uploaded (H22)

@@ -59,7 +59,17 @@ enum Fault {
     DOWN_FOR_GOOD("broker {broker} is killed for good"),
     ISOLATED_FOR_GOOD("broker {broker} is cut off from all other nodes for good"),
     NO_CONTROLLERS_FOR_GOOD("broker {broker} is cut off from the controllers for good"),
-    ONE_WAY_CUT_FOR_GOOD("broker {broker} cannot reach broker {other} for good");
+    ONE_WAY_CUT_FOR_GOOD("broker {broker} cannot reach broker {other} for good"),
+    POWER_OF_THE_ISR(
+            "after {subject}, the ISR of that log loses power and its unsynced end, for up to {time}", 300, 3_000),
+    CUT_COPIES(
+            "after {subject}, all copies of that log are cut, and their brokers are down for up to {time}", 300, 3_000),
+    LAGGARD_WINS("broker {broker} stops, and after {subject} the others go down and the operator elects it"),
+    TWO_SNAPSHOTS(
+            "after {subject}, two brokers of that log go back to snapshots, and the third is down for {time}",
+            4_000,
+            7_000,
+            Feature.SNAPSHOTS);
 
     final String sentence;
 
@@ -102,6 +112,11 @@ enum Fault {
             case SNAPSHOT, DISK_HANGS, DISK_DIES, BROKEN_MOVE -> true;
             default -> false;
         };
+    }
+
+    /** True if the fault takes the committed end of a log, as a {@link LossPlot}. */
+    boolean losesRecords() {
+        return compareTo(POWER_OF_THE_ISR) >= 0 && compareTo(TWO_SNAPSHOTS) <= 0;
     }
 
     /** True if the fault outlasts the final repair, until the other brokers have shown their {@link Progress}. */

@@ -33,12 +33,13 @@ final class FaultAtlas {
 
     /** True if that machine may lose its data, or the cluster's trust in it. */
     boolean mayLose(int broker) {
-        if (sim.scheduled()) {
-            return broker == sim.plan().get(Setting.VICTIM);
-        }
+
         if (sim.checks().restores().inDoubt()) {
             // The ISR and the ELR do not say who has the records.
             return false;
+        }
+        if (sim.scheduled()) {
+            return broker == sim.plan().get(Setting.VICTIM);
         }
         ClusterImage image = sim.controllers().newest();
         suspects.keySet().removeIf(other -> registeredSince(image, other));
@@ -66,6 +67,7 @@ final class FaultAtlas {
      */
     boolean mayRestore(int broker) {
         return mayLose(broker)
+                && !sim.lossPlots().underWay()
                 && suspects.keySet().stream().allMatch(suspect -> suspect == broker)
                 && sim.topics().stream()
                         .flatMap(topic -> topic.partitions().stream())

@@ -126,9 +126,7 @@ final class LogContent {
             if (original.next() > end) {
                 batches.put(original.base(), original);
                 news.add(original);
-                if (keepsRecords) {
-                    history.stored(original, bytes.slice());
-                }
+                history.stored(original, bytes.duplicate(), keepsRecords);
                 if (transactions != null) {
                     transactions.stored(machine.id(), original, bytes.slice());
                 }

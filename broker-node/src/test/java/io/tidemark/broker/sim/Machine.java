@@ -7,6 +7,7 @@ import io.tidemark.broker.storage.io.Boot;
 import io.tidemark.broker.storage.log.MemoryOffsetIndex;
 import io.tidemark.broker.storage.log.SimDisk;
 import io.tidemark.model.PartitionId;
+import io.tidemark.model.metadata.ClusterImage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -136,6 +137,27 @@ public final class Machine {
     boolean hasLostSince(String incarnation) {
         long started = startedAt.getOrDefault(incarnation, 0L);
         return damagedAt >= started || acknowledgedLostAt >= started;
+    }
+
+    /** True if files were lost, cut or replaced since that incarnation started. */
+    boolean wasDamagedSince(String incarnation) {
+        return damagedAt >= startedAt.getOrDefault(incarnation, 0L);
+    }
+
+    /** True if no disk has lost a byte since that incarnation started, synced or not. */
+    boolean isUnharmedSince(String incarnation) {
+        return powerLostAt() < startedAt.getOrDefault(incarnation, 0L);
+    }
+
+    /** True if the image has the registration of the process that runs now. */
+    boolean isRegistered(ClusterImage image) {
+        return process != null && image.broker(id) != null && image.broker(id).epoch() == process.brokerEpoch();
+    }
+
+    /** Returns the host of a replica if it exists and is in service, or null. */
+    PartitionHost serving(PartitionId partition) {
+        PartitionHost host = process == null ? null : process.host(partition);
+        return host == null || host.failed() || host.replica() == null ? null : host;
     }
 
     void start() {
@@ -285,6 +307,7 @@ public final class Machine {
         }
     }
 
+    /** Records that files of this stopped machine were lost or cut. */
     void damaged(String how, String where) {
         damagedAt = sim.queue().now();
         sim.checks().histories().values().forEach(history -> history.replaced(id, 0));

@@ -81,7 +81,7 @@ final class MirrorChecks {
         } else if (old != null && old.copy().copied()) {
             work.saw(mirror == null ? "copy renamed" : "copy forced");
             log.source.overruled = true;
-            log.mayLackValues |= log.compacted();
+            log.doubtValues();
         } else if (state.copy().writable()
                 && log.fencedAt < Long.MAX_VALUE
                 && work.partitions(work.source).contains(log)
@@ -102,7 +102,7 @@ final class MirrorChecks {
                 ? !kafka.fences(log.topic)
                 : !source.history.state().copy().sealed()) {
             throw log.breach("MI3", "is writable, and so is its source");
-        } else if (source.history.lastLoss() >= switchBegan) {
+        } else if (source.history.losses().since(switchBegan)) {
             return;
         }
         List<StoredRecord> behind = source.records(fork, source.history.end()).stream()
@@ -112,15 +112,13 @@ final class MirrorChecks {
         require(
                 log,
                 "MI5",
-                log.hasLost()
+                log.mayLose() || log.history.losses().since(switchBegan)
                         ? null
                         : MirroredOffsets.lack(work.copy, log, offsetsBeforeSwitch.get(source.history.id())));
         require(
                 log,
                 "MI6",
-                log.mayLackValues
-                                || StoredRecord.open(log.records(log.floor(), fork))
-                                        .isEmpty()
+                StoredRecord.open(log.records(log.certainFrom(), fork)).isEmpty()
                         ? null
                         : "has switched with an open transaction");
     }
@@ -132,7 +130,7 @@ final class MirrorChecks {
         if (state.copy().rewoundEpoch() != state.leaderEpoch()
                 || log.history.leaderOf(state.leaderEpoch() - 1) != state.leader()
                 || cluster.machine(state.leader()).powerLostAt() >= 0) {
-            log.mayLackValues |= log.compacted();
+            log.doubtValues();
             return;
         }
         SetAsideFiles files = new SetAsideFiles(cluster, log.topic, host.id());
@@ -145,7 +143,7 @@ final class MirrorChecks {
             if (!files.have(log.history.exposedAt(cut.offset()))) {
                 throw log.breach("MI4", "has cut " + cut + ", which is not in " + files);
             } else if (cut.equals(log.source.at(cut.offset()))
-                    && !log.source.hasLost()
+                    && !log.hasRecordLostBySource()
                     && cut.offset() >= log.source.floor()) {
                 throw log.breach("MI4", "has cut " + cut + ", which the source has");
             }
@@ -186,8 +184,7 @@ final class MirrorChecks {
             case DIVERGED, DAMAGED ->
                 log.overruled
                         || !log.leaked.isEmpty()
-                        || log.source.hasLost()
-                        || log.hasLost()
+                        || log.hasRecordLostBySource()
                         || work.first.clusters().stream()
                                 .anyMatch(one -> one.decays() || one.checks().restores().restored > 0);
             case LATE -> log.compacted();
@@ -250,8 +247,8 @@ final class MirrorChecks {
     /** MI6: no transaction is left open in a topic that has been a copy. */
     void atRest() {
         for (MirroredRecords log : partitions.values()) {
-            if (log.source != null && !log.history.deleted() && !log.mayLackValues) {
-                Map<Long, Long> open = StoredRecord.open(log.records(log.floor(), log.history.end()));
+            if (log.source != null && !log.history.deleted()) {
+                Map<Long, Long> open = StoredRecord.open(log.records(log.certainFrom(), log.history.end()));
                 require(log, "MI6", open.isEmpty() ? null : "is left with the open transactions " + open);
             }
         }

@@ -150,7 +150,8 @@ final class MirrorWriter {
                         .partitionResponses()
                         .get(0)
                         .baseOffset();
-                target.acknowledged(offset, StoredRecord.of(batch).get(0).value());
+                target.acknowledged(
+                        cluster, offset, StoredRecord.of(batch).get(0).value());
                 judged(target).ifPresent(log -> log.acknowledged(MemoryRecords.readableRecords(batch), offset));
                 inTransaction = transactional;
                 next();

@@ -9,9 +9,17 @@ import java.util.Map;
 
 /** Checks the group offsets that a driver copies (MI5). The metadata of each offset names the output that it depends on. */
 final class MirroredOffsets {
+    /** The offset that each partition had reached when the group committed, and that time. */
+    private record Output(Map<MirroredRecords, Long> ends, long atMicros) {
+        /** Returns the end of that partition's part, as far as no loss has taken it since. */
+        long end(MirroredRecords log) {
+            return Math.min(ends.getOrDefault(log, 0L), log.history.losses().keptSince(atMicros));
+        }
+    }
+
     private final MirrorWork work;
-    /** By that name, the offset that each partition had reached when the group committed. */
-    private final Map<String, Map<MirroredRecords, Long>> outputs = new HashMap<>();
+    /** By their names. */
+    private final Map<String, Output> outputs = new HashMap<>();
 
     MirroredOffsets(MirrorWork work) {
         this.work = work;
@@ -20,7 +28,11 @@ final class MirroredOffsets {
     /** Notes all exposed records of these partitions as output, and returns its name. */
     String outputOf(List<MirroredRecords> partitions) {
         String name = "output " + outputs.size();
-        outputs.put(name, Maps.toMap(partitions, log -> log.history.end()));
+        outputs.put(
+                name,
+                new Output(
+                        Maps.toMap(partitions, log -> log.history.end()),
+                        work.first.queue().now()));
         return name;
     }
 
@@ -30,17 +42,17 @@ final class MirroredOffsets {
         if (row.offset() > reached(log)) {
             throw log.breach("MI5", "ends at " + reached(log) + ", and gets " + row);
         }
-        Map<MirroredRecords, Long> output = outputs.getOrDefault(row.metadata(), Map.of());
+        Output output = outputs.getOrDefault(row.metadata(), new Output(Map.of(), 0));
         for (MirroredRecords other : work.partitions(side)) {
             if (other.source != null
-                    && reached(other) < output.getOrDefault(other.source, 0L)
+                    && reached(other) < output.end(other.source)
                     && !other.hasStopped
-                    && !other.source.hasLost()
+                    && !other.source.mayLose()
                     && other.source.leaked.isEmpty()
                     && work.partitions(work.source).contains(other.source)) {
                 throw other.breach(
                         "MI5",
-                        "ends at " + reached(other) + " of " + output.get(other.source) + ", but the group gets "
+                        "ends at " + reached(other) + " of " + output.end(other.source) + ", but the group gets "
                                 + row);
             }
         }

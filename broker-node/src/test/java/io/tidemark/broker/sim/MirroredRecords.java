@@ -38,8 +38,8 @@ final class MirroredRecords {
     int fencedInEpoch;
     /** The offsets of the records that have passed a leaking fence, or have returned behind a seal. */
     final Set<Long> leaked = new HashSet<>();
-    /** True once records may be lost for which compaction has removed others. */
-    boolean mayLackValues;
+    /** Below this offset, records may be lost for which compaction has removed others. */
+    private long doubtedBelow;
     /** True once a leader has reported a stop. */
     boolean hasStopped;
     /** True once the source has taken over from this partition by force. */
@@ -67,6 +67,18 @@ final class MirroredRecords {
     /** Returns the offset below which records may be missing because they were deleted. */
     long floor() {
         return Math.max(highestStart, skippedTo);
+    }
+
+    /** Records that a compacted log may lack values among the records that it or its source has had so far. */
+    void doubtValues() {
+        if (compacted()) {
+            doubtedBelow = Math.max(doubtedBelow, Math.max(highestEnd, source == null ? 0 : source.highestEnd));
+        }
+    }
+
+    /** Returns the offset from which on the last values and the transactions are judged. */
+    long certainFrom() {
+        return Math.max(floor(), doubtedBelow);
     }
 
     void epochBegins(int epoch, CopyState mode) {
@@ -141,6 +153,12 @@ final class MirroredRecords {
         if (!exposed.add(place) || record == null) {
             return;
         }
+        if (source != null && history.state().copy().copied()) {
+            for (Simulation cluster : work.first.clusters()) {
+                cluster.lossPlots()
+                        .passes(TellingMoment.COPY, (cluster == work.first ? this : source).history.id(), place.offset);
+            }
+        }
         CopyState mode = modes.get(place.epoch);
         if (place.offset >= fencedAt && hasReturned(place)) {
             leaked.add(place.offset);
@@ -151,7 +169,7 @@ final class MirroredRecords {
             Long first = StoredRecord.open(records(floor(), place.offset)).get(record.producer());
             if (first != null && at(first).epoch() < mode.firstOwnEpoch()) {
                 work.saw("transaction from before the fork ends");
-                if (record.marker() == ControlRecordType.COMMIT && !mayLackValues) {
+                if (record.marker() == ControlRecordType.COMMIT && first >= doubtedBelow) {
                     throw breach("MI6", "commits " + at(first) + " from before the fork, by " + record);
                 }
             }
@@ -179,25 +197,39 @@ final class MirroredRecords {
                         .anyMatch(one -> one.basis() == LeaderHistory.Basis.LONGER_LOG && one.epoch() > fencedInEpoch);
     }
 
-    /** I2, I17: an acknowledged record is exposed at its offset, and only there, also if it was first sent to the source. */
-    void acknowledged(long offset, String value) {
-        if (history.deleted() || hasLost() || floor() > 0 || (compacted() && source != null)) {
+    /**
+     * I2, I17: an acknowledged record is exposed at its offset, and only there, also if it was first sent to the source.
+     * A compacted copy may have forgotten the producer.
+     */
+    void acknowledged(Simulation cluster, long offset, String value) {
+        PartitionHistory.Batch batch = history.acknowledged(records.values().stream()
+                .filter(record -> record.offset() == offset && value.equals(record.value()))
+                .map(record -> batchAt(offset, record.epoch()))
+                .toList());
+        if (history.deleted() || (batch == null && offset < floor())) {
             return;
         }
-        List<Long> found = records(0, history.end()).stream()
+        List<Long> found = records(floor(), history.end()).stream()
                 .filter(record -> value.equals(record.value()))
                 .map(StoredRecord::offset)
                 .toList();
-        if (!found.equals(List.of(offset))) {
+        if (batch == null || (found.size() > 1 && !(compacted() && source != null))) {
             throw breach("MI2", "has acknowledged " + value + " at " + offset + ", and has it at " + found);
         }
+        cluster.acknowledged(history, batch, () -> false);
     }
 
-    /** True if an unclean election or a rewind has taken exposed records, or a restored snapshot may yet. */
-    boolean hasLost() {
-        return history.losses() > 0
-                || work.first.clusters().stream()
-                        .anyMatch(one -> one.checks().restores().mayBeTooLate(history.id()));
+    /** True if a restored snapshot may yet take exposed records. */
+    boolean mayLose() {
+        return work.first.clusters().stream()
+                .anyMatch(one -> one.checks().restores().mayBeTooLate(history.id()));
+    }
+
+    /** True if the source has lost a record that this partition has had, or may yet lose one. */
+    boolean hasRecordLostBySource() {
+        return source.mayLose()
+                || records.keySet().stream()
+                        .anyMatch(place -> source.history.losses().excuse(batchAt(place.offset, place.epoch)));
     }
 
     /** Returns the record that is exposed at that offset, as it was written; null if there is none. */
@@ -226,7 +258,7 @@ final class MirroredRecords {
             }
         }
         highestStart = Math.max(highestStart, replica.logStart());
-        mayLackValues |= source != null && source.mayLackValues;
+        doubtedBelow = Math.max(doubtedBelow, source == null ? 0 : source.doubtedBelow);
     }
 
     /** MI4: the source's log start offset must not delete records that were written here, and that the source never had. */
@@ -244,14 +276,12 @@ final class MirroredRecords {
 
     /** M20: at rest a replica has the exposed records; if it is compacted, the last value of each key and no deleted key. */
     void checkFiles(Machine machine, PartitionHost host) {
-        if (!mayLackValues) {
-            String difference = StoredRecord.difference(
-                    records(floor(), history.end()),
-                    StoredRecord.within(StoredRecord.of(machine, host), floor(), history.end()),
-                    compacted());
-            if (difference != null) {
-                throw breach("MI1", "on broker " + machine.id() + " " + difference);
-            }
+        String difference = StoredRecord.difference(
+                records(certainFrom(), history.end()),
+                StoredRecord.within(StoredRecord.of(machine, host), certainFrom(), history.end()),
+                compacted());
+        if (difference != null) {
+            throw breach("MI1", "on broker " + machine.id() + " " + difference);
         }
     }
 

@@ -287,6 +287,7 @@ final class Operator {
     void heal() {
         healing = true;
         sim.trace().note("heal");
+        sim.lossPlots().heal();
         sim.network().heal();
         sim.controllers().resume();
         sim.controllers().slowApply(4_000);

@@ -1,9 +1,14 @@
 package io.tidemark.broker.sim;
 
+import com.google.common.collect.LinkedHashMultimap;
+import com.google.common.collect.SetMultimap;
+import com.google.common.collect.Sets;
+import io.tidemark.broker.core.replica.Replica;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.PartitionState;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -11,6 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * Records the history of one partition as no node of the cluster can see it: which batches were ever written where
@@ -44,10 +50,10 @@ final class PartitionHistory {
     long purgedRemotelyTo;
     /** A log that ends below this offset may lack the records for which the store lacks older ones (G1.37). */
     long compactedRemotelyTo;
-    /** Below this offset, a replica of a seed with a cold tier may have compacted its segments. */
+    /** Below this offset, a replica may have compacted its segments. */
     long compactedLocallyTo;
-    /** The uploaded records that have another outcome in the log than in the store, for a reason that H8 allows. */
-    final List<StoredRecord> withTwoOutcomes = new ArrayList<>();
+    /** True once an uploaded record has another outcome in the log than in the store, for a reason that H8 allows. */
+    boolean hasTwoOutcomes;
 
     private final PartitionId id;
     private final Map<Place, Long> written = new HashMap<>();
@@ -55,8 +61,10 @@ final class PartitionHistory {
     private final Set<Long> sent = new HashSet<>();
 
     private final TreeMap<Long, Batch> exposed = new TreeMap<>();
-    /** Batches that were exposed, and lost in an unclean election. */
-    private final Set<Batch> abandoned = new HashSet<>();
+
+    private final Losses losses = new Losses();
+    /** The batches that any replica has had, by their checksums. */
+    private final SetMultimap<Long, Batch> byChecksum = LinkedHashMultimap.create();
 
     /** The last exposed batch of each producer. */
     private final Map<Producer, Batch> sequences = new HashMap<>();
@@ -75,7 +83,7 @@ final class PartitionHistory {
 
     /** The records of each batch as it was written; empty unless the seed has backups or a cold tier. */
     private final Map<Batch, List<StoredRecord>> records = new HashMap<>();
-    /** The sizes of the same batches. */
+    /** The size of each batch as it was written. */
     private final Map<Batch, Integer> sizes = new HashMap<>();
 
     /** The records of the backup with which the log begins; null unless a restore has created the partition. */
@@ -93,13 +101,14 @@ final class PartitionHistory {
     private final Map<Integer, Integer> leaders = new HashMap<>();
     private int leaderEpoch = -1;
     private Process leader;
-    private int losses;
-    private long lastLoss = -1;
-    private int lastLossEpoch = -1;
+    /** The highest end that the history has had before a loss. */
+    private long endBeforeLosses;
+
     /** The end of the history just after the last loss; -1 without a loss. */
     private long endAtLoss = -1;
 
     private boolean deleted;
+    private boolean forfeited;
     private boolean sequenced = true;
 
     PartitionHistory(PartitionId id) {
@@ -123,9 +132,11 @@ final class PartitionHistory {
     }
 
     /** Receives each batch of each replica. The first to have a batch is its leader, so compaction has not seen it. */
-    void stored(Batch batch, ByteBuffer bytes) {
+    void stored(Batch batch, ByteBuffer bytes, boolean withRecords) {
         sizes.putIfAbsent(batch, bytes.remaining());
-        records.computeIfAbsent(batch, first -> StoredRecord.of(bytes));
+        if (withRecords) {
+            records.computeIfAbsent(batch, first -> StoredRecord.of(bytes));
+        }
     }
 
     /** Returns the size of all batches that any replica has had from that offset on. */
@@ -138,15 +149,52 @@ final class PartitionHistory {
 
     /** Returns the offset below which a log may differ from {@link #records}: deleted records are not reconciled after a loss. */
     long comparableFrom() {
-        return mirrored != null ? mirrored.floor() : losses > 0 ? deletedBelow : 0;
+        return mirrored != null ? mirrored.floor() : losses.none() ? 0 : deletedBelow;
     }
 
     /** True if records may be lost for which compaction has removed others, or may do so. */
-    boolean mayLackValues() {
-        return (losses > 0 && compactedLocallyTo > 0)
-                || !withTwoOutcomes.isEmpty()
-                || compaction.hadIncompleteLeader()
-                || (mirrored != null && mirrored.mayLackValues);
+    private boolean mayLackValues() {
+        return (!losses.none() && compactedLocallyTo > 0) || hasTwoOutcomes || compaction.hadIncompleteLeader();
+    }
+
+    /** Returns how a copy differs from these records of the history, as far as no loss excuses that; else null. */
+    String difference(List<StoredRecord> original, List<StoredRecord> copy, boolean compacted) {
+        return compacted
+                ? StoredRecord.difference(certain(original), certain(copy), true)
+                : StoredRecord.difference(original, copy, false);
+    }
+
+    /**
+     * Returns those records of a compacted log whose last values no loss can have changed. A key with a lost record, or
+     * with one that has lost its marker, is in doubt until it is written again (G0.1, H8).
+     */
+    private List<StoredRecord> certain(List<StoredRecord> log) {
+        if (mirrored != null) {
+            long from = Math.max(mirrored.certainFrom(), mayLackValues() ? endBeforeLosses : 0);
+            return StoredRecord.within(log, from, Long.MAX_VALUE);
+        } else if (!mayLackValues()) {
+            return log;
+        }
+        Set<String> inDoubt = Sets.union(losses.taken(), losses.unmarked()).stream()
+                .flatMap(batch -> records.get(batch).stream())
+                .map(StoredRecord::key)
+                .collect(Collectors.toSet());
+        return log.stream()
+                .filter(record ->
+                        record.marker() != null || losses.precede(record.epoch()) || !inDoubt.contains(record.key()))
+                .toList();
+    }
+
+    /** Returns a record that is not exposed and was not lost; null if there is none. */
+    StoredRecord unexplained(List<StoredRecord> found) {
+        Set<StoredRecord> exposedOnes =
+                records(0, end).stream().map(StoredRecord::plain).collect(Collectors.toSet());
+        return found.stream()
+                .filter(record -> record.offset() >= comparableFrom()
+                        && !exposedOnes.contains(record.plain())
+                        && !losses.took(record.offset(), record.epoch()))
+                .findFirst()
+                .orElse(null);
     }
 
     /** Returns the copied and the exposed records in [from, to), as they were written. */
@@ -185,14 +233,13 @@ final class PartitionHistory {
         return end;
     }
 
-    /** Returns how often an unclean election lost records. */
-    int losses() {
+    Losses losses() {
         return losses;
     }
 
-    /** Returns when an unclean election last lost records, in microseconds; -1 if never. */
-    long lastLoss() {
-        return lastLoss;
+    /** True if the replica's log reaches behind all losses, and so has none of their batches. */
+    boolean isReconciled(Replica replica) {
+        return losses.precede(replica.epochs().epochAt(replica.logEnd() - 1));
     }
 
     void committed(PartitionState newer, long now) {
@@ -272,6 +319,16 @@ final class PartitionHistory {
         deleted = true;
     }
 
+    /** Records that an unclean election has lost restored records, and so all that was written behind them. */
+    void forfeit() {
+        forfeited = true;
+        deleted = true;
+    }
+
+    boolean forfeited() {
+        return forfeited;
+    }
+
     boolean deleted() {
         return deleted;
     }
@@ -296,6 +353,7 @@ final class PartitionHistory {
         if (!sent.contains(batch.checksum())) {
             throw new Violation("own records", "broker " + broker + " has what nobody sent there, at " + at(batch));
         }
+        byChecksum.put(batch.checksum(), batch);
         Long known = written.putIfAbsent(new Place(batch.base(), batch.epoch()), batch.checksum());
         if (known != null && known != batch.checksum()) {
             throw new Violation("I9", "broker " + broker + " has other content at " + at(batch));
@@ -313,9 +371,43 @@ final class PartitionHistory {
         return entry == null || entry.getValue().next() <= offset ? null : entry.getValue();
     }
 
+    /** True if this batch is exposed, and no loss has taken it. */
+    boolean stands(Batch batch) {
+        return batch.equals(exposed.get(batch.base()));
+    }
+
+    /** True if the record of that offset and leader epoch is exposed. */
+    boolean isExposed(long offset, int epoch) {
+        Map.Entry<Long, Batch> entry = exposed.floorEntry(offset);
+        return entry != null
+                && offset < entry.getValue().next()
+                && entry.getValue().epoch() == epoch;
+    }
+
+    /** Returns the batches with that content that any replica has had at that offset. */
+    List<Batch> writtenAt(long base, int checksum) {
+        return byChecksum.get((long) checksum).stream()
+                .filter(batch -> batch.base() == base)
+                .toList();
+    }
+
+    /**
+     * I2: returns the batch for which an acknowledgement stands: an exposed one, or else one that a loss names. Returns
+     * null if there is none.
+     *
+     * @param candidates the batches that replicas have had with the acknowledged content
+     */
+    Batch acknowledged(Collection<Batch> candidates) {
+        return candidates.stream()
+                .filter(this::stands)
+                .findFirst()
+                .or(() -> candidates.stream().filter(losses::excuse).findFirst())
+                .orElse(null);
+    }
+
     /** True if this batch was exposed once, and an unclean election or a rewind has taken it. */
     boolean wasGivenUp(Batch batch) {
-        return abandoned.contains(batch);
+        return losses.taken().contains(batch);
     }
 
     Batch lastExposed() {
@@ -336,12 +428,14 @@ final class PartitionHistory {
         if (mirrored != null && leads) {
             mirrored.exposed(batch);
         }
-        if (epoch < lastLossEpoch) {
+        if (!losses.precede(epoch)) {
             // The replica does not know yet of the unclean election that lost this batch.
-            abandoned.add(batch);
+            if (!stands(batch)) {
+                losses.addLate(batch);
+            }
             return;
         }
-        if (!leads && abandoned.contains(batch)) {
+        if (!leads && wasGivenUp(batch)) {
             // The replica was away during the unclean election. It keeps the lost batches until it follows the new
             // leader.
             return;
@@ -380,7 +474,11 @@ final class PartitionHistory {
             return;
         }
         int expected = last == null ? 0 : last.lastSequence() + 1;
-        if (batch.firstSequence() != expected && losses == 0) {
+        // R5.36: a producer is unknown if all its batches are lost, or if compaction has left only lost ones.
+        boolean forgotten = batch.firstSequence() > expected
+                && (last == null || mayLackValues())
+                && losses.tookPredecessorOf(batch);
+        if (batch.firstSequence() != expected && !forgotten) {
             throw new Violation("I17", "expected sequence " + expected + " in " + at(batch));
         }
     }
@@ -419,25 +517,28 @@ final class PartitionHistory {
 
     /** Records an unclean election, in which the records that the new leader does not have are lost. */
     void givenUp(int byEpoch, long newEnd, long now) {
-        losses++;
-        lastLossEpoch = byEpoch;
-        lastLoss = now;
+        endBeforeLosses = Math.max(endBeforeLosses, end);
         end = Math.min(end, newEnd);
         endAtLoss = end;
-        abandoned.addAll(exposed.tailMap(end, true).values());
+        long unreconciled = mirrored == null ? deletedBelow : Math.max(deletedBelow, mirrored.floor());
+        losses.add(
+                new Losses.Loss(byEpoch, end, unreconciled, now),
+                exposed.tailMap(end, true).values());
         exposed.tailMap(end, true).clear();
         sequences.clear();
+        exposed.values().stream()
+                .filter(batch -> batch.producer() >= 0 && batch.firstSequence() >= 0)
+                .forEach(batch -> sequences.put(new Producer(batch.producer(), batch.producerEpoch()), batch));
         if (end < compactedRemotelyTo) {
             compaction.incompleteLeader(end);
         }
         if (mirrored != null && uploadedTo > 0) {
             // The next marker of a mirrored topic may come from the other cluster, which knows nothing of this store.
-            Map<Long, Long> open = StoredRecord.open(records(0, end));
-            records(0, Math.min(end, uploadedTo)).stream()
-                    .filter(record -> record.offset() >= open.getOrDefault(record.producer(), Long.MAX_VALUE))
-                    .forEach(withTwoOutcomes::add);
-            // The store compacts these records by their former outcome (H8), so a copy may lack older values.
-            mirrored.mayLackValues |= mirrored.compacted() && !withTwoOutcomes.isEmpty();
+            if (StoredRecord.open(records(0, end)).values().stream().anyMatch(first -> first < uploadedTo)) {
+                hasTwoOutcomes = true;
+                // The store compacts these records by their former outcome (H8), so a copy may lack older values.
+                mirrored.doubtValues();
+            }
         }
         // The new leader may have been away when records were deleted.
         deletedTo = 0;

@@ -699,13 +699,10 @@ public final class Process {
     private void applyRetention() {
         for (PartitionLoop loop : loops()) {
             loop.post(() -> List.copyOf(loop.hosts()).forEach(host -> {
-                // With a cold tier, the checks judge each deletion.
-                boolean judged =
+                // Only the topics of a cluster with a cold tier have a retention by time.
+                boolean byTime =
                         sim.tier() != null && !Topic.isInternal(host.name().topic());
-                if (!judged && sim.profile().log().retention().bytes() >= 0) {
-                    sim.checks().history(host.id()).mayDelete(host.highWatermark());
-                }
-                host.upkeep().applyRetention(judged ? sim.wallMs() : SegmentLog.NO_CLOCK);
+                host.upkeep().applyRetention(byTime ? sim.wallMs() : SegmentLog.NO_CLOCK);
             }));
         }
     }

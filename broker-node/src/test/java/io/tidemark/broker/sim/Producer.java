@@ -56,6 +56,9 @@ final class Producer {
     private boolean stopping;
     private long acknowledgedBatches;
 
+    /** The last batch that was acknowledged with acks=all; null before the first. */
+    private PartitionHistory.Batch previous;
+
     Producer(
             Simulation sim,
             int node,
@@ -256,28 +259,29 @@ final class Producer {
     }
 
     /**
-     * Returns true if earlier batches may be lost, which makes the next ones out of order: after acks=0 or acks=1, or
-     * an unclean election, or a restore that was noticed too late.
+     * Returns true if the batch before may be lost, which makes the next one out of order: after acks=0 or acks=1, if a
+     * loss names it, or after a restore that was noticed too late.
      */
     private boolean forgiven() {
-        return acks != -1 || history().losses() > 0 || sim.checks().restores().mayBeTooLate(partition);
+        return acks != -1
+                || (previous != null && history().losses().excuse(previous))
+                || sim.checks().restores().mayBeTooLate(partition);
     }
 
     /** I2, I3: an acknowledged batch was exposed at that offset with that content. */
     private void acknowledged(long base) {
         PartitionHistory history = history();
-        PartitionHistory.Batch exposed = history.exposedAt(base);
-        int checksum = ByteBuffer.wrap(batch).getInt(CHECKSUM);
-        boolean same = exposed != null && exposed.checksum() == checksum && exposed.next() == base + count;
-        if (!same && history.losses() == 0) {
+        previous = history.acknowledged(
+                history.writtenAt(base, ByteBuffer.wrap(batch).getInt(CHECKSUM)));
+        if (previous == null) {
             sim.checks()
                     .breached(new Violation(
                             "I2",
                             "producer " + node + " partition " + partition.partition() + " batch " + number
-                                    + " is acknowledged at " + base + ", exposed there is " + exposed));
+                                    + " is acknowledged at " + base + ", exposed there is " + history.exposedAt(base)));
+        } else {
+            sim.acknowledged(history, previous, () -> false);
         }
-        sim.acknowledged(new Simulation.Acknowledged(
-                partition, base, base + count, checksum, sim.queue().now(), same));
     }
 
     private void done() {

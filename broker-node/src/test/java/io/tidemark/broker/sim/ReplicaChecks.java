@@ -7,10 +7,8 @@ import io.tidemark.broker.storage.log.ProducerState;
 import io.tidemark.model.EpochAndOffset;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.BrokerState;
-import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.TierPointer;
-import io.tidemark.quorum.core.ReportWaits;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -106,7 +104,7 @@ final class ReplicaChecks {
             throw new Violation("I6", describe(process, host) + " after " + before.state());
         }
         if (history.isCopy() && !sim.backups().copies.isFilled(process.machine(), host, history)) {
-            tiered(process, host, history);
+            deletions(process, host, history);
             known.remove(new Place(process.id(), host.id()));
             history.compaction.settles(process.id(), host, history);
             return;
@@ -114,7 +112,7 @@ final class ReplicaChecks {
         Known replicaKnown = content(process, host, replica, history);
         replicaKnown.highWatermark = replica.highWatermark();
         // Retention counts the batches of this turn too, so they are read first.
-        tiered(process, host, history);
+        deletions(process, host, history);
         if (state != null && replica.leads()) {
             leads(process, host, replica, replicaKnown, history, before);
         }
@@ -128,7 +126,13 @@ final class ReplicaChecks {
         }
     }
 
-    private void tiered(Process process, PartitionHost host, PartitionHistory history) {
+    private void deletions(Process process, PartitionHost host, PartitionHistory history) {
+        new RetentionChecks(sim).seen(process.machine(), host, history);
+        long compactedTo = host.log().cleaned().completeFrom();
+        if (compactedTo > history.compactedLocallyTo) {
+            history.compactedLocallyTo = compactedTo;
+            sim.lossPlots().passes(TellingMoment.COMPACTION, host.id(), compactedTo - 1);
+        }
         if (sim.tier() != null && !Topic.isInternal(host.name().topic())) {
             sim.tier().replicas.seen(process.id(), host, history);
         }
@@ -256,51 +260,6 @@ final class ReplicaChecks {
         }
     }
 
-    /**
-     * R7.73: the controllers elect no replica uncleanly while a live one has its whole log and further exposed batches,
-     * unless they have waited for that one as long as they do.
-     *
-     * @param before null if the partition is new
-     */
-    void bestLogLeads(PartitionState before, ClusterImage after) {
-        PartitionState state = before == null ? null : after.partition(before.id());
-        if (state == null || before.hasLeader() || !state.hasLeader() || !state.recovering() || !hasPlainLogs()) {
-            return;
-        }
-        PartitionHistory history = checks.history(state.id());
-        Known winner = live(state.leader(), state.id(), after);
-        long waitedMs = (sim.queue().now() - history.decidedAt(before.leaderEpoch())) / 1_000;
-        if (winner == null || before.eligible().contains(state.leader()) || waitedMs >= ReportWaits.LIMIT_MS) {
-            return;
-        }
-        long end = winner.content.end();
-        for (int broker : state.replicas()) {
-            Known other = live(broker, state.id(), after);
-            if (other != null
-                    && common(winner, winner.content.start, history) == end
-                    && other.content.end() > end
-                    && common(other, other.content.start, history) > Math.max(end, other.content.start)) {
-                throw new Violation(
-                        "best log leads",
-                        state + " ends at " + end + ", but broker " + broker + " has more exposed records");
-            }
-        }
-    }
-
-    /** Returns a replica if its registered process runs and is active; else null. */
-    private Known live(int broker, PartitionId id, ClusterImage image) {
-        Known one = known.get(new Place(broker, id));
-        BrokerState registered = image.broker(broker);
-        return one != null
-                        && registered != null
-                        && registered.active()
-                        && one.process == sim.machine(broker).process()
-                        && one.process.brokerEpoch() == registered.epoch()
-                        && hostOf(broker, id) != null
-                ? one
-                : null;
-    }
-
     /** True if the files of the log do not continue the batches that were read so far. */
     private static boolean skipped(Known earlier, PartitionHost host) {
         return LogContent.localStart(host) > earlier.content.end() || startedOver(earlier, host);
@@ -408,6 +367,7 @@ final class ReplicaChecks {
             if (history.mirrored != null) {
                 sim.mirrors().checks.elected(sim, host, common);
             }
+            checks.notices.givesUp(replica.state(), history, common);
             history.givenUp(epoch, common, sim.queue().now());
             checks.restores().uncleanElection(host.id());
         }
@@ -497,11 +457,8 @@ final class ReplicaChecks {
         }
     }
 
-    /** Returns the host of that replica if it exists and is in service, or null. */
     private PartitionHost hostOf(int broker, PartitionId id) {
-        Process process = sim.machine(broker).process();
-        PartitionHost host = process == null ? null : process.host(id);
-        return host == null || host.failed() || host.replica() == null ? null : host;
+        return sim.machine(broker).serving(id);
     }
 
     private void exposes(
@@ -533,7 +490,7 @@ final class ReplicaChecks {
             one.exposedTo = Math.max(one.exposedTo, replica.logStart());
         }
         boolean latest = epoch >= 0 && epoch == history.leaderEpoch();
-        if (latest && history.losses() > 0) {
+        if (latest && !history.losses().none()) {
             // This log may continue with batches that were given up earlier: from now on they are exposed again.
             one.exposedTo = Math.min(one.exposedTo, history.end());
         }

@@ -96,6 +96,10 @@ final class RestoreChecks {
         return !doubts.isEmpty();
     }
 
+    boolean inDoubt(PartitionId id) {
+        return doubts.containsKey(id);
+    }
+
     /** True if the broker may lack exposed records although it is in the ISR or ELR. */
     boolean mayLack(int broker, PartitionId id) {
         Doubt doubt = doubts.get(id);
@@ -196,6 +200,10 @@ final class RestoreChecks {
     void setAside(String message) {
         sim.trace().note("set aside", message);
         Matcher writer = WRITER.matcher(message);
+        if (writer.find() && hasLostItsIsrAgain(writer)) {
+            sim.checks().care.seen.add("records set aside after a second loss of the ISR");
+        }
+        writer.reset();
         if (!message.contains("this broker led with them")
                 && !(message.contains("an unclean election has given them up")
                         && sim.checks().uncleanElections() > 0)
@@ -204,6 +212,20 @@ final class RestoreChecks {
                         .allMatch(id -> sim.machine(id).powerLostAt() < 0)) {
             sim.checks().breached(new Violation("set aside", "no broker has lost data, but " + message));
         }
+    }
+
+    /** True if another broker than the writer leads, and has won the last election after a loss of the whole ISR. */
+    private boolean hasLostItsIsrAgain(Matcher message) {
+        TopicState topic = sim.checks().newest().anyTopic(message.group("topic"));
+        if (topic == null
+                || Integer.parseInt(message.group("partition"))
+                        >= topic.partitions().size()) {
+            return false;
+        }
+        PartitionState state = topic.partition(Integer.parseInt(message.group("partition")));
+        int writer = Integer.parseInt(message.group("writer"));
+        return writer != state.leader()
+                && writer != state.history().leaderOf(state.history().lossOfIsrEpoch());
     }
 
     /** A replica that was rebuilt on another disk has lost its log, although the failed disk has not returned yet (D8). */

@@ -36,7 +36,11 @@ final class ScheduleDraw {
         if (has(Feature.TWIN)) {
             steps.addAll(stepsOf(true));
         }
-        if (chance.oneIn(6)) {
+        if (cluster.mode() == Schedule.Mode.LOSS) {
+            // No fault stays for good here, because an unclean election waits for all former members.
+            steps.add(loss(chance.between(4_000, 8_000)));
+            steps.add(loss(chance.between(8_000, 12_000)));
+        } else if (chance.oneIn(6)) {
             List<Fault> lasting =
                     Stream.of(Fault.values()).filter(Fault::staysForGood).toList();
             steps.add(step(chance.between(8_000, Schedule.FAULTS_UNTIL_MS - 1), false, chance.of(lasting)));
@@ -67,7 +71,7 @@ final class ScheduleDraw {
     }
 
     private boolean fits(Fault fault, boolean twin) {
-        if (fault.staysForGood() || (fault.needs != null && !has(fault.needs))) {
+        if (fault.staysForGood() || fault.losesRecords() || (fault.needs != null && !has(fault.needs))) {
             return false;
         }
         return switch (fault) {
@@ -111,6 +115,30 @@ final class ScheduleDraw {
             case LOST_SEGMENT -> chance.of(SegmentLosses.PLACES);
             default -> "";
         };
+    }
+
+    private Step loss(int atMs) {
+        TellingMoment moment = chance.of(Stream.of(TellingMoment.values())
+                .filter(one -> cluster.features().containsAll(one.needs))
+                .toList());
+        List<Fault> ways = new ArrayList<>(List.of(Fault.LAGGARD_WINS));
+        if (!syncs()) {
+            ways.add(Fault.CUT_COPIES);
+            // Compacted segments are synced.
+            ways.add(moment == TellingMoment.COMPACTION ? Fault.CUT_COPIES : Fault.POWER_OF_THE_ISR);
+        }
+        if (has(Feature.SNAPSHOTS)) {
+            ways.add(Fault.TWO_SNAPSHOTS);
+        }
+        Fault way = chance.of(ways);
+        return new Step(
+                atMs,
+                has(Feature.TWIN) && moment != TellingMoment.BACKUP && chance.oneIn(2),
+                way,
+                way == Fault.LAGGARD_WINS ? chance.between(1, 3) : 0,
+                0,
+                (int) chance.delay(way.shortestMs, way.longestMs),
+                moment.words);
     }
 
     private Plot plot() {

@@ -48,12 +48,25 @@ class ScheduleTest {
         }
     }
 
+    @Test
+    void eachScheduleOfTheModeOfLossHasLossesAndAllMomentsAreDrawn() {
+        Set<TellingMoment> moments = EnumSet.noneOf(TellingMoment.class);
+        for (Schedule schedule : drawn(Schedule.Mode.LOSS)) {
+            assertThat(schedule.steps())
+                    .filteredOn(step -> step.fault().losesRecords())
+                    .hasSize(2)
+                    .allSatisfy(step -> moments.add(TellingMoment.of(step.subject())));
+        }
+        assertThat(moments).containsExactly(TellingMoment.values());
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             at 4 s: broker 2 catches fire                | no fault has the sentence
             at 4 s: broker 7 pauses for 1.5 s            | lacks a broker
             at 4 s: a disk of broker 1 dies              | lacks a feature
             at 4 s in the twin: all brokers lose power   | lacks a feature
+            at 4 s: broker 1 stops, and after a nap the others go down and the operator elects it | only the mode loss
             feature: disks                               | do not go together
             feature: wings                               | the class Feature lists the names
             wheels: 4                                    | the class Setting lists the names

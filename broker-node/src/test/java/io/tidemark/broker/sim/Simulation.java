@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -38,14 +39,6 @@ final class Simulation {
     private static final int FIRST_CLIENT = 201;
     /** Ids of the clients of topics that are created later; the operator uses the numbers between. */
     private static final int FIRST_LATER_CLIENT = 301;
-
-    /**
-     * A batch that was acknowledged to a producer with acks=all.
-     *
-     * @param exposed true if it was exposed; false if an unclean election had lost it before the former leader's
-     *     response arrived
-     */
-    record Acknowledged(PartitionId id, long base, long next, int checksum, long at, boolean exposed) {}
 
     /**
      * The outcome of a seed.
@@ -148,7 +141,8 @@ final class Simulation {
 
     private final List<Producer> producers = new ArrayList<>();
     private final List<Consumer> consumers = new ArrayList<>();
-    private final List<Acknowledged> ledger = new ArrayList<>();
+    private final Ledger ledger = new Ledger();
+    private final LossPlots lossPlots = new LossPlots(this);
     private long restMicros = -1;
     private int nextClient = FIRST_CLIENT;
     private boolean writing = true;
@@ -451,8 +445,25 @@ final class Simulation {
         }
     }
 
-    void acknowledged(Acknowledged batch) {
-        ledger.add(batch);
+    Ledger ledger() {
+        return ledger;
+    }
+
+    LossPlots lossPlots() {
+        return lossPlots;
+    }
+
+    /** Records a batch that was acknowledged with acks=all, as {@link Ledger#add} does. */
+    void acknowledged(PartitionHistory history, PartitionHistory.Batch batch, BooleanSupplier outcomeExcused) {
+        ledger.add(history, batch, outcomeExcused);
+        lossPlots.passes(TellingMoment.ACKNOWLEDGEMENT, history.id(), batch.base());
+    }
+
+    /** True if a partition of any cluster has lost an exposed batch. */
+    boolean hasLostRecords() {
+        return clusters.stream()
+                .flatMap(one -> one.checks.histories().values().stream())
+                .anyMatch(history -> !history.losses().taken().isEmpty());
     }
 
     Outcome run(int lastEvents) {
@@ -470,8 +481,9 @@ final class Simulation {
                 mirrors.end();
             }
         }
+        clusters.forEach(one -> one.lossPlots.noteSituations());
         int losses = checks.histories().values().stream()
-                .mapToInt(PartitionHistory::losses)
+                .mapToInt(history -> history.losses().count())
                 .sum();
         return new Outcome(
                 plan.seed(),
@@ -483,9 +495,7 @@ final class Simulation {
                 checks.uncleanElections(),
                 losses,
                 ledger.size(),
-                ledger.stream()
-                        .filter(batch -> promised(batch) && !isThere(batch))
-                        .count(),
+                ledger.missing(),
                 checks.histories().values().stream()
                         .filter(PartitionHistory::deleted)
                         .count(),
@@ -621,28 +631,12 @@ final class Simulation {
         }
     }
 
-    /** True unless the partition was deleted since. */
-    private boolean promised(Acknowledged batch) {
-        return !checks.history(batch.id()).deleted();
-    }
-
-    private boolean isThere(Acknowledged batch) {
-        PartitionHistory.Batch there = checks.history(batch.id()).exposedAt(batch.base());
-        return there != null && there.checksum() == batch.checksum();
-    }
-
-    /** I3 at the end: every acknowledged batch is in the log. */
+    /** Checks at the end that the acknowledged batches are there, and that there were some. */
     void checkLedger() {
-        for (Acknowledged batch : ledger) {
-            if (promised(batch)
-                    && !isThere(batch)
-                    && batch.exposed()
-                    && batch.at() > checks.history(batch.id()).lastLoss()) {
-                throw new Violation("I3", "acknowledged " + batch + " is not there");
-            }
-        }
+        ledger.check();
         for (PartitionState state : topic().partitions()) {
-            if (checks.history(state.id()).end() == 0) {
+            PartitionHistory history = checks.history(state.id());
+            if (history.end() == 0 && history.losses().taken().isEmpty()) {
                 throw new Violation("progress", "nothing was ever exposed of " + state);
             }
         }

@@ -58,6 +58,10 @@ final class Situations {
 
     private final Map<OfProducer, PartitionHistory.Batch> unexposedMarkers = new HashMap<>();
     private final Set<String> usedByOldClients = new HashSet<>();
+
+    /** The open transactions by their ids, until a coordinator's log has had a loss. Plots aim only at these. */
+    private final Map<String, StateHistory.Run> ongoing = new HashMap<>();
+
     private final Map<Integer, Long> indexLostAt = new HashMap<>();
 
     /** For each broker, a transaction that was aborted in its absence. */
@@ -96,6 +100,10 @@ final class Situations {
         }
     }
 
+    boolean isOpen(String id) {
+        return ongoing.containsKey(id);
+    }
+
     // ---- requests ----
 
     /** Called before a broker handles the request of a producer; {@code transaction} is null for InitProducerId. */
@@ -118,7 +126,7 @@ final class Situations {
                     atCoordinator && nextIsOpen && id.run.producer.equals(transaction.producer),
                     Situation.TX2_LATE_END_OF_OLD_CLIENT);
             reachedIf(atCoordinator && imposed && end.data().committed(), Situation.TX14_COMMIT_AFTER_ABORT);
-            if (atCoordinator && own != null && own.commit == null) {
+            if (atCoordinator && own != null && own == ongoing.get(transaction.id)) {
                 cue(Moment.END_ARRIVES, broker, transaction.id, transaction);
             }
         } else if (request instanceof TxnOffsetCommitRequest) {
@@ -204,6 +212,11 @@ final class Situations {
     /** @param run the transaction that was open or ending before this record; null if there was none */
     void stateExposed(BatchContent.State before, BatchContent.State record, int epoch, StateHistory.Run run) {
         int coordinator = sim.transactions().coordinatorOf(record.id()).leader();
+        ongoing.compute(
+                record.id(),
+                (id, old) -> record.state() == TransactionState.ONGOING
+                        ? checks.states().of(id).run
+                        : null);
         if (record.state() == null) {
             reached(Situation.TX20_ID_EXPIRES);
         } else if (record.state() == TransactionState.EMPTY) {

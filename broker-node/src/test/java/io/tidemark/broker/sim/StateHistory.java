@@ -4,12 +4,16 @@ import io.tidemark.broker.core.transaction.TransactionState;
 import io.tidemark.model.PartitionId;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 
-/** Follows the exposed records of {@code __transaction_state}, and checks that no decision is taken back. */
+/**
+ * Follows the exposed records of {@code __transaction_state}, and checks that no decision is taken back. After a loss in
+ * that log, it takes up each id again at its next InitProducerId.
+ */
 final class StateHistory {
     /** One transaction in that log: from its first Ongoing record to its Complete record. */
     static final class Run {
@@ -59,6 +63,12 @@ final class StateHistory {
         /** When the coordinator last aborted a transaction by itself, or forgot the id; microseconds. */
         long imposedAt = -1;
 
+        /** The records are followed while this is the number of losses in the coordinator's log. */
+        int afterLosses;
+
+        /** What InitProducerId has given out since the records are followed. */
+        final Set<Identity> given = new HashSet<>();
+
         boolean is(TransactionState state) {
             return last != null && last.state() == state;
         }
@@ -71,6 +81,15 @@ final class StateHistory {
 
     OfId of(String id) {
         return ids.computeIfAbsent(id, ignored -> new OfId());
+    }
+
+    /** Follows an id again, from the record of an InitProducerId behind that many losses. */
+    void restart(BatchContent.State record, int losses) {
+        OfId id = of(record.id());
+        id.afterLosses = losses;
+        id.last = null;
+        id.run = null;
+        id.given.clear();
     }
 
     void begun(ClientTransaction transaction) {
@@ -118,6 +137,9 @@ final class StateHistory {
             id.imposedAt = id.run.imposed ? now : id.imposedAt;
         } else {
             id.run = null;
+        }
+        if (record.state() == TransactionState.EMPTY) {
+            id.given.add(record.producer());
         }
         id.last = record;
         id.lastIn = coordinatorEpoch;

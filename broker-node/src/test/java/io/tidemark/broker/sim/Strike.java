@@ -45,6 +45,8 @@ record Strike(Simulation sim, Step step, Chance chance) {
             case TROUBLED_QUEUE_STATES -> () -> sim.queues().states.troubleFor(micros());
             case WORKERS_AWAY -> () -> chance.of(sim.queues().groups).leaveFor(micros());
             case QUEUE_RESET -> () -> chance.of(sim.queues().groups).reset();
+            case POWER_OF_THE_ISR, CUT_COPIES, LAGGARD_WINS, TWO_SNAPSHOTS ->
+                () -> sim.lossPlots().start(step);
         };
         fault.run();
     }

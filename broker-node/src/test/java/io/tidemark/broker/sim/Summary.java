@@ -17,6 +17,13 @@ final class Summary {
     private final Multiset<String> backups = TreeMultiset.create();
     private final Multiset<String> mirrors = TreeMultiset.create();
     private final Multiset<String> tier = TreeMultiset.create();
+
+    /** The seeds of the mode of loss in which no exposed batch was lost. */
+    private final List<Long> withoutLoss = new ArrayList<>();
+
+    private long seedsOfLoss;
+    private long judged;
+    private long excused;
     private long events;
     private long faults;
     private long acknowledged;
@@ -39,6 +46,16 @@ final class Summary {
         }
         if (simulation.tier() != null) {
             tier.addAll(simulation.tier().seen);
+        }
+        for (Simulation cluster : simulation.clusters()) {
+            judged += cluster.ledger().size();
+            excused += cluster.ledger().excused();
+        }
+        if (simulation.scheduled() && !simulation.strict()) {
+            seedsOfLoss++;
+            if (!simulation.hasLostRecords() && outcome.breach() == null) {
+                withoutLoss.add(outcome.seed());
+            }
         }
         done++;
         restored += simulation.checks().restores().restored;
@@ -72,6 +89,21 @@ final class Summary {
                     "%d snapshots restored; %d leaders without all records gave way, %d times it was too late, %d of them unnoticed%n",
                     restored, gaveWay, tooLate, unnoticed);
         }
+        if (seedsOfLoss > 0) {
+            System.out.printf(
+                    "%d of %d seeds of the mode of loss have lost no record%s%n",
+                    withoutLoss.size(),
+                    seedsOfLoss,
+                    withoutLoss.isEmpty()
+                            ? ""
+                            : ", such as " + withoutLoss.subList(0, Math.min(5, withoutLoss.size())));
+        }
+        // Rounded down, so that 100 % means all.
+        System.out.printf(
+                "%d of %d acknowledgements with acks=all were judged without an excuse: %.1f %%%n",
+                judged - excused,
+                judged,
+                judged == 0 ? 100.0 : Math.floorDiv(1_000 * (judged - excused), judged) / 10.0);
         System.out.printf(
                 "%s: %d seeds from %d, %d failed%s; %d events, %d faults, %d batches acknowledged, %d unclean elections, "
                         + "%d partitions deleted, at rest after %.1f s at most; %.0f s, %.0f seeds a CPU minute%n",

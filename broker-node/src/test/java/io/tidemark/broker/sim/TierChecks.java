@@ -25,6 +25,7 @@ final class TierChecks {
     private record Put(int checksum, long wallMs) {}
 
     private final Simulation sim;
+    private final Map<PartitionId, FooterChecks> footers = new HashMap<>();
     private final Map<Commit, RemoteContent> contents = new HashMap<>();
     /** The files that are in the store. */
     private final Map<String, Put> files = new TreeMap<>();
@@ -50,17 +51,25 @@ final class TierChecks {
             RemoteContent old = content(id, before.tier().pointer(id));
             TierPointer pointer = after.tier().pointer(id);
             sim.trace().note("pointer", id, pointer);
+            PartitionHistory history = sim.checks().history(id);
+            history.uploadedTo = Math.max(history.uploadedTo, pointer.remoteEnd());
+            RemoteFiles store = new RemoteFiles(sim.tier().bucket.files, new RemoteFolder(sim.clusterId(), id));
             RemoteContent content;
             try {
-                content = old.next(
-                        pointer, new RemoteFiles(sim.tier().bucket.files, new RemoteFolder(sim.clusterId(), id)));
+                content = old.next(pointer, store);
+                if (!history.deleted()) {
+                    footers.computeIfAbsent(id, first -> new FooterChecks(sim, history))
+                            .added(
+                                    Sets.difference(
+                                            content.objects().keySet(),
+                                            old.objects().keySet()),
+                                    store);
+                }
             } catch (IOException e) {
                 throw new Violation("store whole", id + " " + pointer + ": " + e.getMessage());
             }
             contents.put(new Commit(id, pointer), content);
             follows(after.partition(id), old, content);
-            PartitionHistory history = sim.checks().history(id);
-            history.uploadedTo = Math.max(history.uploadedTo, pointer.remoteEnd());
             history.compactedRemotelyTo = pointer.compactedTo();
             history.purgedRemotelyTo =
                     Math.max(history.purgedRemotelyTo, pointer.settlement().purgedTo());
@@ -98,13 +107,13 @@ final class TierChecks {
         long from = Math.max(content.pointer().remoteStart(), history.comparableFrom());
         long to = content.pointer().remoteEnd();
         boolean compacted = sim.tier().compacts(history);
-        if (from >= to || (compacted && (history.mirrored != null || history.mayLackValues()))) {
+        if (from >= to || (compacted && history.mirrored != null)) {
             // The copy of a compacted source is complete only at rest.
             return;
         }
         List<StoredRecord> both = new ArrayList<>(content.records(from, to));
         both.addAll(history.records(to, history.end()));
-        String difference = StoredRecord.difference(history.records(from, history.end()), both, compacted);
+        String difference = history.difference(history.records(from, history.end()), both, compacted);
         if (difference != null) {
             throw new Violation("tiers agree", history.id() + " " + content.pointer() + " " + difference);
         }
@@ -113,7 +122,10 @@ final class TierChecks {
     private void tally(PartitionHistory history, RemoteContent old, RemoteContent content) {
         TierWork work = sim.tier();
         TierPointer pointer = content.pointer();
-        work.sawIf(pointer.remoteEnd() > old.pointer().remoteEnd(), "upload");
+        if (pointer.remoteEnd() > old.pointer().remoteEnd()) {
+            work.seen.add("upload");
+            sim.lossPlots().passes(TellingMoment.UPLOAD, history.id(), pointer.remoteEnd());
+        }
         work.sawIf(content.files().size() > content.objects().size() + 1, "page");
         work.sawIf(
                 !old.pointer().isEmpty()
@@ -121,7 +133,10 @@ final class TierChecks {
                 "objects dropped");
         boolean rewritten = pointer.remoteEnd() == old.pointer().remoteEnd()
                 && !old.objects().keySet().containsAll(content.objects().keySet());
-        work.sawIf(rewritten, "objects compacted");
+        if (rewritten) {
+            work.seen.add("objects compacted");
+            sim.lossPlots().passes(TellingMoment.COMPACTION, history.id(), pointer.remoteEnd());
+        }
         work.sawIf(
                 rewritten
                         && pointer.settlement().purgedTo()

@@ -139,7 +139,10 @@ final class TierReader {
     private void answered(FetchResponseData.PartitionData row, PartitionHost host, TierPointer pointer, boolean cold) {
         lastError = Errors.forCode(row.errorCode());
         if (lastError == Errors.OFFSET_OUT_OF_RANGE) {
-            if (cold && offset >= history.deletedBelow() && history.losses() == 0 && offset < host.highWatermark()) {
+            if (cold
+                    && offset >= history.deletedBelow()
+                    && history.isReconciled(host.replica())
+                    && offset < host.highWatermark()) {
                 throw new Violation("H19", this + ": the log starts at " + history.deletedBelow());
             }
             offset = Math.max(offset, row.logStartOffset());
@@ -157,8 +160,10 @@ final class TierReader {
         sim.tier().sawIf(cold, host.replica().leads() ? "cold read from a leader" : "cold read from a follower");
         if (sim.tier().compacts(history)) {
             isFromStore(read, pointer);
-        } else if (history.losses() == 0) {
+        } else if (read.stream().noneMatch(record -> history.losses().took(record.offset(), record.epoch()))) {
             compare(read, offset, to, false);
+        } else if (history.unexplained(read) != null) {
+            throw new Violation("readable", this + " gets " + history.unexplained(read) + ", which was never exposed");
         }
         received.addAll(read);
         offset = to;
@@ -184,7 +189,7 @@ final class TierReader {
     private void hasReadAll() {
         boolean compacted = sim.tier().compacts(history);
         // As in Kafka, a reader that takes longer than delete.retention.ms may miss a tombstone or a marker.
-        if (!compacted || (!history.mayLackValues() && purgedAtStart == history.purgedRemotelyTo)) {
+        if (!compacted || purgedAtStart == history.purgedRemotelyTo) {
             compare(received, history.deletedBelow(), history.end(), compacted);
         }
     }
@@ -192,7 +197,7 @@ final class TierReader {
     private void compare(List<StoredRecord> read, long start, long to, boolean compacted) {
         long from = Math.max(start, history.comparableFrom());
         String difference =
-                StoredRecord.difference(history.records(from, to), StoredRecord.within(read, from, to), compacted);
+                history.difference(history.records(from, to), StoredRecord.within(read, from, to), compacted);
         if (difference != null) {
             throw new Violation("readable", this + " " + difference);
         }

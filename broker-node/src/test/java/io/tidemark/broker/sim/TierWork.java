@@ -54,7 +54,7 @@ final class TierWork {
         this.quorum = new QuorumClient(sim, NODE, () -> true);
         this.bucket = new SimBucket(sim, chance.fork());
         this.checks = new TierChecks(sim);
-        this.replicas = new TieredReplicaChecks(sim);
+        this.replicas = new TieredReplicaChecks();
         this.sweepMs = chance.between(2_000, 6_000);
         this.retentionMs = chance.oneIn(6) ? chance.between(3_000, 9_000) : -1;
         this.tiersFrom = chance.oneIn(3) ? chance.between(4, 12) * SECOND : 0;

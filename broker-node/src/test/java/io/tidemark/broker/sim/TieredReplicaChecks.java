@@ -5,43 +5,20 @@ import io.tidemark.broker.core.replica.Replica;
 import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.storage.log.LogBase;
 import io.tidemark.broker.storage.log.ProducerState;
-import io.tidemark.broker.storage.log.ReadResult;
 import io.tidemark.model.metadata.TierPointer;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Checks what a replica has deleted, and what it remembers of the records that only the store has. */
+/** Checks which segments a replica has deleted, and what it remembers of the records that only the store has. */
 final class TieredReplicaChecks {
-    private final Simulation sim;
+
     /** The base with which each replica was last checked. */
     private final Map<PartitionHost, LogBase> bases = new IdentityHashMap<>();
 
-    TieredReplicaChecks(Simulation sim) {
-        this.sim = sim;
-    }
-
     /** Receives each replica of a client's topic after each turn that has changed it. */
     void seen(int broker, PartitionHost host, PartitionHistory history) {
-        long logStart = host.replica().logStart();
-        if (logStart > history.deletedBelow()) {
-            if (history.mirrored == null && !hasExpired(host, history, logStart)) {
-                throw breach(
-                        "retention",
-                        broker,
-                        host,
-                        "starts at " + logStart + ", not at " + history.deletedBelow() + ", with "
-                                + history.bytesWrittenFrom(logStart) + " bytes up to "
-                                + host.replica().logEnd() + " and "
-                                + sim.profile().log().retention());
-            }
-            history.mayDelete(logStart);
-        }
-        history.compactedLocallyTo =
-                Math.max(history.compactedLocallyTo, host.log().cleaned().completeFrom());
         LogBase base = host.log().base().orElse(null);
         if (base == null || host.paused() || bases.put(host, base) == base) {
             return;
@@ -54,43 +31,8 @@ final class TieredReplicaChecks {
                     "has no segment below " + base.offset() + ", and the store ends at " + history.uploadedTo);
         }
         // After a loss, a replica may keep the lost epochs until it follows the new leader.
-        if (history.losses() == 0) {
+        if (history.isReconciled(host.replica())) {
             remembers(broker, host, history);
-        }
-    }
-
-    /** H11: the records below that offset are too old, or enough bytes were written behind them. */
-    private boolean hasExpired(PartitionHost host, PartitionHistory history, long logStart) {
-        long bytes = sim.profile().log().retention().bytes();
-        long known = history.bytesWrittenFrom(logStart);
-        if (bytes >= 0 && (history.isCopy() || known >= bytes || known + unsyncedBytes(host) >= bytes)) {
-            sim.tier().saw("retention by size");
-            return true;
-        }
-        long ms = sim.tier().retentionMs;
-        sim.tier().saw("retention by time");
-        // Compaction may have removed the records that are not old enough, and an election may have replaced the old
-        // ones.
-        return ms >= 0
-                && (sim.compacts()
-                        || history.losses() > 0
-                        || history.records(history.deletedBelow(), logStart).stream()
-                                .allMatch(
-                                        record -> record.marker() != null || record.timestamp() <= sim.wallMs() - ms));
-    }
-
-    /** A log counts the batches that await their sync, which its replica and the history do not have yet. */
-    private static long unsyncedBytes(PartitionHost host) {
-        try {
-            if (!(host.log().read(host.replica().logEnd(), Long.MAX_VALUE, 1, true)
-                    instanceof ReadResult.Slice first)) {
-                return 0;
-            }
-            long bytes = first.slice().length() + host.log().bytesBehind(first.slice());
-            first.slice().release();
-            return bytes;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
     }
 

@@ -27,13 +27,17 @@ record TimeSearch(Simulation sim, PartitionHistory history, Process leader, LogN
                 .setTargetTimes(List.of(topic))
                 .setTimeoutMs(1_000)
                 .build();
+        boolean reconciled = history.isReconciled(leader.host(history.id()).replica());
+        long asked = sim.queue().now();
         leader.serve(leader.anyLoop(), request, response -> {
             var row = ((ListOffsetsResponse) response)
                     .topics()
                     .get(0)
                     .partitions()
                     .get(0);
-            if (row.errorCode() == Errors.NONE.code() && history.losses() == 0) {
+            if (row.errorCode() == Errors.NONE.code()
+                    && reconciled
+                    && !history.losses().since(asked)) {
                 check(timeMs, row.offset(), coldTo);
             }
         });

@@ -2,22 +2,27 @@ package io.tidemark.broker.sim;
 
 import com.google.common.collect.Iterables;
 import io.tidemark.broker.coordinator.transaction.TransactionContext;
+import io.tidemark.broker.core.transaction.TransactionState;
 import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.storage.log.LogBase;
 import io.tidemark.model.PartitionId;
+import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.TierPointer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Checks the promises of transactions (I16, T4.1, T4.3) by comparing three histories: what the clients have asked and
  * were told, the exposed records of the coordinators, and the exposed batches of the partitions.
  *
- * <p>An unclean election ends the promises about outcomes: for its partition, or for all if it has lost records of
- * coordinators. Even then no transaction may hang.
+ * <p>A loss in a partition ends the promises about outcomes there, for the transactions that had begun by then. A loss
+ * in a coordinator's log ends them for its producers, until they have a new epoch from InitProducerId. Even then an
+ * acknowledged write must have been exposed, no epoch may be given out twice, and no transaction may hang.
  */
 final class TransactionChecks {
     private record Stability(long logStart, long highWatermark, long stableOffset) {}
@@ -29,6 +34,9 @@ final class TransactionChecks {
     private final Map<PartitionId, TransactionScan> scans = new HashMap<>();
     private final List<TransactionScan> ofCoordinators = new ArrayList<>();
     private final List<StateHistory.Run> justCompleted = new ArrayList<>();
+
+    /** What producers were told to go on as. */
+    private final Set<Identity> given = new HashSet<>();
 
     TransactionChecks(Simulation sim) {
         this.sim = sim;
@@ -81,31 +89,98 @@ final class TransactionChecks {
         return ofCoordinators.stream().allMatch(TransactionScan::intact);
     }
 
+    private PartitionHistory coordinatorOf(String id) {
+        return sim.checks().history(sim.transactions().coordinatorOf(id).id());
+    }
+
+    /** True if the coordinator of that id has had a loss since a producer got that result from {@link #initialized}. */
+    boolean isInDoubt(String id, int afterLosses) {
+        return afterLosses != coordinatorOf(id).losses().count();
+    }
+
+    private boolean isInDoubt(ClientTransaction transaction) {
+        return isInDoubt(transaction.id, transaction.afterLosses);
+    }
+
+    private boolean isTouched(ClientTransaction transaction, PartitionId partition) {
+        return sim.checks().history(partition).losses().since(transaction.begunAt)
+                || transaction.lostIn.contains(partition)
+                || isInDoubt(transaction);
+    }
+
+    /** True if nothing is promised about the outcome of the transaction in that partition. */
+    boolean isExcused(ClientTransaction transaction, PartitionId partition) {
+        return !scans.get(partition).followed() || isTouched(transaction, partition);
+    }
+
+    /** T2.29: below this level the guard against epochs that were given out ends after eight elections. */
+    private boolean guardLasts() {
+        return sim.plan().metadataLevel() >= MetadataLevel.LASTING_LOSS;
+    }
+
     // ---- clients ----
 
-    ClientTransaction begin(String id, Identity producer, boolean newClient) {
-        ClientTransaction transaction = new ClientTransaction(transactions.size(), id, producer, newClient);
+    /**
+     * T2.29: InitProducerId gives out no epoch twice. Returns the number of losses that the coordinator's log had had
+     * before this epoch; -1 if the epoch is from before the last one.
+     */
+    int initialized(String id, Identity producer) {
+        PartitionHistory coordinator = coordinatorOf(id);
+        if (given.contains(producer) && (guardLasts() || coordinator.losses().none())) {
+            throw new Violation("epochs", id + " is given " + producer + " a second time");
+        }
+        TransactionScan scan = scans.get(coordinator.id());
+        boolean lostEpoch = coordinator.losses().taken().stream()
+                .flatMap(batch -> ((BatchContent.States) scan.content(batch)).records().stream())
+                .anyMatch(lost -> lost.id().equals(id)
+                        && lost.state() == TransactionState.EMPTY
+                        && lost.producer().epoch() > 0
+                        && given.contains(lost.producer()));
+        if (lostEpoch) {
+            sim.checks().care.seen.add("InitProducerId after a lost epoch");
+        }
+        StateHistory.OfId known = states.of(id);
+        return known.afterLosses == 0 || known.given.contains(producer) ? known.afterLosses : -1;
+    }
+
+    void goesOnAs(Identity producer) {
+        given.add(producer);
+    }
+
+    ClientTransaction begin(String id, Identity producer, boolean newClient, int afterLosses) {
+        ClientTransaction transaction = new ClientTransaction(
+                transactions.size(), id, producer, newClient, sim.queue().now(), afterLosses);
         transactions.add(transaction);
         sim.trace().note("begin", transaction.toString());
-        if (decisionsIntact()) {
+        if (!isInDoubt(transaction)) {
             states.begun(transaction);
         }
         return transaction;
     }
 
     void added(ClientTransaction transaction) {
-        if (decisionsIntact()) {
+        if (!isInDoubt(transaction)) {
             states.added(transaction);
         }
     }
 
-    /** I2 for transactions: an acknowledged write is exposed. */
+    /** I2 for transactions: an acknowledged write is exposed, or a loss names it. */
     void acknowledged(PartitionId partition, BatchContent.Data write) {
         TransactionScan scan = scans.get(partition);
-        TransactionScan.Span span = transaction(write.transaction()).spans.get(partition);
-        if (scan.intact()
-                && decisionsIntact()
-                && (span == null || span.batches.stream().map(scan::content).noneMatch(write::equals))) {
+        ClientTransaction transaction = transaction(write.transaction());
+        PartitionHistory.Batch batch = scan.history.acknowledged(scan.batchesOf(write));
+        if (batch != null) {
+            if (!scan.history.stands(batch)) {
+                transaction.lostIn.add(partition);
+            }
+            sim.acknowledged(
+                    scan.history,
+                    batch,
+                    () -> isTouched(transaction, partition)
+                            && (transaction.run == null
+                                    || !transaction.run.complete
+                                    || scan.history.losses().unmarked().contains(batch)));
+        } else if (scan.followed() && (guardLasts() || !isInDoubt(transaction))) {
             throw new Violation(
                     scan.name.topic().equals(GroupStandIn.TOPIC) ? "offsets with data" : "atomic",
                     write + " is acknowledged, but not in " + scan.name);
@@ -116,7 +191,7 @@ final class TransactionChecks {
     void told(ClientTransaction transaction) {
         sim.trace().note("ended", transaction.toString(), transaction.asked);
         boolean holds = transaction.run == null ? !transaction.asked : transaction.asked.equals(transaction.run.commit);
-        if (!holds && decisionsIntact()) {
+        if (!holds && !isInDoubt(transaction)) {
             throw new Violation("outcome stands", "no replicated record has the outcome told for " + transaction);
         }
     }
@@ -162,24 +237,50 @@ final class TransactionChecks {
         }
     }
 
-    void stateExposed(BatchContent.State record, int coordinatorEpoch) {
-        if (decisionsIntact()) {
-            sim.trace().note("replicated", record.id(), record.offset(), String.valueOf(record.state()));
-            StateHistory.Run run = states.of(record.id()).run;
-            BatchContent.State before = states.of(record.id()).last;
-            states.exposed(record, coordinatorEpoch, sim.queue().now());
-            if (run != null && states.of(record.id()).run == null) {
-                justCompleted.add(run);
+    void stateExposed(PartitionHistory history, PartitionHistory.Batch batch, BatchContent.State record) {
+        StateHistory.OfId id = states.of(record.id());
+        if (id.afterLosses != history.losses().count()) {
+            if (record.state() != TransactionState.EMPTY
+                    || !history.losses().precede(batch)
+                    || (!guardLasts()
+                            && given.stream()
+                                    .anyMatch(known ->
+                                            known.id() == record.producer().id()))) {
+                return;
             }
-            situations.stateExposed(before, record, coordinatorEpoch, run);
+            states.restart(record, history.losses().count());
+        }
+        sim.trace().note("replicated", record.id(), record.offset(), String.valueOf(record.state()));
+        StateHistory.Run run = id.run;
+        BatchContent.State before = id.last;
+        states.exposed(record, batch.epoch(), sim.queue().now());
+        if (run != null && id.run == null) {
+            justCompleted.add(run);
+        }
+        if (decisionsIntact()) {
+            situations.stateExposed(before, record, batch.epoch(), run);
+        }
+        if (record.ending()) {
+            sim.lossPlots().passes(TellingMoment.DECISION, history.id(), batch.base());
+        } else if (record.state() == TransactionState.EMPTY && before != null) {
+            sim.lossPlots().passes(TellingMoment.EPOCH, history.id(), batch.base());
         }
     }
 
-    void dataExposed(TransactionScan scan, ClientTransaction owner, TransactionScan.Span span) {
-        if (!scan.intact() || !decisionsIntact()) {
+    /** Called before the owner becomes the latest transaction of the span. */
+    void dataExposed(
+            TransactionScan scan, PartitionHistory.Batch batch, ClientTransaction owner, TransactionScan.Span span) {
+        PartitionId partition = scan.history.id();
+        if (isExcused(owner, partition)) {
             return;
         }
-        if (span.owner != owner) {
+        if (scan.intact() && decisionsIntact()) {
+            owner.plotted.add(partition);
+        }
+        if (scan.name.topic().equals(GroupStandIn.TOPIC)) {
+            sim.lossPlots().passes(TellingMoment.OFFSET_COMMIT, partition, batch.base());
+        }
+        if (span.latest != owner && !isExcused(span.latest, partition)) {
             throw new Violation("own marker", scan.name + ": a batch of " + owner + " has joined " + span);
         }
         TransactionScan.Span before = owner.spans.put(scan.history.id(), span);
@@ -196,19 +297,22 @@ final class TransactionChecks {
         if (span != null) {
             span.endedAt = sim.queue().now();
         }
-        if (!decisionsIntact()) {
-            return;
+        if (decisionsIntact()) {
+            situations.markerExposed(scan, batch, span);
         }
-        situations.markerExposed(scan, batch, span);
-        if (!scan.intact()) {
-            // A lost ABORT marker leaves records open. Only the same epoch hides them from the next COMMIT (T3.4).
-            if (span != null && span.committed && span.epochsFrom(scan.highestStart()) > 1) {
-                throw new Violation("own marker", scan.name + " has " + span + ", with batches of a later epoch");
-            }
+        // A lost ABORT marker leaves records open. Only the same epoch hides them from the next COMMIT (T3.4).
+        if (span != null && span.committed && !isInDoubt(span.latest) && span.epochsFrom(scan.highestStart()) > 1) {
+            throw new Violation("own marker", scan.name + " has " + span + ", with batches of a later epoch");
+        }
+        PartitionId partition = scan.history.id();
+        if (!scan.followed()
+                || !scan.history.losses().precede(batch)
+                || (span != null && isExcused(span.latest, partition))) {
             return;
         }
         if (span != null) {
-            StateHistory.Run run = span.owner.run;
+            sim.lossPlots().passes(TellingMoment.MARKER, partition, batch.base());
+            StateHistory.Run run = span.latest.run;
             if (run.commit == null) {
                 throw new Violation("own marker", scan.name + " has " + span + ", without a replicated decision");
             } else if (run.commit != marker.commit()) {
@@ -216,7 +320,9 @@ final class TransactionChecks {
             }
             run.markedIn.add(marker.coordinatorEpoch());
         } else if (!mayEndCopiedRecords(scan, marker)
-                && !states.decided(batch.producer(), scan.history.id(), marker.commit())) {
+                && !states.decided(batch.producer(), partition, marker.commit())
+                && transactions.stream()
+                        .noneMatch(one -> one.producer.id() == batch.producer() && isTouched(one, partition))) {
             throw new Violation("own marker", scan.name + " has " + marker + " of no transaction: " + batch);
         }
     }
@@ -231,7 +337,7 @@ final class TransactionChecks {
         run.complete = true;
         if (run.owner != null) {
             run.owner.spans.forEach((partition, span) -> {
-                if (span.marker == TransactionScan.OPEN && scans.get(partition).intact()) {
+                if (span.marker == TransactionScan.OPEN && !isExcused(run.owner, partition)) {
                     throw new Violation("complete", scans.get(partition).name + " still has " + span);
                 }
             });
@@ -253,7 +359,7 @@ final class TransactionChecks {
         long most = now.highWatermark();
         long least = 0;
         // G3.12: a replica that was opened without a segment knows its transactions only after the repair.
-        if (scan.intact() && !host.log().transactions().hasDoubts(host.log().localStartOffset())) {
+        if (scan.followed() && scan.history.isReconciled(host.replica()) && !host.log().transactions().hasDoubts(host.log().localStartOffset())) {
             // H10: a base may come from a log whose committed records had lost their transactional flag (G1.13).
             long compactedInBase =
                     Math.min(host.log().base().map(LogBase::offset).orElse(0L), scan.history.compactedLocallyTo);
@@ -264,9 +370,10 @@ final class TransactionChecks {
                             now.logStart(),
                             compactedTo,
                             scan.highestPurged(),
-                            host.replica().logEnd()));
-            boolean knowsAll = !host.paused() && scan.highestStart() == 0;
-            least = knowsAll ? Math.min(most, scan.firstUnstable(0, 0, 0, now.highWatermark())) : 0;
+                            host.replica().logEnd(),
+                            scan.history.losses().unmarked()));
+            boolean knowsAll = !host.paused() && scan.highestStart() == 0 && !scan.lacksMarkers();
+            least = knowsAll ? Math.min(most, scan.firstUnstable(0, 0, 0, now.highWatermark(), Set.of())) : 0;
         }
         if (now.stableOffset() > most || now.stableOffset() < least) {
             throw new Violation(

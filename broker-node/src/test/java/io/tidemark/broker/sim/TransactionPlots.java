@@ -1,6 +1,5 @@
 package io.tidemark.broker.sim;
 
-import io.tidemark.broker.core.transaction.TransactionState;
 import io.tidemark.broker.sim.Application.Course;
 import io.tidemark.broker.sim.Situations.Cue;
 import io.tidemark.broker.sim.Situations.Moment;
@@ -154,7 +153,7 @@ final class TransactionPlots {
             sim.operator().changeTopic();
             return;
         }
-        Predicate<Cue> writesThere = cue -> cue.transaction().spans.keySet().stream()
+        Predicate<Cue> writesThere = cue -> cue.transaction().plotted.stream()
                 .anyMatch(
                         partition -> work.checks().scan(partition).name.topic().equals(TopicChanges.NAME));
         at(Plot.TOPIC_DELETED, Moment.END_ARRIVES, writesThere, cue -> {
@@ -165,7 +164,7 @@ final class TransactionPlots {
 
     private void fencingBelowMinIsr(Application application) {
         PartitionState state = work.coordinatorOf(application.id);
-        if (work.checks().states().of(application.id).is(TransactionState.ONGOING) && !state.underMinIsr()) {
+        if (work.situations().isOpen(application.id) && !state.underMinIsr()) {
             state.replicas().stream().filter(broker -> broker != state.leader()).forEach(this::stop);
             application.freeze(SECOND);
             in(SECOND / 10, application::start);
@@ -277,7 +276,7 @@ final class TransactionPlots {
     }
 
     private static boolean writesTo(Cue cue, PartitionState partition) {
-        return cue.transaction().spans.containsKey(partition.id());
+        return cue.transaction().plotted.contains(partition.id());
     }
 
     // ---- means ----

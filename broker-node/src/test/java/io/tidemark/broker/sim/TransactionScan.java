@@ -1,5 +1,7 @@
 package io.tidemark.broker.sim;
 
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.ListMultimap;
 import io.tidemark.broker.storage.log.LogName;
 import io.tidemark.model.PartitionId;
 import java.nio.ByteBuffer;
@@ -20,6 +22,10 @@ final class TransactionScan {
     static final class Span {
         final long producerId;
         final ClientTransaction owner;
+
+        /** The transaction of the last batch. It is the owner, unless a loss has taken the owner's marker. */
+        ClientTransaction latest;
+
         final List<PartitionHistory.Batch> batches = new ArrayList<>();
 
         /** The offset of the marker that has ended it. */
@@ -36,6 +42,7 @@ final class TransactionScan {
         private Span(long producerId, ClientTransaction owner) {
             this.producerId = producerId;
             this.owner = owner;
+            this.latest = owner;
         }
 
         long first() {
@@ -68,6 +75,7 @@ final class TransactionScan {
     final LogName name;
     private final TransactionChecks checks;
     private final Map<Place, BatchContent> contents = new HashMap<>();
+    private final ListMultimap<BatchContent, PartitionHistory.Batch> writes = ArrayListMultimap.create();
     private final List<Span> spans = new ArrayList<>();
     private final Map<Long, Span> open = new HashMap<>();
     private final Map<Long, Span> byOffset = new HashMap<>();
@@ -111,6 +119,9 @@ final class TransactionScan {
         if (!contents.containsKey(place)) {
             BatchContent content = BatchContent.of(name.topic(), bytes);
             contents.put(place, content);
+            if (content instanceof BatchContent.Data) {
+                writes.put(content, batch);
+            }
             // An old client names its topic, so its batch may reach a later topic of that name.
             boolean byName =
                     content instanceof BatchContent.Data data && !checks.transaction(data.transaction()).newClient;
@@ -119,6 +130,11 @@ final class TransactionScan {
             }
             checks.written(this, broker, batch, content);
         }
+    }
+
+    /** Returns the batches that replicas have had with this write. */
+    List<PartitionHistory.Batch> batchesOf(BatchContent.Data write) {
+        return writes.get(write);
     }
 
     BatchContent content(PartitionHistory.Batch batch) {
@@ -168,16 +184,19 @@ final class TransactionScan {
                 throw new Violation("H8", name + " has " + span + ", against the store's outcome of " + batch);
             }
             withTwoOutcomes.add(batch);
-            history.withTwoOutcomes.addAll(history.records(batch.base(), batch.next()));
+            history.hasTwoOutcomes = true;
         }
     }
 
     /** Scans the batches that were exposed since the last call. Starts again after an unclean election. */
     void catchUp() {
-        if (losses != history.losses()) {
-            losses = history.losses();
+        if (losses != history.losses().count()) {
+            losses = history.losses().count();
             lossEpoch = history.leaderEpoch();
             spans.forEach(span -> {
+                if (span.ending == null || !history.stands(span.ending)) {
+                    history.losses().addUnmarked(span.batches);
+                }
                 if (span.ending != null && !span.ending.equals(history.exposedAt(span.marker))) {
                     span.batches.stream()
                             .filter(batch -> batch.base() < history.uploadedTo && !withTwoOutcomes.contains(batch))
@@ -214,7 +233,8 @@ final class TransactionScan {
                     && owner.run != null
                     && owner.run.complete
                     && owner.spans.keySet().stream().anyMatch(this::isPredecessor);
-            checks.dataExposed(this, owner, span);
+            checks.dataExposed(this, batch, owner, span);
+            span.latest = owner;
         } else if (content instanceof BatchContent.End marker) {
             Span span = open.remove(batch.producer());
             if (span != null) {
@@ -225,7 +245,7 @@ final class TransactionScan {
             }
             checks.markerExposed(this, batch, marker, span);
         } else if (content instanceof BatchContent.States states) {
-            states.records().forEach(record -> checks.stateExposed(record, batch.epoch()));
+            states.records().forEach(record -> checks.stateExposed(history, batch, record));
         }
     }
 
@@ -237,9 +257,19 @@ final class TransactionScan {
                 && (earlier.name.equals(name) || history.isCopy() || earlier.history.isCopy());
     }
 
-    /** True unless the topic was deleted, an unclean election has lost records, or a stray batch has arrived. */
+    /** True unless the topic was deleted, or a stray batch has arrived. */
+    boolean followed() {
+        return !history.deleted() && !hasStray;
+    }
+
+    /** True if the log is followed, and has had no loss either. */
     boolean intact() {
-        return history.losses() == 0 && !history.deleted() && !hasStray;
+        return followed() && history.losses().none();
+    }
+
+    /** True if a loss has left committed batches that need no marker in one replica, and may need one in another. */
+    boolean lacksMarkers() {
+        return !needNoMarker.isEmpty();
     }
 
     List<Span> spans() {
@@ -277,14 +307,16 @@ final class TransactionScan {
      *
      * @param compactedTo below this offset, compaction may have turned committed batches into plain ones (G1.21)
      * @param purgedTo below this offset, the batches of aborted transactions may be gone
+     * @param unknown the batches that do not count
      */
-    long firstUnstable(long logStart, long compactedTo, long purgedTo, long limit) {
+    long firstUnstable(
+            long logStart, long compactedTo, long purgedTo, long limit, Set<PartitionHistory.Batch> unknown) {
         long stable = Long.MAX_VALUE;
         for (Span span : spans) {
             if (span.marker >= limit) {
                 long from = Math.max(logStart, span.committed ? compactedTo : purgedTo);
                 for (PartitionHistory.Batch batch : span.batches) {
-                    stable = batch.base() >= from ? Math.min(stable, batch.base()) : stable;
+                    stable = batch.base() >= from && !unknown.contains(batch) ? Math.min(stable, batch.base()) : stable;
                 }
             }
         }

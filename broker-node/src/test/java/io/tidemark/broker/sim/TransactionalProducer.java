@@ -46,6 +46,9 @@ final class TransactionalProducer {
     private Identity identity = Identity.NONE;
     private long frozenUntil;
 
+    /** The result of {@link TransactionChecks#initialized} for the last InitProducerId. */
+    private int afterLosses;
+
     // The current transaction.
     private ClientTransaction transaction;
     private Course course;
@@ -81,7 +84,9 @@ final class TransactionalProducer {
         transaction = null;
         ask(requests.init(identity, timeoutMs), response -> {
             InitProducerIdResponseData data = ((InitProducerIdResponse) response).data();
-            goOnAs(new Identity(data.producerId(), data.producerEpoch()));
+            Identity given = new Identity(data.producerId(), data.producerEpoch());
+            afterLosses = checks.initialized(application.id, given);
+            goOnAs(given);
         });
     }
 
@@ -90,6 +95,7 @@ final class TransactionalProducer {
             throw new Violation("epochs", application.id + " is told to go on as " + next);
         }
         identity = next;
+        checks.goesOnAs(next);
         long think = course == Course.HURRY ? 0 : sim.transactions().profile().thinkMicros();
         sim.queue().after(chance.delay(0, 2 * think), this::begin);
     }
@@ -100,7 +106,7 @@ final class TransactionalProducer {
             application.ended(this, 0);
             return;
         }
-        transaction = checks.begin(application.id, identity, requests.newClient());
+        transaction = checks.begin(application.id, identity, requests.newClient(), afterLosses);
         added.clear();
         int rounds = chance.between(1, 2);
         calmSteps = chance.between(1, 2 * rounds);
@@ -192,7 +198,7 @@ final class TransactionalProducer {
         TransactionScan scan = checks.scan(target.id());
         // R5.31: a replica does not know the sequences of deleted batches, and lets an old client begin with any.
         boolean forgotten = scan.highestStart() > 0 || !requests.newClient();
-        if (scan.intact()
+        if (!checks.isExcused(transaction, target.id())
                 && !sim.checks().restores().mayBeTooLate(scan.history.id())
                 && !(error == Errors.OUT_OF_ORDER_SEQUENCE_NUMBER && forgotten)) {
             checkFenced(error);
@@ -201,7 +207,8 @@ final class TransactionalProducer {
 
     private void checkFenced(Errors error) {
         boolean mayBeFenced = application.contested || checks.states().of(application.id).imposedAt >= startedAt;
-        if (checks.decisionsIntact() && !(FENCED.contains(error) && mayBeFenced)) {
+        boolean inDoubt = !identity.equals(Identity.NONE) && checks.isInDoubt(application.id, afterLosses);
+        if (!inDoubt && !(FENCED.contains(error) && mayBeFenced)) {
             throw new Violation("unexpected error", application.id + " " + identity + " is told " + error);
         }
     }

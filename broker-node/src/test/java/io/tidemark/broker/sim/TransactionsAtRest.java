@@ -6,9 +6,11 @@ import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.PartitionState;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** Checks what is left of the transactions when all replicas have the same logs. */
@@ -55,12 +57,10 @@ final class TransactionsAtRest {
 
     /** T4.1: every transaction has ended in all its partitions as its coordinator has decided. */
     void checkOutcomes() {
-        if (!checks.decisionsIntact()) {
-            return;
-        }
+
         for (ClientTransaction transaction : checks.transactions()) {
             transaction.spans.forEach((partition, span) -> {
-                if (checks.scan(partition).intact()
+                if (!checks.isExcused(transaction, partition)
                         && (span.marker == TransactionScan.OPEN
                                 || !Objects.equals(transaction.run.commit, span.committed))) {
                     throw new Violation("atomic", checks.scan(partition).name + " is left with " + span);
@@ -69,20 +69,34 @@ final class TransactionsAtRest {
         }
     }
 
-    /** T4.3: a group coordinator that loads any replica gets the offsets of the last committed transactions. */
+    /**
+     * T4.3: a group coordinator that loads any replica gets the offsets of the last committed transactions. A group is in
+     * doubt from a commit that has lost its marker, or that compaction may have replaced by a lost one, until its next.
+     */
     void checkOffsets(PartitionState offsets) {
         TransactionScan scan = checks.scan(offsets.id());
-        if (!scan.intact() || !checks.decisionsIntact()) {
+        if (!scan.followed()) {
             return;
         }
+        Losses losses = scan.history.losses();
         Map<String, Integer> expected = new TreeMap<>();
-        for (TransactionScan.Span span : scan.spans()) {
-            if (span.owner.run.commit) {
-                expected.put(span.owner.id, span.owner.number);
+        Set<String> inDoubt = new HashSet<>();
+        for (PartitionHistory.Batch batch : scan.history.exposed(0, scan.history.end())) {
+            if (scan.content(batch) instanceof BatchContent.Data data) {
+                String group = checks.transaction(data.transaction()).id;
+                if (losses.unmarked().contains(batch)
+                        || (scan.history.compaction.hadIncompleteLeader() && !losses.precede(batch))) {
+                    inDoubt.add(group);
+                } else if (scan.spanAt(batch.base()).committed) {
+                    inDoubt.remove(group);
+                    expected.put(group, data.transaction());
+                }
             }
         }
+        expected.keySet().removeAll(inDoubt);
         for (int broker : offsets.replicas()) {
             Map<String, Integer> loaded = GroupStandIn.load(sim.machine(broker), offsets.id());
+            loaded.keySet().removeAll(inDoubt);
             if (!loaded.equals(expected)) {
                 throw new Violation("offsets with data", "broker " + broker + " has " + loaded + ", not " + expected);
             }

@@ -245,6 +245,11 @@ public final class SimDisk implements Disk {
         node.sync();
     }
 
+    /** Returns how many bytes at the start of a file no loss of power can change. */
+    public int syncedSize(Path path) {
+        return live.get(path).untouched;
+    }
+
     /** Deletes a file or a folder for good, without reporting it. */
     public void lose(Path path) {
         remove(path);
