@@ -91,9 +91,10 @@ public record SeatReport(
     }
 
     /**
-     * The epoch of the last record. If the log has no record, the last leader epoch that it knows; -1 if it knows none.
+     * The epoch of the last record. If the log has no record, the last leader epoch that has begun by its end; -1 if it
+     * knows none. An incomplete compacted log reports an earlier end than it has (G1.37), so it may know later epochs.
      */
     public int lastEpoch() {
-        return logEnd > logStart ? epochs.epochAt(logEnd - 1) : epochs.latestEpoch();
+        return epochs.epochAt(logEnd > logStart ? logEnd - 1 : logEnd);
     }
 }
