@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Checks that an automatic election drops no exposed batch that a reachable disk has (R7.33, R7.73). It reads the files
+ * Checks that an automatic election drops no exposed batch that a reachable disk has (R7.73). It reads the files
  * on the machines, and none of the reports by which the controllers have decided.
  */
 final class ElectionChecks {

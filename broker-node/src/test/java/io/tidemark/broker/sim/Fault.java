@@ -67,8 +67,8 @@ enum Fault {
     LAGGARD_WINS("broker {broker} stops, and after {subject} the others go down and the operator elects it"),
     TWO_SNAPSHOTS(
             "after {subject}, two brokers of that log go back to snapshots, and the third is down for {time}",
-            4_000,
-            7_000,
+            5_500,
+            8_000,
             Feature.SNAPSHOTS);
 
     final String sentence;

@@ -11,14 +11,14 @@ import org.apache.kafka.common.record.internal.ControlRecordType;
 
 /**
  * Checks the aborted transactions that the footers of one partition's objects list (H21). A footer may name a marker
- * behind its object that was lost since. It may not name such a marker within its object, because the entry would abort
+ * behind its object that was lost since. No object that reaches further may take that entry over, because it would abort
  * the later transactions of that producer.
  */
 final class FooterChecks {
     private final Simulation sim;
     private final PartitionHistory history;
 
-    /** The entries whose markers lie behind their objects. */
+    /** The last object that has listed each entry whose marker lay behind it. */
     private final Map<AbortedTransaction, RemoteObject> pointingAhead = new HashMap<>();
 
     FooterChecks(Simulation sim, PartitionHistory history) {
@@ -31,18 +31,19 @@ final class FooterChecks {
         for (RemoteObject object : objects) {
             pointingAhead.forEach((aborted, earlier) -> sim.tier()
                     .sawIf(
-                            object.first() <= earlier.first()
-                                    && aborted.markerOffset() < object.end()
-                                    && isLost(aborted),
+                            object.first() <= earlier.first() && earlier.end() < object.end() && isLost(aborted),
                             "objects merged over a lost abort marker"));
             for (AbortedTransaction aborted : store.footer(object).aborted()) {
                 if (aborted.markerOffset() > object.end() && object.end() == history.uploadedTo) {
                     sim.lossPlots().passes(TellingMoment.UPLOAD_BEFORE_MARKER, history.id(), object.end());
                 }
-                if (aborted.markerOffset() >= object.end()) {
-                    pointingAhead.put(aborted, object);
+                RemoteObject earlier = pointingAhead.get(aborted);
+                if (earlier != null && object.end() <= earlier.end()) {
+                    continue;
                 } else if (isLost(aborted)) {
                     throw new Violation("H21", history.id() + " " + object + " lists " + aborted + ", a lost marker");
+                } else if (aborted.markerOffset() >= object.end()) {
+                    pointingAhead.put(aborted, object);
                 }
             }
         }

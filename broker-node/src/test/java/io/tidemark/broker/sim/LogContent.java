@@ -126,7 +126,7 @@ final class LogContent {
             if (original.next() > end) {
                 batches.put(original.base(), original);
                 news.add(original);
-                history.stored(original, bytes.duplicate(), keepsRecords);
+                history.stored(original, bytes.slice(), keepsRecords);
                 if (transactions != null) {
                     transactions.stored(machine.id(), original, bytes.slice());
                 }

@@ -139,7 +139,7 @@ final class LossPlot {
         for (int broker : state.replicas()) {
             StoredLog log = files(broker, state);
             crash(sim.machine(broker), Machine.Crash.PROCESS);
-            log.cutAt(offset - chance.delay(0, 8));
+            log.cutAt(offset - chance.between(0, 7));
         }
         return true;
     }

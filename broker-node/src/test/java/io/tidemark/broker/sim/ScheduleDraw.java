@@ -37,6 +37,8 @@ final class ScheduleDraw {
             steps.addAll(stepsOf(true));
         }
         if (cluster.mode() == Schedule.Mode.LOSS) {
+            // No loss is certain while a restored snapshot is unnoticed, so snapshots come late.
+            steps.removeIf(step -> step.fault() == Fault.SNAPSHOT && step.atMs() < 11_000);
             // No fault stays for good here, because an unclean election waits for all former members.
             steps.add(loss(chance.between(4_000, 8_000)));
             steps.add(loss(chance.between(8_000, 12_000)));

@@ -26,9 +26,9 @@ record StoredLog(Machine machine, List<Path> segments) {
         PartitionHost host = machine.serving(id);
         Optional<Path> folder = host != null
                 ? Optional.of(Machine.ROOT.resolve(machine.folder(host)))
-                        .filter(path -> !machine.volume(path).broken())
+                        .filter(path -> isSound(machine, machine.volume(path)))
                 : machine.volumes.stream()
-                        .filter(volume -> !volume.broken())
+                        .filter(volume -> isSound(machine, volume))
                         .flatMap(volume -> machine.folder(volume.root, id, "-" + id.partition()).stream())
                         .findFirst();
         return new StoredLog(
@@ -39,6 +39,10 @@ record StoredLog(Machine machine, List<Path> segments) {
                                 .sorted()
                                 .map(path::resolve))
                         .toList());
+    }
+
+    private static boolean isSound(Machine machine, Volume volume) {
+        return !machine.sim().hasDisks() || !volume.broken();
     }
 
     /** Returns the batches of each file up to the first one that is torn or damaged. */

@@ -359,7 +359,9 @@ final class TransactionChecks {
         long most = now.highWatermark();
         long least = 0;
         // G3.12: a replica that was opened without a segment knows its transactions only after the repair.
-        if (scan.followed() && scan.history.isReconciled(host.replica()) && !host.log().transactions().hasDoubts(host.log().localStartOffset())) {
+        if (scan.followed()
+                && scan.history.isReconciled(host.replica())
+                && !host.log().transactions().hasDoubts(host.log().localStartOffset())) {
             // H10: a base may come from a log whose committed records had lost their transactional flag (G1.13).
             long compactedInBase =
                     Math.min(host.log().base().map(LogBase::offset).orElse(0L), scan.history.compactedLocallyTo);
