@@ -61,6 +61,10 @@ final class Ending {
     }
 
     void check() {
+        if (checks.judgeAlone) {
+            readForJudge();
+            return;
+        }
         if (checks.breach() == null) {
             List<Process> atRest = sim.processes();
             readForJudge();

@@ -599,8 +599,12 @@ final class Simulation {
 
     /** Runs all events up to that time, or up to the first violation. */
     void until(long micros) {
-        while (checks.breach() == null && queue.step(micros)) {
-            // The events do all the work.
+        for (boolean more = true; more && checks.breach() == null; ) {
+            try {
+                more = queue.step(micros);
+            } catch (Violation violation) {
+                checks.breached(violation);
+            }
         }
     }
 
