@@ -3,6 +3,8 @@ package io.tidemark.broker.sim;
 import io.tidemark.broker.sim.judge.Judge;
 import io.tidemark.broker.sim.judge.JudgedLog;
 import io.tidemark.model.PartitionId;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.internals.Topic;
 
@@ -15,10 +17,14 @@ final class Witness {
     private final Judge own = new Judge();
     private final Judge ofMirrors;
 
+    /** All logs of the mirrored topic that is deleted and created again, in both clusters. */
+    private final List<JudgedLog> changing;
+
     /** @param first the witness of the cluster whose twin this one is, or null */
     Witness(Simulation sim, Witness first) {
         this.sim = sim;
         this.ofMirrors = first == null ? new Judge() : first.ofMirrors;
+        this.changing = first == null ? new ArrayList<>() : first.changing;
     }
 
     Optional<Judge> judge(String topic) {
@@ -32,7 +38,13 @@ final class Witness {
     Optional<JudgedLog> log(String topic, PartitionId id) {
         return judge(topic).map(judge -> {
             boolean byName = topic.equals(MirrorWork.PLAIN) || topic.equals(MirrorWork.COMPACTED);
-            return judge.log(byName ? topic + "-" + id.partition() : id, topic, id.partition(), settings(topic));
+            JudgedLog log =
+                    judge.log(byName ? topic + "-" + id.partition() : id, topic, id.partition(), settings(topic));
+            if (topic.startsWith(MirrorWork.CHANGING) && !changing.contains(log)) {
+                changing.add(log);
+                log.isMirroredWith(changing);
+            }
+            return log;
         });
     }
 

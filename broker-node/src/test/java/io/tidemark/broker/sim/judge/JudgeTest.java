@@ -94,6 +94,20 @@ class JudgeTest {
         }
     }
 
+    @Test
+    void deletionAtTheSourceOfAMirrorReachesItsCopy() {
+        JudgedLog.Settings settings = new JudgedLog.Settings(false, -1, -1);
+        JudgedLog copy = judge.log("copy", "orders", 0, settings);
+        JudgedLog source = judge.log("source", "orders", 0, settings);
+        copy.acknowledged(send(copy, "a=1"), 0);
+        source.deletesBelow(1);
+        assertThatThrownBy(() -> judge.close(NOW_MS)).hasMessageContaining("is lost");
+
+        copy.isMirroredWith(List.of(copy, source));
+
+        assertThatCode(() -> judge.close(NOW_MS)).doesNotThrowAnyException();
+    }
+
     private void play(String settings, String history) {
         long limit = settings.contains(" ") ? Long.parseLong(settings.substring(settings.indexOf(' ') + 1)) : -1;
         JudgedLog log = judge.log(

@@ -47,6 +47,9 @@ public final class JudgedLog {
     /** Each pass over the whole log in the end. A mirrored log has one for each cluster. */
     private final List<List<Delivery>> lastReads = new ArrayList<>();
 
+    /** This log, and those from which a mirror may copy into it. Their bytes and their deletions reach it too. */
+    private List<JudgedLog> feeding = List.of(this);
+
     private long sentBytes;
     private long deletedBelow;
     private long deletedUpToMs = -1;
@@ -100,6 +103,11 @@ public final class JudgedLog {
             }
         }
         return deliveries;
+    }
+
+    /** Notes that a mirror may copy each of these logs into this one, which is one of them. The list may grow. */
+    public void isMirroredWith(List<JudgedLog> logs) {
+        feeding = logs;
     }
 
     /** Notes a request to delete the records below that offset. */
@@ -163,7 +171,7 @@ public final class JudgedLog {
 
     /** True if a client has deleted the record, if it is too old, or if enough bytes may have been written behind it. */
     private boolean mayBeDeleted(long offset, Content content, long nowMs) {
-        if (offset < deletedBelow || content.timestampMs() <= deletedUpToMs) {
+        if (feeding.stream().anyMatch(log -> offset < log.deletedBelow) || content.timestampMs() <= deletedUpToMs) {
             return true;
         } else if (settings.retentionMs() >= 0 && content.timestampMs() <= nowMs - settings.retentionMs()) {
             return true;
@@ -173,7 +181,7 @@ public final class JudgedLog {
         long bytesUpToHere = acknowledgedBytes.headMap(offset, true).values().stream()
                 .mapToLong(Integer::longValue)
                 .sum();
-        return sentBytes - bytesUpToHere >= settings.retentionBytes();
+        return feeding.stream().mapToLong(log -> log.sentBytes).sum() - bytesUpToHere >= settings.retentionBytes();
     }
 
     /**
