@@ -1,5 +1,7 @@
 package io.tidemark.broker.sim;
 
+import io.tidemark.model.metadata.LeaderHistory;
+import io.tidemark.model.metadata.PartitionState;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -53,11 +55,17 @@ final class MissingRecords {
         }
     }
 
-    /** True if a replica with this batch can tell that the leader has lost records. */
-    boolean mustBeKept(PartitionHistory.Batch batch) {
+    /**
+     * True if a replica with this batch can tell that the leader has lost records.
+     *
+     * @param elections those that the metadata remembers; no replica knows the writers of earlier epochs
+     */
+    boolean mustBeKept(PartitionHistory.Batch batch, LeaderHistory elections) {
         return holders.values().stream()
                 .anyMatch(holder -> holder.has(batch)
                         && (holder.highWatermark > from
-                                || writtenByLeader.stream().anyMatch(holder::has)));
+                                || writtenByLeader.stream()
+                                        .filter(own -> elections.leaderOf(own.epoch()) != PartitionState.NO_LEADER)
+                                        .anyMatch(holder::has)));
     }
 }

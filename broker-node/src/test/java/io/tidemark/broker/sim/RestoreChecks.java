@@ -302,7 +302,7 @@ final class RestoreChecks {
                     .filter(batch -> !batch.equals(history.exposedAt(batch.base())) && !files.have(batch))
                     .toList();
             for (PartitionHistory.Batch batch : lost) {
-                if (missing.mustBeKept(batch)) {
+                if (missing.mustBeKept(batch, history.state().history())) {
                     throw new Violation(
                             "set aside", "no replica has kept " + batch + " of " + history.state() + ": " + files);
                 }
