@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-@Tag("core")
+@Tag("cluster")
 class LossWarningsTest {
     /** The record at offset 7 of t-0 is missing. */
     @ParameterizedTest
