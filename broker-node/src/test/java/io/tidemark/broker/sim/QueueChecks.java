@@ -151,7 +151,7 @@ final class QueueChecks {
         } else if (interruptedRewinds.tailMap(before.request().sentAt()).values().stream()
                 .anyMatch(start -> start <= job.offset())) {
             seen("an interrupted rewind delivers a finished job");
-        } else if (!history().wasGivenUp(batchAt(job.offset()))) {
+        } else if (!history().losses().took(job.offset(), job.epoch())) {
             breach("Q7.1", job.record(), "comes again, but was finished at " + before.answeredAt() / 1000 + " ms");
         }
     }
@@ -239,32 +239,22 @@ final class QueueChecks {
 
     /** True if the queue may have seen another outcome of the record's transaction than the log has in the end. */
     private boolean hasLostItsMarker(Delivery record) {
-        return sim.transactions() != null && predatesLoss(record.offset());
+        return history().losses().unmarked().stream()
+                .anyMatch(batch ->
+                        history().stands(batch) && batch.base() <= record.offset() && record.offset() < batch.next());
     }
 
     /** True if the delivered record was lost, so that its producer's retry can have the same offset. */
     private boolean wasLost(Delivery record) {
-        PartitionHistory.Batch batch = batchAt(record.offset());
-        return batch != null && batch.epoch() != delivered.get(record);
+        return history().losses().took(record.offset(), delivered.get(record));
     }
 
     /** True if an earlier leader may have deleted or compacted the record, perhaps for one that is lost (Q4.13). */
     private boolean mayHaveBeenGone(Delivery record, Map<ByteBuffer, Long> lastOfKey) {
+        long sentAt = (record.content().timestampMs() - Simulation.WALL_START_MS) * 1_000;
         return record.offset() < history().deletedBelow()
-                || (sim.compacts() && (record.isObsolete(lastOfKey) || predatesLoss(record.offset())));
-    }
-
-    private boolean predatesLoss(long offset) {
-        PartitionHistory.Batch batch = batchAt(offset);
-        return !sim.strict()
-                && batch != null
-                && batch.epoch() < history().state().history().lastLoss();
-    }
-
-    /** Returns the exposed batch that has this offset, or null. */
-    private PartitionHistory.Batch batchAt(long offset) {
-        PartitionHistory.Batch batch = history().exposedAt(offset);
-        return batch != null ? batch : history().exposedAcross(offset);
+                || (sim.compacts()
+                        && (record.isObsolete(lastOfKey) || history().losses().since(sentAt)));
     }
 
     private PartitionHistory history() {
