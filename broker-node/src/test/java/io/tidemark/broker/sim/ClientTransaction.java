@@ -18,7 +18,9 @@ final class ClientTransaction {
     /** When it began, in microseconds. */
     final long begunAt;
 
-    /** The number of losses that its coordinator's log had had when its producer got its epoch; -1 if that is unknown. */
+    /**
+     * The number of losses that its coordinator's log had had when its producer got its epoch; -1 if that is unknown.
+     */
     final int afterLosses;
 
     /** The partitions whose former leaders have acknowledged a write of it after a loss. */

@@ -24,7 +24,9 @@ final class Ending {
         this.convergence = new Convergence(sim);
     }
 
-    /** Returns the time from the end of the faults until the cluster was at rest, in microseconds; -1 if it never was. */
+    /**
+     * Returns the time from the end of the faults until the cluster was at rest, in microseconds; -1 if it never was.
+     */
     long awaitRest() {
         String missing = "never looked";
         String hanging = null;

@@ -14,8 +14,8 @@ import java.util.Set;
  * lose its data only while, for each of its partitions, another member of the ISR or ELR keeps its own. If only synced
  * data is acknowledged, unsynced data may be lost at any time, on all machines at once.
  *
- * <p>A cluster with a {@link Schedule} has a simpler rule, which does not ask the cluster: one machine may lose its data
- * at any time, and no other.
+ * <p>A cluster with a {@link Schedule} has a simpler rule, which does not ask the cluster: one machine may lose its
+ * data at any time, and no other.
  */
 final class FaultAtlas {
     private final Simulation sim;

@@ -11,8 +11,8 @@ import org.apache.kafka.common.record.internal.ControlRecordType;
 
 /**
  * Checks the aborted transactions that the footers of one partition's objects list (H21). A footer may name a marker
- * behind its object that was lost since. No object that reaches further may take that entry over, because it would abort
- * the later transactions of that producer.
+ * behind its object that was lost since. No object that reaches further may take that entry over, because it would
+ * abort the later transactions of that producer.
  */
 final class FooterChecks {
     private final Simulation sim;

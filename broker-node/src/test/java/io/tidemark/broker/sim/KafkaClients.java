@@ -10,7 +10,10 @@ import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
 
-/** Tells the judge what the clients of one {@link KafkaLog} have sent and were answered. Only the copy is read in the end. */
+/**
+ * Tells the judge what the clients of one {@link KafkaLog} have sent and were answered. Only the copy is read in the
+ * end.
+ */
 final class KafkaClients {
     private final Optional<JudgedLog> log;
 

@@ -198,8 +198,8 @@ final class MirroredRecords {
     }
 
     /**
-     * I2, I17: an acknowledged record is exposed at its offset, and only there, also if it was first sent to the source.
-     * A compacted copy may have forgotten the producer.
+     * I2, I17: an acknowledged record is exposed at its offset, and only there, also if it was first sent to the
+     * source. A compacted copy may have forgotten the producer.
      */
     void acknowledged(Simulation cluster, long offset, String value) {
         PartitionHistory.Batch batch = history.acknowledged(records.values().stream()

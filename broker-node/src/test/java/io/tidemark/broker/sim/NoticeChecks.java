@@ -8,7 +8,9 @@ import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.PartitionState;
 import java.util.List;
 
-/** Checks that the metadata names every batch that an unclean election has lost (R7.74). Nobody dismisses a notice here. */
+/**
+ * Checks that the metadata names every batch that an unclean election has lost (R7.74). Nobody dismisses a notice here.
+ */
 final class NoticeChecks {
     private final Simulation sim;
     private final SetMultimap<PartitionHistory, Batch> lost = LinkedHashMultimap.create();
@@ -18,8 +20,8 @@ final class NoticeChecks {
     }
 
     /**
-     * Called before the winner of an unclean election gives up the batches from that offset on. A rewind gets no notice,
-     * and neither does what a restored snapshot lacks.
+     * Called before the winner of an unclean election gives up the batches from that offset on. A rewind gets no
+     * notice, and neither does what a restored snapshot lacks.
      */
     void givesUp(PartitionState state, PartitionHistory history, long from) {
         if (sim.plan().metadataLevel() >= MetadataLevel.LOSS_NOTICES

@@ -29,7 +29,10 @@ record Plan(long seed, Schedule schedule, Set<Feature> features) {
         return schedule == null ? setting.usual : schedule.get(setting);
     }
 
-    /** Returns the plan of the second cluster. Several disks take most of a seed's time, so only one of the two has them. */
+    /**
+     * Returns the plan of the second cluster. Several disks take most of a seed's time, so only one of the two has
+     * them.
+     */
     Plan twin(Chance chance) {
         long other = Mix.MIRRORS_FROM + chance.between(0, 999_999_999);
         other += has(Feature.DISKS) && Mix.range(other) >= Mix.DISKS_FROM ? 1 : 0;

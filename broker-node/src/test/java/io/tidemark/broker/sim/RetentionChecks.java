@@ -6,7 +6,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import org.apache.kafka.common.internals.Topic;
 
-/** Checks that the log start offset of a replica rises only as far as a client, retention or a mirror's source allows. */
+/**
+ * Checks that the log start offset of a replica rises only as far as a client, retention or a mirror's source allows.
+ */
 record RetentionChecks(Simulation sim) {
 
     /** Receives each replica after each turn that has changed it. */

@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * A run of the simulation as data: its features, its settings and its faults. Its text can be read, edited and saved, and
- * means the same at later commits.
+ * A run of the simulation as data: its features, its settings and its faults. Its text can be read, edited and saved,
+ * and means the same at later commits.
  *
  * @param seed decides all that the steps leave open, such as the delay of each message
  * @param settings those that differ from their usual values

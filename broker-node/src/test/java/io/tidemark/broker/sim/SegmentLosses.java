@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Deletes segment files of one machine, and keeps their bytes for {@link LogContent}. The checks of a replica then go on
- * with the batches that its repair must bring back. No client is served from these bytes.
+ * Deletes segment files of one machine, and keeps their bytes for {@link LogContent}. The checks of a replica then go
+ * on with the batches that its repair must bring back. No client is served from these bytes.
  */
 final class SegmentLosses {
     /** The segments that a step can name. */
@@ -31,7 +31,9 @@ final class SegmentLosses {
         this.machine = machine;
     }
 
-    /** Notes the folders of the running broker's logs. The returned task deletes one segment, once that broker is down. */
+    /**
+     * Notes the folders of the running broker's logs. The returned task deletes one segment, once that broker is down.
+     */
     Runnable prepare(String place, Chance chance) {
         if (!PLACES.contains(place)) {
             throw new IllegalArgumentException("a lost segment is one of " + PLACES + ", not " + place);

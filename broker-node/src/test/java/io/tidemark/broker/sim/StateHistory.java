@@ -11,8 +11,8 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * Follows the exposed records of {@code __transaction_state}, and checks that no decision is taken back. After a loss in
- * that log, it takes up each id again at its next InitProducerId.
+ * Follows the exposed records of {@code __transaction_state}, and checks that no decision is taken back. After a loss
+ * in that log, it takes up each id again at its next InitProducerId.
  */
 final class StateHistory {
     /** One transaction in that log: from its first Ongoing record to its Complete record. */

@@ -69,7 +69,9 @@ record Strike(Simulation sim, Step step, Chance chance) {
                 : chance.delay(step.fault().shortestMs * 1_000L, step.fault().longestMs * 1_000L);
     }
 
-    /** Ends the fault after its time, unless the final repair has ended it: a restart after that would be a new fault. */
+    /**
+     * Ends the fault after its time, unless the final repair has ended it: a restart after that would be a new fault.
+     */
     private void undo(Runnable task) {
         sim.queue().after(micros(), () -> {
             if (!operator().healing()) {

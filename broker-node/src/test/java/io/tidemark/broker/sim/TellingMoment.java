@@ -3,7 +3,9 @@ package io.tidemark.broker.sim;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** A moment at which something outside a log has just come to depend on that log's end. A {@link LossPlot} waits for it. */
+/**
+ * A moment at which something outside a log has just come to depend on that log's end. A {@link LossPlot} waits for it.
+ */
 enum TellingMoment {
     ACKNOWLEDGEMENT("an acknowledgement"),
     MARKER("a marker", Feature.TRANSACTIONS),

@@ -70,8 +70,9 @@ final class TransactionsAtRest {
     }
 
     /**
-     * T4.3: a group coordinator that loads any replica gets the offsets of the last committed transactions. A group is in
-     * doubt from a commit that has lost its marker, or that compaction may have replaced by a lost one, until its next.
+     * T4.3: a group coordinator that loads any replica gets the offsets of the last committed transactions. A group is
+     * in doubt from a commit that has lost its marker, or that compaction may have replaced by a lost one, until its
+     * next.
      */
     void checkOffsets(PartitionState offsets) {
         TransactionScan scan = checks.scan(offsets.id());

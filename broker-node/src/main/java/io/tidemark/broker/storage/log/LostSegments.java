@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the segment files that a log has lost, during its recovery (G3.13). The {@link SegmentNote} shows the loss of the
- * first and the last segment. Any other loss shows as a segment that ends before the next one begins.
+ * Finds the segment files that a log has lost, during its recovery (G3.13). The {@link SegmentNote} shows the loss of
+ * the first and the last segment. Any other loss shows as a segment that ends before the next one begins.
  *
  * <p>An empty file takes the place of each lost segment but the last, and all its offsets count as damaged. So the log
  * keeps its start, no reader passes these offsets, and a repair copies them from another replica. All methods block.

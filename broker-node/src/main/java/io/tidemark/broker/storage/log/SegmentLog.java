@@ -373,7 +373,9 @@ public final class SegmentLog {
                 .toList();
     }
 
-    /** The offsets of the lost segments that no repair has brought back, as far as they end above the log start offset. */
+    /**
+     * The offsets of the lost segments that no repair has brought back, as far as they end above the log start offset.
+     */
     public List<OffsetRange> lost() {
         return gaps().stream().filter(Gap::hasNoBytes).map(Gap::offsets).toList();
     }

@@ -9,8 +9,8 @@ import java.util.regex.Pattern;
 
 /**
  * Names the first and the last segment of a log, so that recovery notices if one of them is lost (G3.14). The note is
- * the name of an empty file, {@code FIRST.LAST.SYNCED.segments.cleaned}, so a change is one rename and waits for no sync.
- * It is durable after the next sync of the log's directory.
+ * the name of an empty file, {@code FIRST.LAST.SYNCED.segments.cleaned}, so a change is one rename and waits for no
+ * sync. It is durable after the next sync of the log's directory.
  *
  * <p>Releases that keep no note delete all files with that ending when they open a log. So their retention never leaves
  * an outdated note behind.
@@ -47,7 +47,9 @@ final class SegmentNote {
         this.directory = directory;
     }
 
-    /** Finds the note among the names of the directory. Several come from files that were copied by hand: none counts. */
+    /**
+     * Finds the note among the names of the directory. Several come from files that were copied by hand: none counts.
+     */
     void find(List<String> names) {
         List<Matcher> notes =
                 names.stream().map(NAME::matcher).filter(Matcher::matches).toList();

@@ -21,7 +21,9 @@ import org.apache.kafka.common.record.internal.RecordBatch;
  * @param aborted true if a consumer with {@code read_committed} drops the record
  */
 public record Delivery(long offset, Judge.Content content, boolean aborted) {
-    /** Decodes an answer as Kafka's consumer does: from the fetch offset up to the first batch with a wrong checksum. */
+    /**
+     * Decodes an answer as Kafka's consumer does: from the fetch offset up to the first batch with a wrong checksum.
+     */
     public static List<Delivery> of(long fetchOffset, MemoryRecords records, List<AbortedTransaction> aborted) {
         PriorityQueue<AbortedTransaction> coming =
                 new PriorityQueue<>(Comparator.comparingLong(AbortedTransaction::firstOffset));

@@ -32,8 +32,8 @@ class JudgeTest {
     private final JudgedTransaction transaction = new JudgedTransaction("x");
 
     /**
-     * A record is KEY=VALUE, or KEY= for a tombstone. The key t belongs to the one transaction. "write" sends a record and
-     * has it acknowledged; "end" lists what the last reader gets, with ! before a record that it drops as aborted.
+     * A record is KEY=VALUE, or KEY= for a tombstone. The key t belongs to the one transaction. "write" sends a record
+     * and has it acknowledged; "end" lists what the last reader gets, with ! before a record that it drops as aborted.
      */
     @ParameterizedTest(name = "{0}: {1}")
     @CsvSource(delimiter = '|', textBlock = """

@@ -130,7 +130,9 @@ public final class JudgedLog {
         finished.get(queue).add(offset);
     }
 
-    /** Notes all that a consumer with {@code read_committed} has received in the end, from the log's start to its end. */
+    /**
+     * Notes all that a consumer with {@code read_committed} has received in the end, from the log's start to its end.
+     */
     public void readWhole(List<Delivery> records) {
         lastReads.add(records);
     }
@@ -169,7 +171,9 @@ public final class JudgedLog {
         });
     }
 
-    /** True if a client has deleted the record, if it is too old, or if enough bytes may have been written behind it. */
+    /**
+     * True if a client has deleted the record, if it is too old, or if enough bytes may have been written behind it.
+     */
     private boolean mayBeDeleted(long offset, Content content, long nowMs) {
         if (feeding.stream().anyMatch(log -> offset < log.deletedBelow) || content.timestampMs() <= deletedUpToMs) {
             return true;

@@ -21,8 +21,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Deletes segment files of a stopped broker (G3.13, G3.14). The log has segments at the offsets 0, 8, 15 and 20, and ends
- * at 29. Its stored high watermark and recovery point are 26.
+ * Deletes segment files of a stopped broker (G3.13, G3.14). The log has segments at the offsets 0, 8, 15 and 20, and
+ * ends at 29. Its stored high watermark and recovery point are 26.
  */
 @Tag("core")
 class LostSegmentsTest {
