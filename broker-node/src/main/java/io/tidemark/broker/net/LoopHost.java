@@ -27,7 +27,7 @@ public final class LoopHost implements HostedLoop.Waker {
         void flush();
     }
 
-    private static final long MOST_MS_WITHOUT_READS = 3;
+    static final long MOST_MS_WITHOUT_READS = 3;
 
     private final EventLoop eventLoop;
     private final int index;
@@ -38,6 +38,7 @@ public final class LoopHost implements HostedLoop.Waker {
     private final Consumer<Throwable> onFailure;
     private final Runnable wokenTurn = this::takeWokenTurn;
     private final Runnable timedTurn = this::takeTimedTurn;
+    private final Runnable turnAfterReads = this::takeTurnAfterReads;
     private final AtomicBoolean awake = new AtomicBoolean();
     private final List<Flushable> written = new ArrayList<>();
     private HostedLoop hosted;
@@ -49,6 +50,9 @@ public final class LoopHost implements HostedLoop.Waker {
 
     /** The time that turns have taken since the sockets were last known to be looked at. */
     private long busyMs;
+
+    /** True while a turn waits for a look at the sockets. It serves all wake-ups and deadlines until then. */
+    private boolean givingWay;
 
     private Future<?> timer;
     private MonoTime timerAt;
@@ -167,7 +171,7 @@ public final class LoopHost implements HostedLoop.Waker {
 
     private void takeTimedTurn() {
         timer = null;
-        turn();
+        turnOrGiveWay();
     }
 
     /** Runs the task when the event loop has looked at its sockets again. Called on the event loop only. */
@@ -176,15 +180,27 @@ public final class LoopHost implements HostedLoop.Waker {
     }
 
     private void takeWokenTurn() {
-        if (!awake.get()) {
+        if (awake.get()) {
+            turnOrGiveWay();
+        }
+    }
+
+    private void turnOrGiveWay() {
+        if (givingWay) {
             return;
         }
         if (busyMs > MOST_MS_WITHOUT_READS) {
-            busyMs = 0;
-            afterReads(wokenTurn);
+            givingWay = true;
+            afterReads(turnAfterReads);
         } else {
             turn();
         }
+    }
+
+    private void takeTurnAfterReads() {
+        givingWay = false;
+        busyMs = 0;
+        turn();
     }
 
     private void turn() {

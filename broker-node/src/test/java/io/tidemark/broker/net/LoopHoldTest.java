@@ -82,6 +82,10 @@ class LoopHoldTest {
                 .ignoreExceptions()
                 .untilAsserted(
                         () -> assertThat(send(latestOffsets(), 1).errorCounts()).containsOnlyKeys(Errors.NONE));
+        // The first batch of a log waits for the disk (R5.24), and a marker would wait for only a second (R5.11).
+        MemoryRecords first = plain(1, 1);
+        assertThat(send(WideRequests.produce(-1, WIDE, i -> first), 9).errorCounts())
+                .isEqualTo(Map.of(Errors.NONE, WIDE));
     }
 
     @AfterAll
@@ -173,7 +177,7 @@ class LoopHoldTest {
         MemoryRecords batch = plain(1, RecordBatch.NO_TIMESTAMP);
         assertThat(answer(WideRequests.produce(-1, WIDE, i -> batch), 9).errorCounts())
                 .isEqualTo(Map.of(Errors.NONE, WIDE));
-        FetchResponse response = (FetchResponse) answer(WideRequests.fetch(WIDE, 0), 11);
+        FetchResponse response = (FetchResponse) answer(WideRequests.fetch(WIDE, 1), 11);
         assertThat(response.data().responses().get(0).partitions())
                 .hasSize(WIDE)
                 .filteredOn(row -> row.records().sizeInBytes() > 0)

@@ -7,6 +7,7 @@ import io.tidemark.broker.core.replica.ReplicaEvent;
 import io.tidemark.broker.core.replica.ReplicaSettings;
 import io.tidemark.broker.partition.loop.PartitionLoop;
 import io.tidemark.broker.partition.loop.Partitions;
+import io.tidemark.broker.partition.loop.Slices;
 import io.tidemark.broker.partition.traffic.ReplicationQuotas;
 import io.tidemark.broker.storage.directory.DataDirectory;
 import io.tidemark.broker.storage.directory.DiskRoom;
@@ -35,6 +36,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.Executor;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -241,6 +243,21 @@ class BackgroundSyncsTest {
             assertThat(after.logStartOffset()).isZero();
             assertThat(after.logEndOffset()).as("seed %d", seed).isPositive().isEqualTo(before.logEndOffset());
             assertThat(after.epochs()).isEqualTo(before.epochs());
+        }
+    }
+
+    /** The first batch of a log waits for a sync (R5.24), and thousands of those syncs may end together (X22). */
+    @Test
+    void firstWritesOfManyLogsResumeInSlices() {
+        List<PartitionHost> hosts =
+                IntStream.range(0, 2 * Slices.ROWS + 1).mapToObj(this::leader).toList();
+        blocking.hang = true;
+        hosts.forEach(this::produce);
+        blocking.resume();
+
+        for (int written : List.of(Slices.ROWS, 2 * Slices.ROWS, hosts.size())) {
+            pass(1);
+            assertThat(hosts).filteredOn(host -> host.log().logEndOffset() > 0).hasSize(written);
         }
     }
 

@@ -572,8 +572,10 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
         }
     }
 
+    /** Ends after a slice of writes, because thousands of paused partitions may resume together (X22). */
     private void runPosted() {
-        for (int i = 0; i < POSTED_PER_TURN; i++) {
+        int mostStaged = staged.size() + Slices.ROWS;
+        for (int i = 0; i < POSTED_PER_TURN && staged.size() < mostStaged; i++) {
             Runnable task = posted.poll();
             if (task == null) {
                 return;
