@@ -33,6 +33,7 @@
 #   --shrink NAME shrinks the failure of one --seed of --strict or --loss, or of a --schedule, and saves it as a test
 #   --transactions  the same as --from 4000000000
 #   --mixed       the same as --from 7000000000
+#   --threads N   runs N seeds at a time (1); that is faster than N commands, which each compile the product
 #   --each        prints a line for each seed
 #   --events N    events to show of a failed seed's trace (60)
 #   --no-build    uses the classes of the last build
@@ -73,7 +74,7 @@ names=()
 while [[ $# -gt 0 ]]; do
   case $1 in
     -h | --help) usage; exit 0 ;;
-    --seed | --count | --minutes | --from | --events)
+    --seed | --count | --minutes | --from | --events | --threads)
       [[ ${2:-} =~ ^[0-9]+$ ]] || die "$1 needs a number"
       if [[ $1 == --count ]]; then count=$2; else options+=("$1" "$2"); fi
       shift

@@ -213,7 +213,8 @@ final class Checks implements Controllers.Observer {
                                 entry.cause().kind(),
                                 entry.cause().reason(),
                                 effective);
-                metadata.changed(imageBefore, after).forEach(id -> elected(imageBefore.partition(id), after, id));
+                List<PartitionId> changed = metadata.changed(imageBefore, after);
+                changed.forEach(id -> elected(imageBefore.partition(id), after, id));
                 topics(imageBefore, after);
                 if (sim.mirrors() != null) {
                     sim.mirrors().checks.applied(sim, imageBefore, after);
@@ -228,15 +229,13 @@ final class Checks implements Controllers.Observer {
                     care.applied(imageBefore, after, entry);
                 }
                 boolean requested = REQUESTS.contains(entry.cause().kind());
-                metadata.changed(imageBefore, after)
-                        .forEach(id -> elections.changed(imageBefore.partition(id), after, requested));
-                metadata.changed(imageBefore, after).forEach(id -> committed(after.partition(id)));
+                changed.forEach(id -> elections.changed(imageBefore.partition(id), after, requested));
+                changed.forEach(id -> committed(after.partition(id)));
                 if (entry.cause().reason().contains(" is slow: ")) {
-                    metadata.changed(imageBefore, after)
-                            .forEach(id -> slow(
-                                    imageBefore.partition(id),
-                                    after.partition(id),
-                                    entry.cause().reason()));
+                    changed.forEach(id -> slow(
+                            imageBefore.partition(id),
+                            after.partition(id),
+                            entry.cause().reason()));
                 }
             }
         } catch (RuntimeException e) {

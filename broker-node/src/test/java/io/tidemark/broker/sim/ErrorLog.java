@@ -20,13 +20,15 @@ final class ErrorLog implements AutoCloseable {
     /** The logger settings that this object replaces; null if there were none. */
     private final LoggerConfig replaced;
 
-    private Consumer<LogEvent> listener = event -> {};
+    /** Each thread runs its own simulation. The threads of its tools inherit the listener. */
+    private final InheritableThreadLocal<Consumer<LogEvent>> listener = new InheritableThreadLocal<>();
+
     private final AbstractAppender appender =
             new AbstractAppender("simulation", null, null, false, Property.EMPTY_ARRAY) {
                 @Override
                 public void append(LogEvent event) {
-                    if (event.getLevel().isMoreSpecificThan(Level.ERROR)) {
-                        listener.accept(event);
+                    if (event.getLevel().isMoreSpecificThan(Level.ERROR) && listener.get() != null) {
+                        listener.get().accept(event);
                     }
                 }
             };
@@ -54,10 +56,11 @@ final class ErrorLog implements AutoCloseable {
         return simulation;
     }
 
+    /** Must be called on the thread that will run the simulation. */
     void watch(Simulation simulation) {
-        listener = event -> (simulation.mirrors() == null ? simulation : simulation.mirrors().running)
+        listener.set(event -> (simulation.mirrors() == null ? simulation : simulation.mirrors().running)
                 .checks()
-                .errorLogged(event.getMessage().getFormattedMessage(), event.getThrown());
+                .errorLogged(event.getMessage().getFormattedMessage(), event.getThrown()));
     }
 
     @Override

@@ -4,6 +4,10 @@ import io.tidemark.node.ProcessStart;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.stream.Stream;
 
 /** Runs the simulation with many seeds or with one, or shrinks a failure; see scripts/dev/sim.sh. */
 public final class SimMain {
@@ -14,6 +18,7 @@ public final class SimMain {
     private long minutes;
     private int lastEvents = 60;
     private int failures = 20;
+    private int threads = 1;
     private boolean single;
     private boolean each;
     private boolean judgeAlone;
@@ -29,6 +34,11 @@ public final class SimMain {
     /** The file for the shrunk failure; null if nothing is shrunk. */
     private Path shrinkTo;
 
+    private final Summary summary = new Summary();
+    private double nextWord = SECONDS_BETWEEN_WORDS;
+    private long nextSeed;
+    private long begun;
+
     private SimMain(String[] arguments) {
         for (int i = 0; i + 1 < arguments.length; i += 2) {
             String value = arguments[i + 1];
@@ -41,6 +51,7 @@ public final class SimMain {
                 case "--count" -> count = Long.parseLong(value);
                 case "--minutes" -> minutes = Long.parseLong(value);
                 case "--failures" -> failures = Integer.parseInt(value);
+                case "--threads" -> threads = Integer.parseInt(value);
                 case "--each" -> each = Boolean.parseBoolean(value);
                 case "--events" -> lastEvents = Integer.parseInt(value);
                 case "--judge-alone" -> judgeAlone = Boolean.parseBoolean(value);
@@ -53,6 +64,9 @@ public final class SimMain {
         if (scheduleName != null) {
             schedule = SavedSchedules.read(scheduleName);
             first = single ? first : schedule.seed();
+        }
+        if (threads < 1) {
+            throw new IllegalArgumentException("--threads needs at least 1");
         }
         if (single) {
             count = 1;
@@ -86,42 +100,59 @@ public final class SimMain {
         return simulation;
     }
 
+    /** Runs the seeds on several threads of one JVM, which then compiles the product only once. */
     private int run(ErrorLog errors) {
-        Summary summary = new Summary();
-        double nextWord = SECONDS_BETWEEN_WORDS;
-        for (long seed = first; minutes > 0 ? summary.seconds() < 60 * minutes : summary.done < count; seed++) {
-            if (wanted != null && !scheduleOf(seed).features().contains(wanted)) {
-                continue;
-            }
-            Simulation simulation = judged(schedule == null ? errors.watch(seed) : errors.watch(scheduleOf(seed)));
-            Simulation.Outcome outcome = simulation.run(lastEvents);
-            summary.add(simulation, outcome);
-            if (outcome.breach() != null) {
-                tell(outcome);
-                if (summary.failed.size() >= failures) {
-                    break;
-                }
-            }
-            if (summary.seconds() > nextWord) {
-                nextWord = summary.seconds() + SECONDS_BETWEEN_WORDS;
-                System.out.printf("%d seeds, %d failed%n", summary.done, summary.failed.size());
-            }
-            if (single && simulation.scheduled()) {
-                System.out.print(scheduleOf(seed));
-            }
-            if (single || each) {
-                System.out.printf(
-                        "seed %d: %d events, %d faults, %d batches acknowledged, %d unclean elections, trace %016x%n",
-                        seed,
-                        outcome.events(),
-                        outcome.faults(),
-                        outcome.acknowledged(),
-                        outcome.uncleanElections(),
-                        outcome.digest());
-            }
-        }
+        nextSeed = first;
+        ExecutorService pool = Executors.newFixedThreadPool(threads);
+        CompletableFuture.allOf(Stream.generate(() -> CompletableFuture.runAsync(() -> runSeeds(errors), pool))
+                        .limit(threads)
+                        .toArray(CompletableFuture[]::new))
+                .join();
         summary.print(first);
         return summary.failed.isEmpty() ? 0 : 1;
+    }
+
+    private void runSeeds(ErrorLog errors) {
+        for (long seed = takeSeed(); seed >= 0; seed = takeSeed()) {
+            Simulation simulation = judged(schedule == null ? errors.watch(seed) : errors.watch(scheduleOf(seed)));
+            report(simulation, simulation.run(lastEvents));
+        }
+    }
+
+    /** Returns the next seed to run; -1 if enough have begun or failed. */
+    private synchronized long takeSeed() {
+        if (summary.failed.size() >= failures || (minutes > 0 ? summary.seconds() >= 60 * minutes : begun >= count)) {
+            return -1;
+        }
+        while (wanted != null && !scheduleOf(nextSeed).features().contains(wanted)) {
+            nextSeed++;
+        }
+        begun++;
+        return nextSeed++;
+    }
+
+    private synchronized void report(Simulation simulation, Simulation.Outcome outcome) {
+        summary.add(simulation, outcome);
+        if (outcome.breach() != null) {
+            tell(outcome);
+        }
+        if (summary.seconds() > nextWord) {
+            nextWord = summary.seconds() + SECONDS_BETWEEN_WORDS;
+            System.out.printf("%d seeds, %d failed%n", summary.done, summary.failed.size());
+        }
+        if (single && simulation.scheduled()) {
+            System.out.print(scheduleOf(outcome.seed()));
+        }
+        if (single || each) {
+            System.out.printf(
+                    "seed %d: %d events, %d faults, %d batches acknowledged, %d unclean elections, trace %016x%n",
+                    outcome.seed(),
+                    outcome.events(),
+                    outcome.faults(),
+                    outcome.acknowledged(),
+                    outcome.uncleanElections(),
+                    outcome.digest());
+        }
     }
 
     private void tell(Simulation.Outcome outcome) {

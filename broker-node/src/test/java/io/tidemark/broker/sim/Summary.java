@@ -2,6 +2,7 @@ package io.tidemark.broker.sim;
 
 import com.google.common.collect.Multiset;
 import com.google.common.collect.TreeMultiset;
+import com.sun.management.OperatingSystemMXBean;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
@@ -119,7 +120,12 @@ final class Summary {
                 deleted,
                 slowestRest / 1e6,
                 seconds(),
-                done * 60 / (ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime() / 1e9));
+                done * 60 / cpuSeconds());
+    }
+
+    /** Returns the processor time of the whole JVM, whose compilers take much of it in the first minutes. */
+    private static double cpuSeconds() {
+        return ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getProcessCpuTime() / 1e9;
     }
 
     private static void print(String title, Multiset<String> counts) {
