@@ -281,6 +281,34 @@ public record PartitionState(
     }
 
     /**
+     * Returns the first state of a partition with its ELR. Below the min ISR nothing is committed, so the replicas whose
+     * brokers are away have all committed records, and need no unclean election if the leader loses its log (R7.46).
+     */
+    PartitionState withFirstSeats() {
+        if (!underMinIsr()) {
+            return this;
+        }
+        return new PartitionState(
+                id,
+                replicas,
+                isr,
+                replicas.stream().filter(replica -> !isr.contains(replica)).toList(),
+                lastKnownElr,
+                leader,
+                leaderEpoch,
+                partitionEpoch,
+                recovering,
+                adding,
+                removing,
+                floor,
+                unproven,
+                minIsr,
+                history,
+                placing,
+                copy);
+    }
+
+    /**
      * Returns the state after a change of the effective min ISR, which counts as a change of the partition: PE + 1.
      * The ELR and the reports are cleared, and the floor starts anew (B3, B1 rule 8).
      *
