@@ -90,6 +90,9 @@ final class LeaderFetch {
     /** Ends that wait; null while no request waits. */
     private LoopServices.Timer syncTimer;
 
+    /** When the leader last sent records, or when this fetch began; monotonic milliseconds. */
+    private long recordsAtMs;
+
     private long requests;
     private long bytes;
 
@@ -106,6 +109,7 @@ final class LeaderFetch {
         this.endpoints = endpoints;
         this.settings = settings;
         this.throttle = throttle;
+        this.recordsAtMs = loop.now().ms();
     }
 
     int leader() {
@@ -182,7 +186,7 @@ final class LeaderFetch {
                 .setReplicaState(new FetchRequestData.ReplicaState()
                         .setReplicaId(settings.brokerId())
                         .setReplicaEpoch(settings.brokerEpoch().getAsLong()))
-                .setMaxWaitMs(session.maxWaitMs(settings.maxWaitMs()))
+                .setMaxWaitMs(session.maxWaitMs(settings.maxWaitMs(), partitions.size(), nowMs - recordsAtMs))
                 .setMinBytes(Math.min(settings.minBytes(), maxBytes))
                 .setMaxBytes(maxBytes)
                 .setIsolationLevel(IsolationLevel.READ_UNCOMMITTED.id())
@@ -413,6 +417,9 @@ final class LeaderFetch {
             quota.moved(records.remaining(), loop.now().ms());
         }
         bytes += records.remaining();
+        if (records.hasRemaining()) {
+            recordsAtMs = loop.now().ms();
+        }
         response.retainFrame();
         partition.fetched(
                 new ReplicaEvent.FetchAnswered(

@@ -14,6 +14,8 @@ import java.util.Set;
  * leader has been sent, with up to two requests in flight.
  */
 final class LeaderSession {
+    private static final int SHORTEST_WAIT_MS = 5;
+
     private int id;
     /** Epoch of the next request; 0 opens a session. */
     private int epoch;
@@ -45,10 +47,17 @@ final class LeaderSession {
 
     /**
      * How long the next request may wait at the leader. One that opens a session does not wait, so that further
-     * requests can follow.
+     * requests can follow. Without a session, no second request can bring a partition that is paused for a roll or a
+     * sync. So a request that lacks a partition waits only as long as no records have come (R4.32).
+     *
+     * @param partitions the number of partitions that follow this leader
+     * @param quietMs the time since the leader last sent records
      */
-    int maxWaitMs(int full) {
-        return epoch == 0 && !refused ? 0 : full;
+    int maxWaitMs(int full, int partitions, long quietMs) {
+        if (!refused) {
+            return epoch == 0 ? 0 : full;
+        }
+        return size() < partitions ? (int) Math.min(full, Math.max(SHORTEST_WAIT_MS, quietMs)) : full;
     }
 
     /**

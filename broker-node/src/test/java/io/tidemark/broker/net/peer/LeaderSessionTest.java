@@ -29,13 +29,13 @@ class LeaderSessionTest {
     void openingRequestDoesNotWaitAndMustBeAnsweredFirst() {
         session.tell(A, at(1, 5), false);
         assertThat(session.epoch()).isZero();
-        assertThat(session.maxWaitMs(500)).isZero();
+        assertThat(session.maxWaitMs(500, 2, 0)).isZero();
         session.sent();
         assertThat(session.established()).isFalse();
         session.answered(42);
         assertThat(session.established()).isTrue();
         assertThat(session.epoch()).isEqualTo(1);
-        assertThat(session.maxWaitMs(500)).isEqualTo(500);
+        assertThat(session.maxWaitMs(500, 2, 0)).isEqualTo(500);
     }
 
     @Test
@@ -45,7 +45,18 @@ class LeaderSessionTest {
         session.answered(0);
         assertThat(session.epoch()).isZero();
         assertThat(session.isEmpty()).isTrue();
-        assertThat(session.maxWaitMs(500)).isEqualTo(500);
+        session.tell(A, at(1, 5), false);
+        assertThat(session.maxWaitMs(500, 1, 0)).isEqualTo(500);
+    }
+
+    @Test
+    void withoutASessionARequestThatLacksAPartitionWaitsOnlyAsLongAsNoRecordsHaveCome() {
+        open();
+        session.answered(0);
+        session.tell(A, at(1, 5), false);
+        assertThat(session.maxWaitMs(500, 2, 0)).isEqualTo(5);
+        assertThat(session.maxWaitMs(500, 2, 40)).isEqualTo(40);
+        assertThat(session.maxWaitMs(500, 2, 60_000)).isEqualTo(500);
     }
 
     @Test
