@@ -207,11 +207,24 @@ final class RestoreChecks {
         if (!message.contains("this broker led with them")
                 && !(message.contains("an unclean election has given them up")
                         && sim.checks().uncleanElections() > 0)
+                && !wasGivenUp(message)
                 && !(writer.find() && (writerDiscards(writer) || writerLacksADisk(writer)))
                 && IntStream.rangeClosed(1, sim.profile().brokers())
                         .allMatch(id -> sim.machine(id).powerLostAt() < 0)) {
             sim.checks().breached(new Violation("set aside", "no broker has lost data, but " + message));
         }
+    }
+
+    /**
+     * True if the records begin below the high watermark, in a partition that has lost some to an unclean election. The
+     * broker does not know that reason in a mirror's copy (M10), or once the partition has forgotten the election.
+     */
+    private boolean wasGivenUp(String message) {
+        return message.contains("they begin below the high watermark")
+                && sim.checks().histories().values().stream()
+                        .anyMatch(history -> !history.losses().taken().isEmpty()
+                                && message.contains("/" + history.id().partition() + "."
+                                        + history.id().topicId() + "."));
     }
 
     /** True if another broker than the writer leads, and has won the last election after a loss of the whole ISR. */
