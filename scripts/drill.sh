@@ -162,7 +162,8 @@ export TIDEMARK_BUILT=yes
 
 mkdir -p "$parent" "$report"
 report=$(cd "$report" && pwd)
-work=$(mktemp -d "$(cd "$parent" && pwd)/tidemark-drill.XXXX")
+# The path must have no link in it, or destroy would not find its mounts in /proc/mounts.
+work=$(mktemp -d "$(cd "$parent" && pwd -P)/tidemark-drill.XXXX")
 # Prefix of the names of networks and namespaces; the class Network of the drill runner uses the same rule.
 networks=td${work##*.}
 

@@ -158,6 +158,20 @@ class DrillScriptTest {
                 .contains("tidemark cluster --inventory x.conf cluster-id");
     }
 
+    /** The script finds its mounts in /proc/mounts, which has real paths. With this file, no drill starts. */
+    @Test
+    void directoryBehindALinkIsNamedByItsRealPath() throws Exception {
+        Path file = Files.writeString(directory.resolve("bad.yaml"), "name: bad");
+        Path real = Files.createDirectory(directory.resolve("real")).toRealPath();
+        Path link = Files.createSymbolicLink(directory.resolve("link"), real);
+
+        Result result =
+                drill("run", file.toString(), "--data", link.toString(), "--report", directory.toString(), "--keep");
+
+        assertThat(result.status).as(result.output).isEqualTo(2);
+        assertThat(result.output).contains("the cluster's directory is " + real.resolve("tidemark-drill."));
+    }
+
     private static final String EVERYTHING_AT_ONCE = """
             name: hindered
             promise: Nothing of it is left.
