@@ -207,7 +207,10 @@ final class LogWriter {
      */
     boolean syncFor(BackgroundSyncs asking) {
         if (work.stopped() || asking != partition.loop().backgroundSyncs(partition.directory())) {
-            // A log that has moved to another disk is in the schedule of that one.
+            // A log that has moved to another disk is in the schedule of that one, or in none if it is synced.
+            if (scheduledIn != partition.directory()) {
+                scheduledIn = null;
+            }
             return false;
         }
         scheduledIn = null;

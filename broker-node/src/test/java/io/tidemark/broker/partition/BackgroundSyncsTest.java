@@ -339,6 +339,26 @@ class BackgroundSyncsTest {
         assertThat(hosts).allMatch(host -> host.log().recoveryPoint() == 3 * RECORDS && host.unsyncedForMs() == 0);
     }
 
+    /** A log that flush.messages has synced is still in the schedule of its disk when it leaves that disk. */
+    @Test
+    void logThatReturnsToADiskIsSyncedThereAgain() throws IOException {
+        settings = TopicSettings.defaults(
+                LogSettings.DEFAULTS.withFlush(new LogSettings.Flush(1 << 20, 2 * RECORDS, Long.MAX_VALUE)));
+        PartitionHost host = leader(0);
+        produce(host);
+        produce(host);
+        for (LogDirectory target : List.of(open("other", "boot", new Threads()), directory)) {
+            host.moveTo(target, "1", () -> {});
+            pass(BOUND_MS);
+            assertThat(host.directory()).isSameAs(target);
+        }
+
+        produce(host);
+        pass(BOUND_MS);
+
+        assertThat(host.log().recoveryPoint()).isEqualTo(3 * RECORDS);
+    }
+
     @Test
     void pausedLogIsSyncedWhenItResumes() {
         settings = TopicSettings.defaults(LogSettings.DEFAULTS.withSegment(100, Long.MAX_VALUE));
