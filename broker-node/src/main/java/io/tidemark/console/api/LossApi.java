@@ -23,12 +23,8 @@ record LossApi(OwnResources own) {
     /** @param topic null for all topics; {@code partition} likewise */
     record Dismissal(Long index, String topic, Integer partition) {}
 
-    /** Returns the notices of the topics that the user may describe, and all for a user who may dismiss them. */
     static List<PossibleLoss> visibleTo(User user) {
-        boolean all = mayDismiss(user);
-        return PossibleLoss.in(user.image()).stream()
-                .filter(loss -> all || user.topic(loss.topic()))
-                .toList();
+        return PossibleLoss.visibleIn(user.image(), mayDismiss(user), user::topic);
     }
 
     private static boolean mayDismiss(User user) {

@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /**
  * A {@link LossNotice} as users see it, under the name of its topic. Tools and the console show these, and {@link
@@ -33,6 +34,13 @@ public record PossibleLoss(
                 .filter(notice -> image.topic(notice.id().topicId()) != null)
                 .map(notice -> of(image.topic(notice.id().topicId()).name(), notice))
                 .sorted(ORDER)
+                .toList();
+    }
+
+    /** Returns the notices of the topics that a user may describe, and all for a user who may dismiss them. */
+    public static List<PossibleLoss> visibleIn(ClusterImage image, boolean mayDismiss, Predicate<String> mayDescribe) {
+        return in(image).stream()
+                .filter(loss -> mayDismiss || mayDescribe.test(loss.topic()))
                 .toList();
     }
 

@@ -34,14 +34,13 @@ public record LossHandler(Supplier<ClusterImage> image) implements OwnHandler {
         }
     }
 
-    /** A client that may dismiss all notices also sees all of them. */
     @Override
     public CompletionStage<List<PossibleLoss>> describe(Rights rights, Map<String, String> parameters) {
         requireLevel();
-        boolean all = rights.hasOnCluster(AclOperation.ALTER);
-        return CompletableFuture.completedFuture(PossibleLoss.in(image.get()).stream()
-                .filter(loss -> all || rights.has(AclOperation.DESCRIBE, ResourceType.TOPIC, loss.topic()))
-                .toList());
+        return CompletableFuture.completedFuture(PossibleLoss.visibleIn(
+                image.get(),
+                rights.hasOnCluster(AclOperation.ALTER),
+                topic -> rights.has(AclOperation.DESCRIBE, ResourceType.TOPIC, topic)));
     }
 
     @Override
