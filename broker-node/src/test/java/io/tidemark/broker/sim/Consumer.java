@@ -173,7 +173,7 @@ final class Consumer {
             if (!flippedMeanwhile
                     || StreamSupport.stream(records.batches().spliterator(), false)
                             .allMatch(batch -> batch.isValid())) {
-                sim.witness().log(topic, partition).ifPresent(log -> log.received(began, records, null));
+                sim.witness().log(topic, partition).ifPresent(log -> log.receivedUncommitted(began, records));
                 read(records.buffer());
             }
             if (offset > began && (served >= 0 || chance.oneIn(10))) {

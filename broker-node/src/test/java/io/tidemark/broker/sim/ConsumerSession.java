@@ -7,6 +7,7 @@ import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.DisconnectException;
+import org.apache.kafka.common.requests.FetchMetadata;
 import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.FetchResponse;
 import org.apache.kafka.common.utils.internals.LogContext;
@@ -73,6 +74,15 @@ final class ConsumerSession {
                 .removed(data.toForget())
                 .replaced(data.toReplace())
                 .build(VERSION);
+    }
+
+    /**
+     * Returns the only request of this connection, which opens no session: a session for each such request would fill
+     * the broker's cache of sessions.
+     */
+    FetchRequest only(String topic, PartitionId partition, long offset, int maxBytes) {
+        FetchRequest first = request(topic, partition, offset, maxBytes);
+        return new FetchRequest(first.data().setSessionEpoch(FetchMetadata.FINAL_EPOCH), VERSION);
     }
 
     /** Returns the loop on which a request to this process arrives. */

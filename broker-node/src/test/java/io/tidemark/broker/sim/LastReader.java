@@ -13,7 +13,6 @@ import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.apache.kafka.common.requests.FetchMetadata;
 import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.FetchResponse;
 
@@ -68,11 +67,8 @@ final class LastReader {
 
     private void fetch() {
         int leader = sim.controllers().newest().partition(id).leader();
-        FetchRequest first =
-                new ConsumerSession(leader, IsolationLevel.READ_COMMITTED).request(topic, id, offset, MAX_BYTES);
-        // A session for each request would fill the broker's cache of sessions.
         FetchRequest request =
-                new FetchRequest(first.data().setSessionEpoch(FetchMetadata.FINAL_EPOCH), first.version());
+                new ConsumerSession(leader, IsolationLevel.READ_COMMITTED).only(topic, id, offset, MAX_BYTES);
         new ClientConnection(sim, NODE, Math.max(1, leader)).send(request, () -> {}, response -> {
             if (response instanceof FetchResponse answer
                     && !answer.data().responses().isEmpty()) {
@@ -92,7 +88,7 @@ final class LastReader {
             MemoryRecords records = (MemoryRecords) FetchResponse.recordsOrFail(row);
             List<FetchResponseData.AbortedTransaction> aborted = row.abortedTransactions();
             pass.addAll(log.map(judged -> judged.received(offset, records, aborted))
-                    .orElseGet(() -> Delivery.of(offset, records, aborted == null ? List.of() : aborted)));
+                    .orElseGet(() -> Delivery.of(offset, records, aborted)));
             if (records.firstBatch() != null) {
                 offset = Math.max(offset, Iterables.getLast(records.batches()).nextOffset());
             }

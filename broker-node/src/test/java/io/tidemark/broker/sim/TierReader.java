@@ -15,7 +15,6 @@ import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
-import org.apache.kafka.common.requests.FetchMetadata;
 import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.FetchResponse;
 
@@ -116,11 +115,8 @@ final class TierReader {
         TierPointer pointer = host.pointer();
         boolean cold = offset < host.log().localStartOffset();
         int maxBytes = remaining == null ? chance.between(1, 2_000) : 16 << 10;
-        FetchRequest request = new ConsumerSession(broker).request(host.name().topic(), history.id(), offset, maxBytes);
-        // A session for each request would fill the broker's cache of sessions.
-        FetchRequest single =
-                new FetchRequest(request.data().setSessionEpoch(FetchMetadata.FINAL_EPOCH), request.version());
-        there.serve(there.anyLoop(), single, response -> {
+        FetchRequest request = new ConsumerSession(broker).only(host.name().topic(), history.id(), offset, maxBytes);
+        there.serve(there.anyLoop(), request, response -> {
             FetchResponse answer = (FetchResponse) SimLink.inMemory(response);
             if (mine == attempt) {
                 if (answer != null && !answer.data().responses().isEmpty() && !history.deleted()) {
@@ -154,7 +150,7 @@ final class TierReader {
         if (batches.isEmpty() || (sim.decays() && !cold && remaining == null)) {
             return;
         }
-        sim.witness().log(host.name().topic(), history.id()).ifPresent(log -> log.received(offset, records, null));
+        sim.witness().log(host.name().topic(), history.id()).ifPresent(log -> log.receivedUncommitted(offset, records));
         long to = Iterables.getLast(batches).nextOffset();
         List<StoredRecord> read = StoredRecord.within(StoredRecord.of(records.buffer()), offset, to);
         sim.tier().sawIf(cold, host.replica().leads() ? "cold read from a leader" : "cold read from a follower");

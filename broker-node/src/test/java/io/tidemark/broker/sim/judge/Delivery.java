@@ -23,11 +23,13 @@ import org.apache.kafka.common.record.internal.RecordBatch;
 public record Delivery(long offset, Judge.Content content, boolean aborted) {
     /**
      * Decodes an answer as Kafka's consumer does: from the fetch offset up to the first batch with a wrong checksum.
+     *
+     * @param aborted null counts as none
      */
     public static List<Delivery> of(long fetchOffset, MemoryRecords records, List<AbortedTransaction> aborted) {
         PriorityQueue<AbortedTransaction> coming =
                 new PriorityQueue<>(Comparator.comparingLong(AbortedTransaction::firstOffset));
-        coming.addAll(aborted);
+        coming.addAll(aborted == null ? List.of() : aborted);
         Set<Long> aborting = new HashSet<>();
         List<Delivery> deliveries = new ArrayList<>();
         for (RecordBatch batch : records.batches()) {

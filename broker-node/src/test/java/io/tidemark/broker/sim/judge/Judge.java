@@ -1,5 +1,7 @@
 package io.tidemark.broker.sim.judge;
 
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.SetMultimap;
 import io.tidemark.broker.sim.Violation;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -52,8 +54,8 @@ public final class Judge {
         }
     }
 
-    /** Every record that was sent to any partition, with its transaction or null. */
-    final Map<Content, JudgedTransaction> sent = new HashMap<>();
+    /** The {@link JudgedLog#origins} of each partition number, which all topics share. */
+    private final Map<Integer, SetMultimap<Content, JudgedTransaction>> origins = new HashMap<>();
 
     private final Map<Object, JudgedLog> logs = new LinkedHashMap<>();
     private final Set<String> deletedTopics = new HashSet<>();
@@ -68,7 +70,8 @@ public final class Judge {
      * @param id differs between two topics that have the same name one after the other
      */
     public JudgedLog log(Object id, String topic, int partition, JudgedLog.Settings settings) {
-        return logs.computeIfAbsent(id, first -> new JudgedLog(this, topic, partition, settings));
+        origins.putIfAbsent(partition, HashMultimap.create());
+        return logs.computeIfAbsent(id, first -> new JudgedLog(topic, partition, settings, origins.get(partition)));
     }
 
     /** Notes that a client has asked to delete or to replace the topic of this name. */

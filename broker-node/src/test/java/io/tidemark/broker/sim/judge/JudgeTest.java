@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class JudgeTest {
     private static final long NOW_MS = 10_000;
     private static final long PRODUCER = 7;
+    private static final JudgedLog.Settings PLAIN = new JudgedLog.Settings(false, -1, -1);
 
     private final Judge judge = new Judge();
     private final JudgedTransaction transaction = new JudgedTransaction("x");
@@ -34,6 +35,8 @@ class JudgeTest {
     /**
      * A record is KEY=VALUE, or KEY= for a tombstone. The key t belongs to the one transaction. "write" sends a record
      * and has it acknowledged; "end" lists what the last reader gets, with ! before a record that it drops as aborted.
+     * "outside" sends a record without the transaction, and "elsewhere" sends it to the partition that it names of
+     * another topic.
      */
     @ParameterizedTest(name = "{0}: {1}")
     @CsvSource(delimiter = '|', textBlock = """
@@ -48,6 +51,8 @@ class JudgeTest {
             plain     | write 0 a=1; write 0 b=2                                        | has replaced
             plain     | write 0 a=1; send b=2; read 0 b=2                               | has replaced
             plain     | read 0 a=1                                                      | was never sent
+            plain     | elsewhere 1 a=1; end 0 a=1                                      | was never sent
+            plain     | elsewhere 0 a=1; end 0 a=1                                      |
             plain     | write 0 a=1; write 1 b=2; delete 1; end 1 b=2                   |
             plain     | write 0 a=1; write 1 b=2; delete 1; end                         | is lost
             plain     | write 0 a=1                                                     | is lost
@@ -66,6 +71,10 @@ class JudgeTest {
             compacted | write 0 a=; write 1 a=1; end                                    | is lost
             compacted | write 0 t=1; commit; told; end                                  | is lost
             compacted | write 0 t=1; abort; told; end                                   |
+            compacted | outside t=1; read 0 t=1; write 1 t=; commit; end                |
+            compacted | outside t=1; read 0 t=1; write 1 t=; abort; told; end           | is lost
+            compacted | outside t=1; read 0 t=1; write 1 t=; commit; end 1 !t=          | is lost
+            compacted | outside t=; write 1 t=; abort; told; end 0 t= 1 !t=             |
             plain     | write 0 t=1; commit; told; end 0 t=1                            |
             plain     | write 0 t=1; commit; told; end 0 !t=1                           | the other outcome
             plain     | write 0 t=1; abort; told; end 0 !t=1                            |
@@ -96,9 +105,8 @@ class JudgeTest {
 
     @Test
     void deletionAtTheSourceOfAMirrorReachesItsCopy() {
-        JudgedLog.Settings settings = new JudgedLog.Settings(false, -1, -1);
-        JudgedLog copy = judge.log("copy", "orders", 0, settings);
-        JudgedLog source = judge.log("source", "orders", 0, settings);
+        JudgedLog copy = judge.log("copy", "orders", 0, PLAIN);
+        JudgedLog source = judge.log("source", "orders", 0, PLAIN);
         copy.acknowledged(send(copy, "a=1"), 0);
         source.deletesBelow(1);
         assertThatThrownBy(() -> judge.close(NOW_MS)).hasMessageContaining("is lost");
@@ -106,6 +114,14 @@ class JudgeTest {
         copy.isMirroredWith(List.of(copy, source));
 
         assertThatCode(() -> judge.close(NOW_MS)).doesNotThrowAnyException();
+    }
+
+    @Test
+    void answerWithoutAListOfAbortedTransactionsShowsACommit() {
+        JudgedLog log = judge.log("id", "orders", 0, PLAIN);
+        MemoryRecords batch = send(log, "t=1");
+
+        assertThatThrownBy(() -> log.received(0, batch, null)).hasMessageContaining("has not asked");
     }
 
     private void play(String settings, String history) {
@@ -122,6 +138,8 @@ class JudgeTest {
             String[] words = step.split(" ", -1);
             switch (words[0]) {
                 case "send" -> send(log, words[1]);
+                case "outside" -> log.sent(batch(0, words[1]), null);
+                case "elsewhere" -> send(judge.log("other", "other", Integer.parseInt(words[1]), PLAIN), words[2]);
                 case "write" -> log.acknowledged(send(log, words[2]), Long.parseLong(words[1]));
                 case "read" -> read(log, words);
                 case "end" -> log.readWhole(read(log, words));

@@ -1,7 +1,9 @@
 package io.tidemark.broker.sim.judge;
 
 import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Multiset;
+import com.google.common.collect.SetMultimap;
 import io.tidemark.broker.sim.judge.Judge.Content;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -17,7 +19,8 @@ import org.apache.kafka.common.record.internal.Record;
 
 /**
  * What the clients know of one partition, and the {@link Judge}'s rules for it. A restore or a mirror also brings
- * records that were sent to another log. Those must be records of some client, but this log does not promise them.
+ * records that were sent to another log. Some client must have sent those to a partition of this number, but this log
+ * does not promise them.
  */
 public final class JudgedLog {
     /** The size of the marker that follows a transaction's batches, which retention counts too. */
@@ -28,9 +31,14 @@ public final class JudgedLog {
 
     final String topic;
 
-    private final Judge judge;
     private final String name;
     private final Settings settings;
+
+    /**
+     * The records that were sent to this partition of any topic, each with its transaction or null. Equal tombstones of
+     * one millisecond can have several, and then show the outcome of none.
+     */
+    private final SetMultimap<Content, JudgedTransaction> origins;
 
     /** The records that were sent to this log, each as often as it may be stored. */
     private final Multiset<Content> sent = HashMultiset.create();
@@ -54,11 +62,11 @@ public final class JudgedLog {
     private long deletedBelow;
     private long deletedUpToMs = -1;
 
-    JudgedLog(Judge judge, String topic, int partition, Settings settings) {
-        this.judge = judge;
+    JudgedLog(String topic, int partition, Settings settings, SetMultimap<Content, JudgedTransaction> origins) {
         this.topic = topic;
         this.name = topic + "-" + partition;
         this.settings = settings;
+        this.origins = origins;
     }
 
     // ---- what clients do ----
@@ -71,7 +79,7 @@ public final class JudgedLog {
     public void sent(MemoryRecords batch, JudgedTransaction transaction) {
         for (Record record : batch.records()) {
             sent.add(Content.of(record));
-            judge.sent.put(Content.of(record), transaction);
+            origins.put(Content.of(record), transaction);
         }
         sentBytes += batch.sizeInBytes() + (transaction == null ? 0 : MARKER_BYTES);
     }
@@ -85,20 +93,23 @@ public final class JudgedLog {
         acknowledgedBytes.put(firstOffset, batch.sizeInBytes());
     }
 
-    /**
-     * Notes the answer to a consumer's fetch, and returns its records.
-     *
-     * @param aborted the answer's aborted transactions; null for a consumer with {@code read_uncommitted}
-     */
+    /** Notes the answer to a fetch with {@code read_uncommitted}. */
+    public void receivedUncommitted(long fetchOffset, MemoryRecords records) {
+        Delivery.of(fetchOffset, records, List.of()).forEach(this::saw);
+    }
+
+    /** Notes the answer to a fetch with {@code read_committed}, and returns its records. */
     public List<Delivery> received(long fetchOffset, MemoryRecords records, List<AbortedTransaction> aborted) {
-        List<Delivery> deliveries = Delivery.of(fetchOffset, records, aborted == null ? List.of() : aborted);
+        List<Delivery> deliveries = Delivery.of(fetchOffset, records, aborted);
         for (Delivery one : deliveries) {
-            require(judge.sent.containsKey(one.content()), one.offset(), one.content(), "was never sent");
-            isAt(one.offset(), one.content());
-            JudgedTransaction transaction = judge.sent.get(one.content());
+            saw(one);
+            if (origins.get(one.content()).size() > 1) {
+                continue;
+            }
+            JudgedTransaction transaction = Iterables.getOnlyElement(origins.get(one.content()));
             require(transaction != null || !one.aborted(), one.offset(), one.content(), "is dropped as aborted");
             // A restore aborts the transactions that were open in its backup, so only their own log shows an abort.
-            if (aborted != null && transaction != null && (!one.aborted() || sent.contains(one.content()))) {
+            if (transaction != null && (!one.aborted() || sent.contains(one.content()))) {
                 transaction.ended(!one.aborted(), "offset " + one.offset() + " of " + name + " shows");
             }
         }
@@ -135,6 +146,11 @@ public final class JudgedLog {
      */
     public void readWhole(List<Delivery> records) {
         lastReads.add(records);
+    }
+
+    private void saw(Delivery one) {
+        require(origins.containsKey(one.content()), one.offset(), one.content(), "was never sent to this partition");
+        isAt(one.offset(), one.content());
     }
 
     private void isAt(long offset, Content content) {
@@ -190,19 +206,20 @@ public final class JudgedLog {
 
     /**
      * True if the record was aborted, or if its key has a later record. If the key has no record at all, a tombstone
-     * must have deleted it.
+     * that was not aborted must have deleted it.
      *
      * @param lastOfKey the offset of the key's last committed record that is left; null if none is
      */
     private boolean mayBeCompacted(long offset, Content content, Long lastOfKey) {
-        JudgedTransaction transaction = judge.sent.get(content);
-        if (transaction != null && !transaction.committed()) {
+        if (origins.get(content).stream().anyMatch(origin -> origin != null && !origin.committed())) {
             return true;
         } else if (lastOfKey != null) {
             return lastOfKey > offset;
         }
         return sent.elementSet().stream()
                 .filter(other -> other.value() == null && other.key().equals(content.key()))
+                .filter(tombstone ->
+                        origins.get(tombstone).stream().anyMatch(origin -> origin == null || origin.mayHaveCommitted()))
                 .anyMatch(tombstone ->
                         Collections.frequency(known.headMap(offset).values(), tombstone) < sent.count(tombstone));
     }

@@ -26,6 +26,10 @@ public final class JudgedTransaction {
         return Boolean.TRUE.equals(committed);
     }
 
+    boolean mayHaveCommitted() {
+        return committed == null ? asksToCommit : committed;
+    }
+
     void ended(boolean commit, String evidence) {
         String outcome = "the transaction " + name + (commit ? " has committed" : " has aborted") + ", as " + evidence;
         if (commit && !asksToCommit) {
