@@ -36,7 +36,9 @@ final class BalancerMoves {
                     && holds(image, state, move, context)) {
                 change(
                                 new PartitionChange(
-                                        state, PartitionMoves.acceptable(image, context.outOfService(), state)),
+                                        state,
+                                        image.level(),
+                                        PartitionMoves.acceptable(image, context.outOfService(), state)),
                                 state,
                                 move)
                         .sourceGone(!PartitionMoves.active(image, move.from()))

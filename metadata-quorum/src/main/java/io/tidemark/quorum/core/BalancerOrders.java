@@ -75,7 +75,7 @@ final class BalancerOrders {
                     return Decision.firstPart(EntryBound.USUAL.first(all), cause);
                 }
                 if (state.placing().pinned()) {
-                    new PartitionChange(state, PartitionMoves.acceptable(image, outOfService, state))
+                    new PartitionChange(state, image.level(), PartitionMoves.acceptable(image, outOfService, state))
                             .placing(new Placing(false, state.placing().move()))
                             .build()
                             .ifPresent(all::add);

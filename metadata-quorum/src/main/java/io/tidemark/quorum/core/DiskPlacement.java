@@ -80,7 +80,8 @@ final class DiskPlacement {
                     && disks.isOffline(id)
                     && disks.isOnline(site.directory())
                     && state.hasLeader()) {
-                new PartitionChange(state, PartitionMoves.acceptable(image, context.outOfService(), state))
+                new PartitionChange(
+                                state, image.level(), PartitionMoves.acceptable(image, context.outOfService(), state))
                         .forgetting(Set.of(broker))
                         .build()
                         .ifPresent(records::add);

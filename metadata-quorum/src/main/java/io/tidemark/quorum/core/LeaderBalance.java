@@ -93,7 +93,7 @@ public final class LeaderBalance {
             LeaderElection.Mode mode,
             List<PartitionChanged> changes) {
         if (changes.size() < MAX_ELECTIONS) {
-            new PartitionChange(state, PartitionMoves.acceptable(image, outOfService, state))
+            new PartitionChange(state, image.level(), PartitionMoves.acceptable(image, outOfService, state))
                     .mode(mode)
                     .build()
                     .ifPresent(changes::add);

@@ -31,7 +31,7 @@ import java.util.Optional;
  *   the winner                        has the acknowledged records
  *   was in the last ISR or ELR        up to its log end offset
  *   is an outsider with a report      up to its high watermark, or as far as its log equals that of such a member
- *   has made no report                up to its high watermark, which it reports as the leader
+ *   has no current report             up to its high watermark, which it reports as the leader
  * </pre>
  *
  * The offset is lower if another log has other committed records before it. It is never below the end of the cold tier.
@@ -58,7 +58,7 @@ final class LossRules {
 
     private static Optional<LossNoted> notice(ClusterImage image, UncleanElection election) {
         PartitionState before = election.before();
-        SeatReport winner = election.winner();
+        SeatReport winner = election.currentReportOfWinner();
         Floor floor = before.floor();
         // A restore from a backup checks the log ends before anybody can use the topic (W9).
         boolean restoring = before.copy().copied() && !before.copy().mirrored();

@@ -25,6 +25,7 @@ import java.util.Set;
 /**
  * Lets the replicas outside a lost ISR and ELR take part in the unclean election (R7.73). Such an outsider may have the
  * last copy of acknowledged records, for example if it was stopped in order just before the others lost power.
+ * Members whose reports are outdated send their new ones in the same way (R7.76).
  *
  * <p>An entry takes as many changes as fit. The rest stays visible in the image, so it is submitted again.
  */
@@ -62,7 +63,7 @@ final class OutsiderReports {
                 continue;
             }
             if (state.wantsReportOf(broker.id())) {
-                new PartitionChange(state, PartitionMoves.acceptable(image, outOfService, state))
+                new PartitionChange(state, image.level(), PartitionMoves.acceptable(image, outOfService, state))
                         .returned(log, false)
                         .mode(RecoveryStrategy.of(image, state.id()))
                         .build()
@@ -93,7 +94,7 @@ final class OutsiderReports {
         if (state == null || !state.dependsOnReports()) {
             return Optional.empty();
         }
-        return new PartitionChange(state, PartitionMoves.acceptable(image, outOfService, state))
+        return new PartitionChange(state, image.level(), PartitionMoves.acceptable(image, outOfService, state))
                 .mode(RecoveryStrategy.configured(image, id))
                 .build()
                 .filter(change -> change.leader() != null && change.leader() != PartitionState.NO_LEADER);

@@ -64,8 +64,11 @@ final class PartitionChange {
         }
     }
 
-    /** @param acceptable true for brokers that may lead, as the current decision sees them (R7.30) */
-    PartitionChange(PartitionState before, IntPredicate acceptable) {
+    /**
+     * @param level the metadata level
+     * @param acceptable true for brokers that may lead, as the current decision sees them (R7.30)
+     */
+    PartitionChange(PartitionState before, int level, IntPredicate acceptable) {
         this.before = before;
         this.acceptable = acceptable;
         this.targetIsr = before.isr();
@@ -73,7 +76,7 @@ final class PartitionChange {
         this.minIsr = before.minIsr();
         this.recovering = before.recovering();
         this.placing = before.placing();
-        this.seats = new Seats(before);
+        this.seats = new Seats(before, level);
     }
 
     PartitionChange mode(LeaderElection.Mode value) {

@@ -47,7 +47,7 @@ final class PartitionMoves {
             if (Collections.disjoint(state.isr(), brokers)) {
                 return Optional.empty();
             }
-            return new PartitionChange(state, acceptableWithout(image, outOfService, state, brokers))
+            return new PartitionChange(state, image.level(), acceptableWithout(image, outOfService, state, brokers))
                     .leavingIsr(brokers)
                     .mode(modes.of(id))
                     .build();
@@ -66,7 +66,7 @@ final class PartitionMoves {
             if (!state.isr().contains(broker) && !state.elr().contains(broker) && state.report(broker) == null) {
                 return Optional.empty();
             }
-            return new PartitionChange(state, acceptableWithout(image, outOfService, state, gone))
+            return new PartitionChange(state, image.level(), acceptableWithout(image, outOfService, state, gone))
                     .leavingIsr(gone)
                     .forgetting(gone)
                     .mode(modes.of(id))
@@ -116,7 +116,7 @@ final class PartitionMoves {
         if (intact && state.report(broker) == null && !state.isr().contains(broker)) {
             return Optional.empty();
         }
-        return new PartitionChange(state, acceptableWithout(image, outOfService, state, Set.of(broker)))
+        return new PartitionChange(state, image.level(), acceptableWithout(image, outOfService, state, Set.of(broker)))
                 .returned(log, intact)
                 .mode(mode)
                 .build();
@@ -172,7 +172,7 @@ final class PartitionMoves {
             PartitionState state = image.partition(id);
             IntPredicate acceptable =
                     broker -> active.test(broker) && !outOfService.barsFromLeading(image, state, broker);
-            Optional<PartitionChanged> change = election(state, acceptable, modes);
+            Optional<PartitionChanged> change = election(image, state, acceptable, modes);
             if (change.isPresent() && !part.add(change.get())) {
                 return new Elections(part.changes(), false);
             }
@@ -180,8 +180,11 @@ final class PartitionMoves {
         return new Elections(part.changes(), true);
     }
 
-    private static Optional<PartitionChanged> election(PartitionState state, IntPredicate acceptable, Modes modes) {
-        return new PartitionChange(state, acceptable).mode(modes.of(state.id())).build();
+    private static Optional<PartitionChanged> election(
+            ClusterImage image, PartitionState state, IntPredicate acceptable, Modes modes) {
+        return new PartitionChange(state, image.level(), acceptable)
+                .mode(modes.of(state.id()))
+                .build();
     }
 
     /** True if an election would give some leaderless partition a leader. */
@@ -189,7 +192,7 @@ final class PartitionMoves {
         Modes modes = new Modes(image);
         for (PartitionId id : image.leaderless()) {
             PartitionState state = image.partition(id);
-            Optional<PartitionChanged> change = election(state, acceptable(image, outOfService, state), modes);
+            Optional<PartitionChanged> change = election(image, state, acceptable(image, outOfService, state), modes);
             if (change.map(PartitionChanged::leader).orElse(PartitionState.NO_LEADER) != PartitionState.NO_LEADER) {
                 return true;
             }

@@ -121,7 +121,7 @@ final class Reassignments {
 
     private PartitionChange change(PartitionState state, Assignment assignment) {
         String topic = image.anyTopic(state.id().topicId()).name();
-        return new PartitionChange(state, PartitionMoves.acceptable(image, outOfService, state))
+        return new PartitionChange(state, image.level(), PartitionMoves.acceptable(image, outOfService, state))
                 .placing(Placing.byClient(image.level()))
                 .assignment(assignment, image.effectiveMinIsr(topic, assignment.size()));
     }

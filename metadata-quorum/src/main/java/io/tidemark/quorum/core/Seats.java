@@ -1,6 +1,7 @@
 package io.tidemark.quorum.core;
 
 import io.tidemark.model.metadata.Floor;
+import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.SeatReport;
 import java.util.ArrayList;
@@ -38,9 +39,13 @@ import java.util.Set;
  *   floor known, report does not     the seat is lost; its report stays, and the broker is in the last-known ELR
  *   floor not known                  waits with its report to be judged in the record that makes the floor known
  * </pre>
+ *
+ * A replica goes on fetching after its report, for as long as there is a leader. So the change that empties the ISR
+ * marks the stored reports as outdated, and their replicas report again before an unclean election (R7.76).
  */
 final class Seats {
     private final PartitionState before;
+    private final int level;
     /** The floor by which reports are judged. */
     private Floor floor;
 
@@ -72,8 +77,10 @@ final class Seats {
         }
     }
 
-    Seats(PartitionState before) {
+    /** @param level the metadata level */
+    Seats(PartitionState before, int level) {
         this.before = before;
+        this.level = level;
         this.floor = before.floor();
     }
 
@@ -82,7 +89,7 @@ final class Seats {
         floor = value;
     }
 
-    /** A new incarnation of the broker has returned with this log, or an outsider has reported it. */
+    /** A new incarnation of the broker has returned with this log, or a running one has reported it. */
     void returned(SeatReport report, boolean logIntact) {
         // A broker that has lost a log creates an empty one, which says nothing about the past.
         SeatReport earlier = before.report(report.brokerId());
@@ -99,6 +106,7 @@ final class Seats {
         if (isr.size() >= minIsr) {
             return Beside.NONE;
         }
+        boolean outdates = isr.isEmpty() && !before.isr().isEmpty() && level >= MetadataLevel.OUTDATED_REPORTS;
         List<Integer> elr = new ArrayList<>();
         List<SeatReport> reports = new ArrayList<>();
         for (int replica : replicas) {
@@ -106,7 +114,7 @@ final class Seats {
                 continue;
             }
             boolean seated = before.isr().contains(replica) || before.elr().contains(replica);
-            SeatReport doubted = doubted(replica);
+            SeatReport doubted = doubted(replica, outdates);
             if (doubted == null) {
                 if (seated) {
                     elr.add(replica);
@@ -130,16 +138,18 @@ final class Seats {
     /**
      * Returns the report by which the replica's seat is judged. Null if its seat is proven, or if it has neither seat
      * nor report.
+     *
+     * @param outdates true if this change outdates the stored reports
      */
-    private SeatReport doubted(int replica) {
+    private SeatReport doubted(int replica, boolean outdates) {
         SeatReport known = before.report(replica);
         if (returned == null || returned.brokerId() != replica) {
-            return known;
+            return known != null && outdates ? known.asOutdated() : known;
         }
-        if (known != null && known.isOfOutsider()) {
-            return returned.asOutsider(known.highWatermark());
+        if (known != null) {
+            return returned.replacing(known);
         }
         boolean seated = before.isr().contains(replica) || before.elr().contains(replica);
-        return known != null || (seated ? !intact : returned.isOfOutsider()) ? returned : null;
+        return (seated ? !intact : returned.isOfOutsider()) ? returned : null;
     }
 }

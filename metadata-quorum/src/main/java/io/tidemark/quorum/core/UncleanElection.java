@@ -44,6 +44,13 @@ record UncleanElection(PartitionState before, int leader, List<SeatReport> repor
                 .orElse(null);
     }
 
+    /** Returns the report of the winner; null also if it may have followed a leader since that report (R7.76). */
+    SeatReport currentReportOfWinner() {
+        SeatReport report = winner();
+        boolean stored = report != null && report.equals(before.report(leader));
+        return stored && (report.outdated() || !before.isr().isEmpty()) ? null : report;
+    }
+
     /** True if the new leader was outside the ISR and had no seat in the ELR, or one that was not proven. */
     private static boolean isUnclean(ClusterImage image, PartitionChanged change) {
         if (change.leader() == null || change.leader() == PartitionState.NO_LEADER) {
@@ -77,8 +84,8 @@ record UncleanElection(PartitionState before, int leader, List<SeatReport> repor
         }
         if (brought != null) {
             SeatReport earlier = before.report(brought.brokerId());
-            reports.add(
-                    earlier != null && earlier.isOfOutsider() ? brought.asOutsider(earlier.highWatermark()) : brought);
+            reports.remove(earlier);
+            reports.add(earlier == null ? brought : brought.replacing(earlier));
         }
         return reports;
     }

@@ -24,8 +24,8 @@ final class UncleanRecovery {
 
     /**
      * Returns the replica with the best reported log, if all members of the last ISR and ELR have reported. Returns
-     * {@link PartitionState#NO_LEADER} if the report of a member is missing, or if the best replica is not live now:
-     * the partition waits for it.
+     * {@link PartitionState#NO_LEADER} if the report of a member is missing or outdated, or if the best replica is not
+     * live now: the partition waits for it.
      *
      * <p>If no reported replica has the log, any other replica has more, however long it was out of sync. The
      * first live one of these is elected. Until there is one, the partition waits: a leader with no log would truncate
@@ -34,6 +34,9 @@ final class UncleanRecovery {
     static int balanced(List<Integer> replicas, Seats.Beside seats, IntPredicate acceptable) {
         if (!seats.proven().isEmpty()) {
             return PartitionState.NO_LEADER; // a proven member has more than any report can promise
+        }
+        if (seats.reports().stream().anyMatch(SeatReport::outdated)) {
+            return PartitionState.NO_LEADER; // that replica may have copied the records that all others have lost
         }
         if (seats.reports().stream().allMatch(SeatReport::isOfOutsider)) {
             return PartitionState.NO_LEADER; // all members were unregistered, so the operator decides

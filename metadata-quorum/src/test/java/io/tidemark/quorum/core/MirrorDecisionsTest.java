@@ -421,7 +421,7 @@ class MirrorDecisionsTest {
         follow(source("a", 2, 900));
         assertThat(a().partition(0).copy()).isEqualTo(state.copy());
         snapshotHoldsTheSameState();
-        MetadataRecord recovered = new PartitionChange(a().partition(0), broker -> true)
+        MetadataRecord recovered = new PartitionChange(a().partition(0), MetadataLevel.LATEST, broker -> true)
                 .recovering(false)
                 .build()
                 .orElseThrow();

@@ -175,7 +175,8 @@ final class Protos {
                 .setPartition(of(report.partition()))
                 .setLogStart(report.logStart())
                 .setLogEnd(report.logEnd())
-                .setUnwritten(report.unwritten());
+                .setUnwritten(report.unwritten())
+                .setOutdated(report.outdated());
         for (EpochAndOffset entry : report.epochs().entries()) {
             builder.addEpochs(EpochStartP.newBuilder().setEpoch(entry.epoch()).setOffset(entry.offset()));
         }
@@ -197,7 +198,8 @@ final class Protos {
                 report.getLogEnd(),
                 EpochHistory.of(entries),
                 report.hasHighWatermark() ? report.getHighWatermark() : -1,
-                report.getUnwritten());
+                report.getUnwritten(),
+                report.getOutdated());
     }
 
     static IdsP ids(List<Integer> ids) {

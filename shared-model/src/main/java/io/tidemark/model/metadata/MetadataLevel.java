@@ -113,6 +113,9 @@ public final class MetadataLevel {
     /** Seats in the ELR of a partition that is created below its min ISR (R7.46). The fold derives them. */
     public static final int SEATS_AT_CREATION = 6;
 
+    /** Reports that a leader has outdated, and elections that wait for new ones (R7.76). */
+    public static final int OUTDATED_REPORTS = 6;
+
     /** Registrations with {@link FileDefaults}. */
     public static final int FILE_DEFAULTS = 6;
 

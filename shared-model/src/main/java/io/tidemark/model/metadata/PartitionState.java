@@ -168,9 +168,13 @@ public record PartitionState(
                 && eligible().isEmpty();
     }
 
-    /** True if the controllers want to know what the log of that replica holds, although it had no seat (R7.73). */
+    /**
+     * True if the controllers want to know what the log of that replica holds: it had no seat and has not reported yet
+     * (R7.73), or its report is outdated (R7.76).
+     */
     public boolean wantsReportOf(int broker) {
-        return dependsOnReports() && replicas.contains(broker) && report(broker) == null;
+        SeatReport known = report(broker);
+        return dependsOnReports() && replicas.contains(broker) && (known == null || known.outdated());
     }
 
     /**

@@ -13,6 +13,7 @@ import io.tidemark.model.PartitionId;
  * @param highWatermark of an outsider; -1 in the report of a replica that has or had a seat
  * @param unwritten true if the log's files prove that it has never had a record. An empty log alone does not, because
  *     a loss of power can take all its records (R7.74)
+ * @param outdated true if the replica may have followed a leader since this report, and so has to report again (R7.76)
  */
 public record SeatReport(
         int brokerId,
@@ -21,7 +22,20 @@ public record SeatReport(
         long logEnd,
         EpochHistory epochs,
         long highWatermark,
-        boolean unwritten) {
+        boolean unwritten,
+        boolean outdated) {
+
+    /** Describes a log as it is now. */
+    public SeatReport(
+            int brokerId,
+            PartitionId partition,
+            long logStart,
+            long logEnd,
+            EpochHistory epochs,
+            long highWatermark,
+            boolean unwritten) {
+        this(brokerId, partition, logStart, logEnd, epochs, highWatermark, unwritten, false);
+    }
 
     /** Describes a log that may have had records. */
     public SeatReport(
@@ -37,6 +51,17 @@ public record SeatReport(
     /** Returns this report as that of an outsider, which knows its records below that offset to be committed. */
     public SeatReport asOutsider(long committed) {
         return new SeatReport(brokerId, partition, logStart, logEnd, epochs, Math.min(committed, logEnd), unwritten);
+    }
+
+    /** Returns this report in place of an earlier one: a member stays a member, and an outsider an outsider. */
+    public SeatReport replacing(SeatReport earlier) {
+        return earlier.isOfOutsider()
+                ? asOutsider(earlier.highWatermark)
+                : new SeatReport(brokerId, partition, logStart, logEnd, epochs, -1, unwritten);
+    }
+
+    public SeatReport asOutdated() {
+        return new SeatReport(brokerId, partition, logStart, logEnd, epochs, highWatermark, unwritten, true);
     }
 
     /** Returns this report without the claim that the log has never had a record. */

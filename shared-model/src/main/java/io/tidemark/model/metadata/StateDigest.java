@@ -360,6 +360,9 @@ final class StateDigest {
         if (report.unwritten()) {
             hasher.putBoolean(true);
         }
+        if (report.outdated()) {
+            hasher.putChar('o');
+        }
     }
 
     private static Hasher start(char kind) {
