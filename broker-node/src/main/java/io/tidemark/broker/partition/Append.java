@@ -26,6 +26,8 @@ class Append extends Work {
     private static final String MIRRORED =
             " is a copy of another cluster, and takes no records before tidemark mirror switch";
     private static final String SEALED = " is sealed for a switch to another cluster; write to that cluster";
+    private static final String DAMAGED =
+            " has damaged records, without which the leader cannot recognise a retry; send again after their repair";
 
     private final OpenPartition partition;
     private final ClientWrites writes;
@@ -106,6 +108,13 @@ class Append extends Work {
         ProducerVerdict verdict = verdict(header);
         if (verdict == null) {
             return null;
+        }
+        if (header.hasProducerId()
+                && !(verdict instanceof ProducerVerdict.Duplicate)
+                && partition.replica().awaitsBatches(partition.log().skippedByProducers())) {
+            // R5.38. Every client retries after this error, and keeps its sequence.
+            answer(ErrorCode.NOT_ENOUGH_REPLICAS, -1, -1, partition.name() + DAMAGED);
+            return new ReplicaEvent.ProduceRefused();
         }
         if (verdict instanceof ProducerVerdict.Accept || verdict instanceof ProducerVerdict.Midway) {
             if (leaderEpoch == ANY_EPOCH

@@ -1,6 +1,7 @@
 package io.tidemark.broker.partition;
 
 import io.tidemark.broker.core.replica.ReplicaEvent;
+import io.tidemark.broker.core.replica.ReplicaEvent.RangeRead.Outcome;
 import io.tidemark.broker.partition.work.Work;
 import io.tidemark.broker.partition.work.WorkOrder;
 import io.tidemark.broker.storage.io.DamagedLogException;
@@ -46,14 +47,16 @@ final class LogRepair {
     }
 
     /** Checks whether another replica can read all offsets from {@code from} up to {@code to}, exclusive (R6.40). */
-    static void readElsewhere(OpenPartition partition, int replica, long from, long to, Consumer<Boolean> whole) {
+    static void readElsewhere(OpenPartition partition, int replica, long from, long to, Consumer<Outcome> then) {
         fetch(partition, replica, from, copy -> {
-            if (copy == null || copy.end() <= from) {
-                whole.accept(false);
+            if (copy == null) {
+                then.accept(Outcome.UNKNOWN);
+            } else if (copy.end() <= from) {
+                then.accept(Outcome.DAMAGED);
             } else if (copy.end() >= to) {
-                whole.accept(true);
+                then.accept(Outcome.WHOLE);
             } else {
-                readElsewhere(partition, replica, copy.end(), to, whole);
+                readElsewhere(partition, replica, copy.end(), to, then);
             }
         });
     }

@@ -67,11 +67,14 @@ public final class LogUpkeep {
         WorkOrder work = partition.work();
         work.tell(new ReplicaEvent.PointerMoved(pointer));
         work.run(() -> {
-            if (lacksBase()
-                    || partition.replica().releasedTo() > partition.log().localStartOffset()) {
+            if (lacksBase() || releasedTo() > partition.log().localStartOffset()) {
                 applyRetention(SegmentLog.NO_CLOCK);
             }
         });
+    }
+
+    private long releasedTo() {
+        return partition.replica().releasedTo(partition.log().skippedByProducers());
     }
 
     /** True if the store has records of this log, but recovery would still take the first segment for its start. */
@@ -112,7 +115,7 @@ public final class LogUpkeep {
             SegmentLog log = partition.log();
             WorkOrder work = partition.work();
             long limit = limit(wallClockMs);
-            log.release(partition.replica().releasedTo());
+            log.release(releasedTo());
             takesBase = lacksBase();
             if (!takesBase && !log.needsRetention(wallClockMs, limit)) {
                 checked(before);

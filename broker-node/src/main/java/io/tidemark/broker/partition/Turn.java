@@ -232,7 +232,7 @@ public final class Turn implements WorkOrder.Owner {
                     read.replica(),
                     read.range().from(),
                     read.range().to(),
-                    whole -> following.heard(new ReplicaEvent.RangeRead(read.replica(), read.range(), whole)));
+                    outcome -> following.heard(new ReplicaEvent.RangeRead(read.replica(), read.range(), outcome)));
         } else if (effect instanceof Effect.AskToBeginAnew ask) {
             loop.awaitsFeed(this);
             loop.ports()

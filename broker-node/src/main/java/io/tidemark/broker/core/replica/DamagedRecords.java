@@ -1,5 +1,6 @@
 package io.tidemark.broker.core.replica;
 
+import io.tidemark.broker.core.replica.ReplicaEvent.RangeRead.Outcome;
 import io.tidemark.model.OffsetRange;
 import io.tidemark.model.metadata.PartitionState;
 import java.util.HashSet;
@@ -59,6 +60,8 @@ final class DamagedRecords {
     private long foundMs;
     /** The ranges that were left when the last attempt was given up. */
     private List<OffsetRange> lost = List.of();
+    /** The replicas that have answered that they cannot read the ranges either. */
+    private final Set<Integer> lacking = new HashSet<>(0);
     /** The offsets that an operator has given up; null for none. */
     private OffsetRange skip;
 
@@ -71,6 +74,11 @@ final class DamagedRecords {
     /** True if the repair of this offset has failed. */
     boolean lost(long offset) {
         return lost.stream().anyMatch(range -> range.from() <= offset && offset < range.to());
+    }
+
+    /** True if the repair of this offset has failed, and no other member of that ISR can have it (R5.38). */
+    boolean lostInWholeIsr(long offset, PartitionState state) {
+        return lost(offset) && state.isr().stream().allMatch(member -> member == self || lacking.contains(member));
     }
 
     /** The damage; null if none is known. */
@@ -96,6 +104,7 @@ final class DamagedRecords {
                         ranges.stream().noneMatch(known -> known.from() <= range.from() && range.to() <= known.to()));
         if (more) {
             foundMs = nowMs;
+            lacking.clear();
         }
         if (damaged.isEmpty()) {
             lost = List.of();
@@ -204,19 +213,23 @@ final class DamagedRecords {
         againAtMs = nowMs + AGAIN_MS;
     }
 
-    /** @param whole true if that replica read the range without an error */
-    void read(int replica, OffsetRange range, boolean whole, PartitionState state, long nowMs, Effects effects) {
+    /** See {@link ReplicaEvent.RangeRead}. */
+    void read(int replica, OffsetRange range, Outcome outcome, PartitionState state, long nowMs, Effects effects) {
         if (stage != Explanation.Repair.ASKING
                 || replica != other
                 || !ranges.get(reading).equals(range)) {
             return;
         }
-        if (!whole) {
+        if (outcome == Outcome.DAMAGED) {
+            lacking.add(replica);
+        }
+        if (outcome != Outcome.WHOLE) {
             tried.add(replica);
             askNext(state, nowMs, effects);
         } else if (++reading < ranges.size()) {
             effects.add(new Effect.ReadElsewhereToo(other, ranges.get(reading)));
         } else {
+            lacking.remove(replica);
             stage = Explanation.Repair.LEAVING;
             leftAt = Long.MAX_VALUE;
             effects.add(new Effect.AskToBeginAnew(other, ranges + " damaged, and broker " + other + " can read them"));

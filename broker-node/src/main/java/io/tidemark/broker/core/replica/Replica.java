@@ -233,7 +233,7 @@ public final class Replica {
         } else if (event instanceof ReplicaEvent.RepairOrdered order) {
             damage.ordered(order.skip(), state, now, effects);
         } else if (event instanceof ReplicaEvent.RangeRead read) {
-            damage.read(read.replica(), read.range(), read.whole(), state, now, effects);
+            damage.read(read.replica(), read.range(), read.outcome(), state, now, effects);
         } else if (event instanceof ReplicaEvent.LeaveAnswered answer) {
             damage.answered(answer.index(), state, appliedIndex, now, effects);
         } else if (event instanceof ReplicaEvent.LeaseRanOut) {
@@ -625,11 +625,16 @@ public final class Replica {
         return leadsAfterCut != null && TieredLog.lacksRemoteEnd(log, pointer);
     }
 
-    /** The segments below this offset may go, since the cold tier has their records; 0 while the log may diverge (H9). */
-    public long releasedTo() {
+    /**
+     * The segments below this offset may go, since the cold tier has their records; 0 while the log may diverge (H9).
+     *
+     * @param skipped as for {@link #awaitsBatches}. Its segment stays for the repair, which completes the producer states
+     */
+    public long releasedTo(long skipped) {
         boolean agrees =
                 leading != null ? !TieredLog.lacksRemoteEnd(log, pointer) : following != null && following.confirmed();
-        return agrees ? TieredLog.releasedTo(log, pointer) : 0;
+        long keptFrom = skipped < 0 || damage.lost(skipped) ? Long.MAX_VALUE : skipped;
+        return agrees ? Math.min(keptFrom, TieredLog.releasedTo(log, pointer)) : 0;
     }
 
     /**
@@ -703,6 +708,16 @@ public final class Replica {
     /** The error for a reader of a damaged offset: a retriable one, until the repair has failed (G3.7, G3.9). */
     public ErrorCode errorAtDamage(long offset) {
         return damage.lost(offset) ? ErrorCode.CORRUPT_MESSAGE : ErrorCode.KAFKA_STORAGE_ERROR;
+    }
+
+    /**
+     * R5.38: true if producers have to wait, because another member of the ISR may have batches that this leader's
+     * producer states lack.
+     *
+     * @param skipped the first damaged offset that the states were derived without; -1 if there is none
+     */
+    public boolean awaitsBatches(long skipped) {
+        return skipped >= 0 && !damage.lostInWholeIsr(skipped, state);
     }
 
     /**

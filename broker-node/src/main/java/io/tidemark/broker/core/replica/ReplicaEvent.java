@@ -208,11 +208,18 @@ public sealed interface ReplicaEvent {
     /** An operator wants another attempt now, and gives up {@code skip} if no replica has it; null gives up nothing. */
     record RepairOrdered(OffsetRange skip) implements ReplicaEvent {}
 
-    /**
-     * Another replica was asked to read a range that is damaged here; {@code whole} is true if it read all of it
-     * without an error.
-     */
-    record RangeRead(int replica, OffsetRange range, boolean whole) implements ReplicaEvent {}
+    /** Another replica was asked to read a range that is damaged here. */
+    record RangeRead(int replica, OffsetRange range, Outcome outcome) implements ReplicaEvent {
+        /** What is known of the other replica's copy. */
+        public enum Outcome {
+            /** It has read the whole range without an error. */
+            WHOLE,
+            /** It has answered that it cannot read a part of the range. */
+            DAMAGED,
+            /** It has not answered, or not about that range. */
+            UNKNOWN
+        }
+    }
 
     /**
      * The controllers answered the request to give up this replica's log: the index of the metadata entry that releases

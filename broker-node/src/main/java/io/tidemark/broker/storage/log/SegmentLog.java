@@ -195,6 +195,11 @@ public final class SegmentLog {
         return transactions.producers();
     }
 
+    /** Returns the first damaged offset that {@link #producers} were derived without (G3.12); -1 if there is none. */
+    public long skippedByProducers() {
+        return transactions.damageAffecting(localStartOffset(), Long.MAX_VALUE);
+    }
+
     /** The transactions, including those of staged batches. A truncation or a rebuild replaces the object. */
     public LogTransactions transactions() {
         return transactions;

@@ -8,11 +8,14 @@ import io.tidemark.broker.coordinator.transaction.TransactionContext;
 import io.tidemark.broker.coordinator.transaction.TransactionLevel;
 import io.tidemark.broker.coordinator.transaction.Transactions;
 import io.tidemark.broker.core.replica.ReplicaEvent;
+import io.tidemark.broker.core.transaction.Marker;
+import io.tidemark.broker.core.transaction.Producer;
 import io.tidemark.broker.core.transaction.TransactionSettings;
 import io.tidemark.broker.health.BrokerMetrics;
 import io.tidemark.broker.partition.FollowingPartition;
 import io.tidemark.broker.partition.NoFetchers;
 import io.tidemark.broker.partition.PartitionHost;
+import io.tidemark.broker.partition.TransactionWrites;
 import io.tidemark.broker.storage.directory.LogStartStore;
 import io.tidemark.broker.storage.log.Batches;
 import io.tidemark.broker.storage.scrub.Copy;
@@ -24,6 +27,7 @@ import io.tidemark.model.metadata.Endpoint;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.QuorumCommand;
+import io.tidemark.model.metadata.TierPointer;
 import io.tidemark.model.metadata.TopicState;
 import io.tidemark.node.KafkaIds;
 import java.io.IOException;
@@ -39,11 +43,14 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.DescribeProducersRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.requests.DescribeProducersRequest;
 import org.apache.kafka.common.requests.DescribeProducersResponse;
 import org.apache.kafka.common.requests.FetchMetadata;
@@ -56,7 +63,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Reads a partition with read_committed (T3.11, T3.12). It gets its transactions as a follower of broker 2. */
+/**
+ * Reads a partition with read_committed (T3.11, T3.12), and damages its log (G3.12). It gets its batches as a follower
+ * of broker 2.
+ */
 @Tag("core")
 class ReadCommittedTest extends HandDrivenBroker {
     private static final long PRODUCER = 7;
@@ -67,6 +77,8 @@ class ReadCommittedTest extends HandDrivenBroker {
     private FollowingPartition following;
     /** True if broker 2 answers a repair. */
     private boolean repairs;
+    /** True if broker 2 answers that it cannot read the offset either. */
+    private boolean damagedToo;
 
     @BeforeEach
     void follow() {
@@ -78,7 +90,8 @@ class ReadCommittedTest extends HandDrivenBroker {
 
             @Override
             public void copy(PartitionId partition, int replica, int leaderEpoch, long offset, Consumer<Copy> then) {
-                then.accept(repairs ? new Copy(sent.get((int) offset), offset + 1, 0, Settlement.NONE) : null);
+                Copy otherwise = damagedToo ? Copy.NONE : null;
+                then.accept(repairs ? new Copy(sent.get((int) offset), offset + 1, 0, Settlement.NONE) : otherwise);
             }
         });
         // There is no coordinator, so a leader's questions about its open transactions stay unanswered.
@@ -209,6 +222,91 @@ class ReadCommittedTest extends HandDrivenBroker {
     @Test
     void recordsBeforeADamagedMarkerAreRefusedUntilTheRepair() throws IOException {
         replicate("data", "abort", "data", "commit", "data");
+        replayWithoutOffsetOne();
+        assertThat(row(read(0, 0)).errorCode()).isEqualTo(Errors.KAFKA_STORAGE_ERROR.code());
+        assertThat(words(read(2, 0))).isEqualTo("records, stable 4 of 4, aborted []");
+
+        repairs = true;
+        pass(2_000);
+
+        assertThat(words(read(0, 0))).isEqualTo("records, stable 4 of 4, aborted [7@0]");
+    }
+
+    /** R5.38: the replica's producers lack the damaged batch, so it would take its retry for the next batch. */
+    @Test
+    void retryOfADamagedBatchIsRefusedUntilTheRepair() throws IOException {
+        leadWithADamagedBatch();
+        FakeCall early = send(topic, 0, idempotent(0, 1));
+        settle();
+        assertThat(host().log().logEndOffset()).isEqualTo(3);
+        assertThat(early.answer.join().errorCounts()).containsOnlyKeys(Errors.NOT_ENOUGH_REPLICAS);
+
+        repairs = true;
+        pass(2_000);
+
+        assertThat(produce(topic, idempotent(0, 1)).baseOffset()).isEqualTo(1);
+        assertThat(host().log().logEndOffset()).isEqualTo(3);
+    }
+
+    /** R5.38: a replica that is silent may still have the batch. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void producersGoOnIfNoInSyncReplicaHasTheDamagedBatch(boolean answered) throws IOException {
+        leadWithADamagedBatch();
+        damagedToo = answered;
+        pass(20_000);
+        assertThat(host().replica().errorAtDamage(1)).isEqualTo(ErrorCode.CORRUPT_MESSAGE);
+        send(topic, 0, idempotent(0, 1));
+        settle();
+        assertThat(host().log().logEndOffset()).isEqualTo(answered ? 4 : 3);
+    }
+
+    /** Without the marker at offset 1 an earlier transaction seems open, so the leader would write an ABORT marker. */
+    @Test
+    void markerIsRefusedWhileDamageHidesAnother() throws IOException {
+        replicate("data", "abort", "plain", "plain");
+        replayWithoutOffsetOne();
+        elect(1);
+        configure();
+        List<ErrorCode> answers = new ArrayList<>();
+        Marker commit = new Marker(new Producer(PRODUCER, (short) 1), true, 5, false, 9);
+        host().transactions().marker(commit, TransactionWrites.CURRENT_EPOCH, answers::add);
+        settle();
+        assertThat(answers).containsExactly(ErrorCode.NOT_ENOUGH_REPLICAS);
+        assertThat(host().log().logEndOffset()).isEqualTo(3);
+    }
+
+    /** R5.38: without the segment, the producer states would lack its batch for good. */
+    @Test
+    void damagedBatchIsLeftToTheColdTierOnlyAfterTheRepair() throws IOException {
+        replicate("idempotent", "idempotent", "plain", "plain");
+        replayWithoutOffsetOne();
+        answer(null, EpochAndOffset.UNDEFINED, 3);
+        releaseTwoOffsets(1);
+        assertThat(host().log().localStartOffset()).isEqualTo(1);
+
+        repairs = true;
+        pass(2_000);
+        releaseTwoOffsets(2);
+
+        assertThat(host().log().localStartOffset()).isEqualTo(2);
+        assertThat(host().log().producers().get(PRODUCER).lastSequence()).isEqualTo(1);
+    }
+
+    private void releaseTwoOffsets(long commit) {
+        host().pointer(new TierPointer(commit, "manifest", 0, 2, 2, 0, 1, 0, 0, Settlement.NONE, 0));
+        pass(1);
+    }
+
+    private void leadWithADamagedBatch() throws IOException {
+        replicate("idempotent", "idempotent", "plain", "plain");
+        replayWithoutOffsetOne();
+        elect(1);
+        configure();
+    }
+
+    /** Damages the batch at offset 1, and makes the replica derive its producers from the log again. */
+    private void replayWithoutOffsetOne() throws IOException {
         Path file;
         try (Stream<Path> files = Files.walk(root)) {
             file = files.filter(path -> path.endsWith("00000000000000000001.log"))
@@ -220,15 +318,17 @@ class ReadCommittedTest extends HandDrivenBroker {
         Files.write(file, bytes);
         index.deleteLog(id);
         truncateLastBatch();
-        assertThat(row(read(0, 0)).errorCode()).isEqualTo(Errors.KAFKA_STORAGE_ERROR.code());
-        assertThat(words(read(2, 0))).isEqualTo("records, stable 4 of 4, aborted []");
+    }
 
-        repairs = true;
-        nowMs += 2_000;
+    private void pass(long ms) {
+        nowMs += ms;
         settle();
         settle();
+    }
 
-        assertThat(words(read(0, 0))).isEqualTo("records, stable 4 of 4, aborted [7@0]");
+    private static MemoryRecords idempotent(long offset, int sequence) {
+        return MemoryRecords.withIdempotentRecords(
+                offset, Compression.NONE, PRODUCER, (short) 0, sequence, 0, new SimpleRecord(new byte[1]));
     }
 
     /** T2.26. */
@@ -295,6 +395,7 @@ class ReadCommittedTest extends HandDrivenBroker {
         sent.add(
                 switch (batch) {
                     case "data" -> Batches.transactional(offset, 0, 1, PRODUCER, 0, offset);
+                    case "idempotent" -> idempotent(offset, offset).buffer();
                     case "plain" -> Batches.batch(offset, 0, 1, offset);
                     default -> Batches.marker(offset, 0, PRODUCER, 0, batch.equals("commit"), 5);
                 });

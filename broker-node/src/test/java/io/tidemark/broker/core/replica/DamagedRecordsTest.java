@@ -3,6 +3,7 @@ package io.tidemark.broker.core.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.broker.core.replica.Explanation.Repair;
+import io.tidemark.broker.core.replica.ReplicaEvent.RangeRead.Outcome;
 import io.tidemark.model.OffsetRange;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
@@ -64,9 +65,9 @@ class DamagedRecordsTest {
         return of(effects);
     }
 
-    private List<Effect> read(int replica, OffsetRange range, boolean whole) {
+    private List<Effect> read(int replica, OffsetRange range, Outcome outcome) {
         Effects effects = new Effects();
-        damage.read(replica, range, whole, state, now, effects);
+        damage.read(replica, range, outcome, state, now, effects);
         return of(effects);
     }
 
@@ -89,8 +90,8 @@ class DamagedRecordsTest {
     @Test
     void logIsReplacedOnceAnotherReplicaHasTheRecords() {
         assertThat(found(RANGE, OTHER_RANGE)).containsExactly(new Effect.ReadElsewhereToo(2, RANGE));
-        assertThat(read(2, RANGE, true)).containsExactly(new Effect.ReadElsewhereToo(2, OTHER_RANGE));
-        assertThat(read(2, OTHER_RANGE, true))
+        assertThat(read(2, RANGE, Outcome.WHOLE)).containsExactly(new Effect.ReadElsewhereToo(2, OTHER_RANGE));
+        assertThat(read(2, OTHER_RANGE, Outcome.WHOLE))
                 .singleElement()
                 .isInstanceOfSatisfying(
                         Effect.AskToBeginAnew.class,
@@ -101,12 +102,32 @@ class DamagedRecordsTest {
         assertThat(advance(70)).containsExactly(new Effect.BeginAnew());
     }
 
+    /** R5.38. */
+    @ParameterizedTest
+    @CsvSource({"DAMAGED, true", "UNKNOWN, false"})
+    void rangeIsLostInTheWholeIsrOnlyIfEachMemberHasSaidSo(Outcome ofThree, boolean lost) {
+        found(RANGE);
+        read(2, RANGE, Outcome.DAMAGED);
+        assertThat(damage.lostInWholeIsr(RANGE.from(), state)).isFalse();
+        read(3, RANGE, ofThree);
+        assertThat(damage.lostInWholeIsr(RANGE.from(), state)).isEqualTo(lost);
+    }
+
+    /** R5.38. */
+    @Test
+    void replicaThatJoinsTheIsrMayHaveALostRange() {
+        state = state(1, 1);
+        found(RANGE);
+        assertThat(damage.lostInWholeIsr(RANGE.from(), state)).isTrue();
+        assertThat(damage.lostInWholeIsr(RANGE.from(), state(1, 1, 2))).isFalse();
+    }
+
     @Test
     void logIsKeptIfNoInSyncReplicaCanReadTheRecords() {
         found(RANGE);
-        assertThat(read(2, RANGE, false)).containsExactly(new Effect.ReadElsewhereToo(3, RANGE));
-        assertThat(read(2, RANGE, true)).as("a late answer").isEmpty();
-        assertThat(read(3, RANGE, false)).isEmpty();
+        assertThat(read(2, RANGE, Outcome.DAMAGED)).containsExactly(new Effect.ReadElsewhereToo(3, RANGE));
+        assertThat(read(2, RANGE, Outcome.WHOLE)).as("a late answer").isEmpty();
+        assertThat(read(3, RANGE, Outcome.DAMAGED)).isEmpty();
         assertThat(repair()).isEqualTo(Repair.KEPT);
         assertThat(damage.leaving()).isFalse();
     }
@@ -120,7 +141,7 @@ class DamagedRecordsTest {
         assertThat(advance(1)).isEmpty();
         state = state(1, 1, 3);
         assertThat(advance(2)).containsExactly(new Effect.ReadElsewhereToo(3, RANGE));
-        read(3, RANGE, false);
+        read(3, RANGE, Outcome.DAMAGED);
         now = damage.nextDeadlineMs();
         assertThat(advance(2)).containsExactly(new Effect.ReadElsewhereToo(3, RANGE));
     }
@@ -128,7 +149,7 @@ class DamagedRecordsTest {
     @Test
     void logIsKeptIfTheControllersRefuse() {
         found(RANGE);
-        read(2, RANGE, true);
+        read(2, RANGE, Outcome.WHOLE);
         assertThat(answered(-1, 69)).isEmpty();
         assertThat(repair()).isEqualTo(Repair.KEPT);
         assertThat(damage.leaving()).as("it goes on fetching").isFalse();
@@ -138,7 +159,7 @@ class DamagedRecordsTest {
     @Test
     void logIsKeptIfTheReplicaIsInSyncAgain() {
         found(RANGE);
-        read(2, RANGE, true);
+        read(2, RANGE, Outcome.WHOLE);
         state = state(1, 1);
         assertThat(answered(70, 70)).isEmpty();
         assertThat(repair()).isEqualTo(Repair.KEPT);
@@ -147,12 +168,12 @@ class DamagedRecordsTest {
     @Test
     void damageFoundWhileLeavingIsRepairedTooIfTheReplicaStays() {
         found(RANGE);
-        read(2, RANGE, true);
+        read(2, RANGE, Outcome.WHOLE);
         assertThat(found(RANGE, OTHER_RANGE)).isEmpty();
         answered(-1, 0);
         now += 60_000;
         assertThat(advance(0)).containsExactly(new Effect.ReadElsewhereToo(2, RANGE));
-        assertThat(read(2, RANGE, true)).containsExactly(new Effect.ReadElsewhereToo(2, OTHER_RANGE));
+        assertThat(read(2, RANGE, Outcome.WHOLE)).containsExactly(new Effect.ReadElsewhereToo(2, OTHER_RANGE));
     }
 
     @Test
@@ -167,7 +188,7 @@ class DamagedRecordsTest {
         found(RANGE);
         assertThat(found()).isEmpty();
         assertThat(damage.explain()).isNull();
-        assertThat(read(2, RANGE, true)).isEmpty();
+        assertThat(read(2, RANGE, Outcome.WHOLE)).isEmpty();
     }
 
     @Test
@@ -220,7 +241,7 @@ class DamagedRecordsTest {
     void recordsAreSkippedOnlyByOrderAndAfterAllSourcesHaveFailed() {
         state = state(1, 1, 2);
         found(RANGE);
-        assertThat(read(2, RANGE, false)).isEmpty();
+        assertThat(read(2, RANGE, Outcome.DAMAGED)).isEmpty();
         assertThat(damage.lost(RANGE.from())).isTrue();
         assertThat(damage.lost(RANGE.to())).isFalse();
         damage.ordered(RANGE, state, now, new Effects());
@@ -232,7 +253,7 @@ class DamagedRecordsTest {
     @Test
     void replicaThatHasLeftBeginsAnewAlthoughRetentionHasDeletedTheDamage() {
         found(RANGE);
-        read(2, RANGE, true);
+        read(2, RANGE, Outcome.WHOLE);
         found();
         state = state(2, 2, 3);
         assertThat(answered(70, 70)).containsExactly(new Effect.BeginAnew());

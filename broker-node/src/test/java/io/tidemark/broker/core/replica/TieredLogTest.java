@@ -100,7 +100,7 @@ class TieredLogTest {
         assertThat(replica.leads()).isEqualTo(leads);
         assertThat(replica.awaitsBase()).isEqualTo(!leads);
         assertThat(replica.epochs().latestEpoch() == EPOCH).isEqualTo(leads);
-        assertThat(replica.releasedTo()).isEqualTo(leads ? 40 : 0);
+        assertThat(replica.releasedTo(-1)).isEqualTo(leads ? 40 : 0);
     }
 
     @Test
@@ -264,14 +264,14 @@ class TieredLogTest {
     @CsvSource({"35, 35", "60, 40"})
     void followerDeletesOnlyWhatItsLeaderHasConfirmed(long highWatermark, long released) {
         Replica follower = replica(FOLLOWER, "10-10-70 3:10 5:30");
-        assertThat(follower.releasedTo()).isZero();
+        assertThat(follower.releasedTo(-1)).isZero();
 
         follower.step(
                 NOW,
                 new ReplicaEvent.FetchAnswered(
                         EPOCH, 70, ErrorCode.NONE, EpochAndOffset.UNDEFINED, highWatermark, 10, List.of()));
 
-        assertThat(follower.releasedTo()).isEqualTo(released);
+        assertThat(follower.releasedTo(-1)).isEqualTo(released);
     }
 
     @Test
