@@ -21,15 +21,11 @@ import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /** Checks all promises of the cluster after every event, and keeps the first violation. */
 final class Checks implements Controllers.Observer {
-    /** The kinds of entries by which an operator can ask for an unclean election. */
-    private static final Set<String> REQUESTS = Set.of("ElectLeaders", "AlterReassignments", "OrderMirror");
-
     private record Outline(
             PartitionState state,
             boolean leads,
@@ -228,7 +224,7 @@ final class Checks implements Controllers.Observer {
                 if (effective) {
                     care.applied(imageBefore, after, entry);
                 }
-                boolean requested = REQUESTS.contains(entry.cause().kind());
+                boolean requested = entry.cause().kind().equals("ElectLeaders");
                 changed.forEach(id -> elections.changed(imageBefore.partition(id), after, requested));
                 changed.forEach(id -> committed(after.partition(id)));
                 if (entry.cause().reason().contains(" is slow: ")) {

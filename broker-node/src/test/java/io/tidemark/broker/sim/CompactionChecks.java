@@ -3,6 +3,7 @@ package io.tidemark.broker.sim;
 import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.storage.io.IndexEntry;
 import io.tidemark.broker.storage.log.BatchHeader;
+import io.tidemark.model.OffsetRange;
 import io.tidemark.model.Settlement;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -111,6 +112,11 @@ final class CompactionChecks {
                 MemoryRecords.readableRecords(machine.file(file)).batches().forEach(log::add);
             }
         }
+        for (OffsetRange lost : host.log().lost()) {
+            for (long offset = lost.from(); offset < lost.to(); offset++) {
+                log.awaitsRepair(new Place(offset, host.log().epochs().epochAt(offset)));
+            }
+        }
         return log.judge();
     }
 
@@ -130,9 +136,6 @@ final class CompactionChecks {
 
         private long gone;
 
-        /** True if the log has lost batches, or lost markers, by which compaction may have removed others. */
-        private boolean stale;
-
         Log(int broker, PartitionHost host, TransactionScan transactions) {
             this.who = "broker " + broker + " " + host.name();
             this.logStart = host.log().logStartOffset();
@@ -150,11 +153,11 @@ final class CompactionChecks {
                 String key = original == null ? null : original.key;
                 if (original != null && transactions != null) {
                     PartitionHistory history = transactions.history;
-                    stale |= !history.stands(original.batch) && history.losses().excuse(original.batch);
-                    if (history.losses().unmarked().contains(original.batch)) {
-                        // It may have replaced the earlier records of its key, or have been removed, by its former
-                        // outcome.
-                        last.remove(key);
+                    boolean givenUp =
+                            !history.stands(original.batch) && history.losses().excuse(original.batch);
+                    if (givenUp || history.losses().unmarked().contains(original.batch)) {
+                        // The scan does not know the outcome by which this replica has compacted the record.
+                        excuseUpTo(offset, key);
                         key = null;
                     } else {
                         key = transactions.compactionKey(original.batch, key);
@@ -176,6 +179,20 @@ final class CompactionChecks {
             }
         }
 
+        /** G3.13: a record of a lost segment returns with the repair. */
+        void awaitsRepair(Place place) {
+            Original original = originals.get(place);
+            if (original != null) {
+                excuseUpTo(place.offset(), original.key);
+            }
+        }
+
+        /** The record at that offset may have replaced the earlier ones of its key, or may have been removed. */
+        private void excuseUpTo(long offset, String key) {
+            last.computeIfPresent(key, (same, place) -> place.offset() > offset ? place : null);
+            unsettled.remove(key);
+        }
+
         /** G1.30. */
         private void isSettled(RecordBatch batch, long offset, String key) {
             if (batch.isTransactional() && !batch.isControlBatch()) {
@@ -187,9 +204,7 @@ final class CompactionChecks {
 
         /** G0.1, G1.10, G1.37: the log has the last record of each key, or none of a key that was deleted. */
         Gone judge() {
-            if (stale) {
-                return new Gone(0, 0);
-            } else if (!unsettled.isEmpty()) {
+            if (!unsettled.isEmpty()) {
                 throw new Violation("G1.30", who + " has " + settlement + " and " + unsettled.values());
             }
             long purged = 0;

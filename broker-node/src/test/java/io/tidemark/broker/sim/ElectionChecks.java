@@ -32,7 +32,7 @@ final class ElectionChecks {
      * Receives each change of a partition.
      *
      * @param before null if the partition is new
-     * @param requested true if an operator has asked for the change
+     * @param requested true if an operator has asked for an election
      */
     void changed(PartitionState before, ClusterImage image, boolean requested) {
         if (before == null) {
@@ -45,13 +45,21 @@ final class ElectionChecks {
         }
         PartitionState state = image.partition(before.id());
         Vacancy vacancy = vacancies.get(state.id());
-        boolean unclean = state.hasLeader() && state.recovering() && !before.recovering();
-        if (unclean
+        if (electsUncleanly(before, state)
                 && !requested
                 && vacancy != null
                 && !sim.checks().history(state.id()).deleted()) {
             check(state, vacancy, image);
         }
+    }
+
+    /** A rewind (M18) starts a recovery too, but keeps its leader. A recovery outlasts a clean election. */
+    private static boolean electsUncleanly(PartitionState before, PartitionState state) {
+        return state.hasLeader()
+                && state.leader() != before.leader()
+                && state.recovering()
+                && (!before.recovering()
+                        || (!before.hasLeader() && !before.eligible().contains(state.leader())));
     }
 
     private void check(PartitionState state, Vacancy vacancy, ClusterImage image) {

@@ -89,10 +89,6 @@ public final class Machine {
         powerLostAt = sim.queue().now();
     }
 
-    boolean wasDamaged() {
-        return damagedAt >= 0;
-    }
-
     public int id() {
         return id;
     }
@@ -298,6 +294,7 @@ public final class Machine {
             paths.add(path);
             names(path).stream()
                     .filter(file -> !file.endsWith(".log") && !file.endsWith(".swap"))
+                    .filter(file -> !segments.needsNote(file))
                     .forEach(file -> paths.add(path.resolve(file)));
         }
         if (!paths.isEmpty()) {

@@ -146,7 +146,7 @@ final class ReplicaChecks {
         if (incomplete && host.replica().leads()) {
             history.compaction.incompleteLeader(host.replica().logEnd());
         }
-        if (state == null || incomplete || host.paused() || SegmentLosses.lacksSegment(host)) {
+        if (state == null || incomplete || host.paused()) {
             return;
         }
         List<Object> now = List.of(
@@ -320,7 +320,9 @@ final class ReplicaChecks {
         if (sameEpoch && !sim.brief()) {
             recorded(process, host, replica, before);
         }
-        if (sameEpoch && host.highWatermark() > before.mark()) {
+        // R7.73: an unclean winner raises its high watermark with its log start offset, which exposes no record. The
+        // loop applies that only once the new epoch is stored, in a later turn.
+        if (sameEpoch && host.highWatermark() > Math.max(before.mark(), replica.logStart())) {
             if (history.underMinIsr(before.state().partitionEpoch(), state.partitionEpoch())) {
                 throw new Violation(
                         "I1", describe(process, host) + ": the mark rises under the min ISR of " + state.minIsr());

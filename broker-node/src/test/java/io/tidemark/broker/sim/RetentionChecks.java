@@ -20,17 +20,13 @@ record RetentionChecks(Simulation sim) {
         MirroredRecords source = history.mirrored == null ? null : history.mirrored.source;
         if ((source != null && logStart <= source.floor()) || hasExpired(host, history, logStart)) {
             history.mayDelete(logStart);
-        } else if (!machine.wasDamaged()
-                || (host.replica().leads() && !host.state().recovering())) {
+        } else {
             throw new Violation(
                     "retention",
                     "broker " + machine.id() + " " + host.name() + " starts at " + logStart + ", not at "
                             + history.deletedBelow() + ", with " + history.bytesWrittenFrom(logStart)
                             + " bytes up to " + host.replica().logEnd() + " and "
                             + sim.profile().log().retention());
-        } else if (host.replica().leads()) {
-            // A log that has lost the file with its start may win an unclean election.
-            history.mayDelete(logStart);
         }
     }
 

@@ -73,7 +73,7 @@ final class SegmentLosses {
         ByteBuffer bytes = machine.file(file);
         lost.addFirst(new Lost(id, ByteBuffer.allocate(bytes.limit()).put(bytes).flip()));
         try {
-            // A later loss of power must not take the note of the segments too, see hasUnrepaired.
+            // A later loss of power must not take the note of the segments too, see needsNote.
             machine.volume(file).disk.syncDirectory(file.getParent());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -83,15 +83,11 @@ final class SegmentLosses {
     }
 
     /**
-     * True if a lost segment may still await its discovery or its repair. Its log must keep the other files until then:
-     * docs/reference/storage.md says that the loss of both a segment and its note can go unnoticed.
+     * True if this file is a note of segments (G3.14) on a machine that has lost one. docs/reference/storage.md says that
+     * the loss of both can go unnoticed.
      */
-    boolean hasUnrepaired() {
-        Process process = machine.process();
-        return !lost.isEmpty()
-                && (process == null
-                        || process.brokerEpoch() < 0
-                        || process.hosts().stream().anyMatch(SegmentLosses::lacksSegment));
+    boolean needsNote(String file) {
+        return !lost.isEmpty() && file.endsWith(".segments.cleaned");
     }
 
     static boolean lacksSegment(PartitionHost host) {

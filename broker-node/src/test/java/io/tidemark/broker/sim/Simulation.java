@@ -640,8 +640,11 @@ final class Simulation {
         ledger.check();
         for (PartitionState state : topic().partitions()) {
             PartitionHistory history = checks.history(state.id());
-            if (history.end() == 0 && history.losses().taken().isEmpty()) {
-                throw new Violation("progress", "nothing was ever exposed of " + state);
+            // A loss may take every record, and only clients that still write can replace them.
+            boolean lostLate =
+                    !history.losses().taken().isEmpty() && history.losses().keptSince(calmFrom()) == 0;
+            if (history.end() == 0 && !lostLate) {
+                throw new Violation("progress", "no record is exposed in " + state);
             }
         }
     }

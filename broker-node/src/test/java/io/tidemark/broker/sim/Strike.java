@@ -143,8 +143,7 @@ record Strike(Simulation sim, Step step, Chance chance) {
             if (!sim.profile().log().disk().synced() && atlas().mayLose(machine.id())) {
                 operator().atRest(machine, true, machine::cutALog);
             }
-        } else if (atlas().mayLose(machine.id())
-                && !(step.fault() == Fault.LOST_FILE && machine.segments.hasUnrepaired())) {
+        } else if (atlas().mayLose(machine.id())) {
             Runnable loss = switch (step.fault()) {
                 case LOST_DISK -> machine::loseDisk;
                 case LOST_SEGMENT -> machine.segments.prepare(step.subject(), chance);

@@ -15,6 +15,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.LongPredicate;
 
 /**
  * Checks the promises of transactions (I16, T4.1, T4.3) by comparing three histories: what the clients have asked and
@@ -358,10 +359,9 @@ final class TransactionChecks {
         scan.purgedTo(host.log().cleaned().settlement().purgedTo());
         long most = now.highWatermark();
         long least = 0;
-        // G3.12: a replica that was opened without a segment knows its transactions only after the repair.
-        if (scan.followed()
-                && scan.history.isReconciled(host.replica())
-                && !host.log().transactions().hasDoubts(host.log().localStartOffset())) {
+        if (scan.followed() && scan.history.isReconciled(host.replica())) {
+            // G3.12: damage may hide the start or the marker of a transaction. No reader gets those offsets meanwhile.
+            LongPredicate refused = offset -> host.log().transactions().damageAffecting(offset, offset + 1) >= 0;
             // H10: a base may come from a log whose committed records had lost their transactional flag (G1.13).
             long compactedInBase =
                     Math.min(host.log().base().map(LogBase::offset).orElse(0L), scan.history.compactedLocallyTo);
@@ -373,9 +373,12 @@ final class TransactionChecks {
                             compactedTo,
                             scan.highestPurged(),
                             host.replica().logEnd(),
-                            scan.history.losses().unmarked()));
-            boolean knowsAll = !host.paused() && scan.highestStart() == 0 && !scan.lacksMarkers();
-            least = knowsAll ? Math.min(most, scan.firstUnstable(0, 0, 0, now.highWatermark(), Set.of())) : 0;
+                            batch -> scan.history.losses().unmarked().contains(batch) || refused.test(batch.base())));
+            boolean knowsAll = !host.paused()
+                    && scan.highestStart() == 0
+                    && !scan.lacksMarkers()
+                    && !refused.test(now.stableOffset());
+            least = knowsAll ? Math.min(most, scan.firstUnstable(0, 0, 0, now.highWatermark(), batch -> false)) : 0;
         }
         if (now.stableOffset() > most || now.stableOffset() < least) {
             throw new Violation(

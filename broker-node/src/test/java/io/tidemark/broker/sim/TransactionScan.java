@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 import java.util.stream.LongStream;
 
 /** Finds the transactions of one partition by a scan of its exposed batches. Replicas and readers must agree. */
@@ -310,13 +311,13 @@ final class TransactionScan {
      * @param unknown the batches that do not count
      */
     long firstUnstable(
-            long logStart, long compactedTo, long purgedTo, long limit, Set<PartitionHistory.Batch> unknown) {
+            long logStart, long compactedTo, long purgedTo, long limit, Predicate<PartitionHistory.Batch> unknown) {
         long stable = Long.MAX_VALUE;
         for (Span span : spans) {
             if (span.marker >= limit) {
                 long from = Math.max(logStart, span.committed ? compactedTo : purgedTo);
                 for (PartitionHistory.Batch batch : span.batches) {
-                    stable = batch.base() >= from && !unknown.contains(batch) ? Math.min(stable, batch.base()) : stable;
+                    stable = batch.base() >= from && !unknown.test(batch) ? Math.min(stable, batch.base()) : stable;
                 }
             }
         }
