@@ -83,8 +83,8 @@ final class SegmentLosses {
     }
 
     /**
-     * True if this file is a note of segments (G3.14) on a machine that has lost one. docs/reference/storage.md says that
-     * the loss of both can go unnoticed.
+     * True if this file is a note of segments (G3.14) on a machine that has lost one. docs/reference/storage.md says
+     * that the loss of both can go unnoticed.
      */
     boolean needsNote(String file) {
         return !lost.isEmpty() && file.endsWith(".segments.cleaned");

@@ -628,7 +628,7 @@ public final class Replica {
     /**
      * The segments below this offset may go, since the cold tier has their records; 0 while the log may diverge (H9).
      *
-     * @param skipped as for {@link #awaitsBatches}. Its segment stays for the repair, which completes the producer states
+     * @param skipped as for {@link #awaitsBatches}. Its segment stays until the repair has ended
      */
     public long releasedTo(long skipped) {
         boolean agrees =
