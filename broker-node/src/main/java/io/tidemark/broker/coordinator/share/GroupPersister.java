@@ -24,8 +24,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.message.ReadShareGroupStateSummaryResponseData;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.requests.ReadShareGroupStateSummaryResponse;
 import org.apache.kafka.server.share.persister.DeleteShareGroupStateParameters;
 import org.apache.kafka.server.share.persister.DeleteShareGroupStateResult;
 import org.apache.kafka.server.share.persister.GroupTopicPartitionData;
@@ -133,7 +133,7 @@ public final class GroupPersister implements Persister {
      */
     private StateStep initialize(StateKey key, PartitionStateData asked, int leastEpoch) {
         return new AskCoordinator(key.summary(), outcome -> {
-            int stored = summary(key, outcome).stateEpoch();
+            int stored = StateKey.summaryIn(outcome).stateEpoch();
             if (asked.startOffset() == -1 && stored > 0) {
                 return new Done(outcome);
             }
@@ -173,15 +173,19 @@ public final class GroupPersister implements Persister {
 
     /** Throws if the state is out of reach: the coordinator would show a row with an error as one without an offset. */
     private static PartitionStateSummaryData summary(StateKey key, PeerOutcome outcome) {
-        if (isUnavailable(outcome) || !(outcome.response() instanceof ReadShareGroupStateSummaryResponse response)) {
+        if (isUnavailable(outcome) || outcome.response() == null) {
             throw Errors.COORDINATOR_NOT_AVAILABLE.exception(
                     "the offsets cannot be read; check the ISRs of __share_group_state and of the group's topics");
         }
-        return ReadShareGroupStateSummaryResult.from(response.data())
-                .topicsData()
-                .get(0)
-                .partitions()
-                .get(0);
+        ReadShareGroupStateSummaryResponseData.PartitionResult row = StateKey.summaryIn(outcome);
+        return PartitionFactory.newPartitionStateSummaryData(
+                key.partition(),
+                row.stateEpoch(),
+                row.startOffset(),
+                row.deliveryCompleteCount(),
+                row.leaderEpoch(),
+                row.errorCode(),
+                row.errorMessage());
     }
 
     private static boolean isUnavailable(PeerOutcome outcome) {

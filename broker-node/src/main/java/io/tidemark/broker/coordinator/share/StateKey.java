@@ -15,6 +15,7 @@ import org.apache.kafka.common.message.InitializeShareGroupStateRequestData;
 import org.apache.kafka.common.message.ReadShareGroupStateRequestData;
 import org.apache.kafka.common.message.ReadShareGroupStateResponseData;
 import org.apache.kafka.common.message.ReadShareGroupStateSummaryRequestData;
+import org.apache.kafka.common.message.ReadShareGroupStateSummaryResponseData;
 import org.apache.kafka.common.message.WriteShareGroupStateRequestData;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.DeleteShareGroupStateRequest;
@@ -22,6 +23,7 @@ import org.apache.kafka.common.requests.InitializeShareGroupStateRequest;
 import org.apache.kafka.common.requests.ReadShareGroupStateRequest;
 import org.apache.kafka.common.requests.ReadShareGroupStateResponse;
 import org.apache.kafka.common.requests.ReadShareGroupStateSummaryRequest;
+import org.apache.kafka.common.requests.ReadShareGroupStateSummaryResponse;
 import org.apache.kafka.common.requests.WriteShareGroupStateRequest;
 import org.apache.kafka.server.share.SharePartitionKey;
 
@@ -109,6 +111,16 @@ record StateKey(String group, Uuid topic, int partition, int hash) {
                                 .setTopicId(id)
                                 .setPartitions(rows)));
         return new ReadShareGroupStateSummaryRequest.Builder(request).build();
+    }
+
+    /** @param outcome of a {@link #summary()} that has a response */
+    static ReadShareGroupStateSummaryResponseData.PartitionResult summaryIn(PeerOutcome outcome) {
+        return ((ReadShareGroupStateSummaryResponse) outcome.response())
+                .data()
+                .results()
+                .get(0)
+                .partitions()
+                .get(0);
     }
 
     AbstractRequest delete() {

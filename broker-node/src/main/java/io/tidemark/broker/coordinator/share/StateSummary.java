@@ -13,7 +13,6 @@ import org.apache.kafka.common.message.ReadShareGroupStateSummaryResponseData;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.OffsetsForLeaderEpochRequest;
 import org.apache.kafka.common.requests.OffsetsForLeaderEpochResponse;
-import org.apache.kafka.common.requests.ReadShareGroupStateSummaryResponse;
 
 /**
  * Reads the start offset and the number of finished records of a state, as the next {@link ShareLoad} would leave them
@@ -30,6 +29,9 @@ final class StateSummary {
     private final ShareContext context;
     private final StateKey key;
     private PeerOutcome summary;
+    /** The only row of {@link #summary}, which is corrected in place. */
+    private ReadShareGroupStateSummaryResponseData.PartitionResult row;
+
     private String topic;
     private PartitionState partition;
 
@@ -42,19 +44,11 @@ final class StateSummary {
         return new StateStep.AskCoordinator(key.summary(), this::summarised);
     }
 
-    private ReadShareGroupStateSummaryResponseData.PartitionResult row() {
-        return ((ReadShareGroupStateSummaryResponse) summary.response())
-                .data()
-                .results()
-                .get(0)
-                .partitions()
-                .get(0);
-    }
-
     private StateStep summarised(PeerOutcome outcome) {
         summary = outcome;
+        row = StateKey.summaryIn(outcome);
         ClusterImage image = context.image().get();
-        if (row().startOffset() < 0 || image.level() < MetadataLevel.STAMPED_SHARE_STATES || !key.isIn(image)) {
+        if (row.startOffset() < 0 || image.level() < MetadataLevel.STAMPED_SHARE_STATES || !key.isIn(image)) {
             return new StateStep.Done(summary);
         }
         topic = image.topic(key.id().topicId()).name();
@@ -64,7 +58,7 @@ final class StateSummary {
             return new StateStep.Done(summary);
         }
         // A read with a higher epoch than the last one fences the leader (Q3.7). New offsets set the summary's to 0.
-        int epoch = row().leaderEpoch() > 0 ? row().leaderEpoch() : partition.leaderEpoch();
+        int epoch = row.leaderEpoch() > 0 ? row.leaderEpoch() : partition.leaderEpoch();
         return new StateStep.AskCoordinator(key.read(epoch), this::read);
     }
 
@@ -73,7 +67,7 @@ final class StateSummary {
         int stamp = EpochStamp.among(state.stateBatches());
         if (stamp == ShareMemory.NO_EPOCH || stamp >= partition.history().lastLoss()) {
             // A leader may have taken the state back since the summary was read.
-            return state.startOffset() < row().startOffset() ? first() : new StateStep.Done(summary);
+            return state.startOffset() < row.startOffset() ? first() : new StateStep.Done(summary);
         }
         return new StateStep.AskLeader(
                 partition.leader(), endOfEpoch(stamp), answer -> keepBelow(endIn(answer), EpochStamp.without(state)));
@@ -103,9 +97,9 @@ final class StateSummary {
     }
 
     private StateStep keepBelow(long knownEnd, ShareMemory stored) {
-        if (knownEnd >= 0 && (stored.end() > knownEnd || stored.start() < row().startOffset())) {
+        if (knownEnd >= 0 && (stored.end() > knownEnd || stored.start() < row.startOffset())) {
             ShareMemory kept = stored.below(knownEnd);
-            row().setStartOffset(kept.start()).setDeliveryCompleteCount((int) Math.min(Integer.MAX_VALUE, kept.done()));
+            row.setStartOffset(kept.start()).setDeliveryCompleteCount((int) Math.min(Integer.MAX_VALUE, kept.done()));
         }
         return new StateStep.Done(summary);
     }
