@@ -22,8 +22,8 @@ import java.util.TreeMap;
  * states of a broker with the same code are treated as equal. Times are relative to now. An object of an unknown class
  * ends the exploration with an error.
  *
- * <p>Fields that no rule reads are left out: text for the log, facts for repairs, and the ends of pauses, which are always past because
- * pauses have no length here.
+ * <p>Fields that no rule reads are left out: text for the log, facts for repairs and for queues, and the ends of
+ * pauses, which are always past because pauses have no length here.
  */
 final class StateCode {
     private static final Set<String> LEFT_OUT = Set.of(
@@ -31,6 +31,7 @@ final class StateCode {
             "confirmed",
             "lastError",
             "delayedUntilMs",
+            "recentAppends",
             "refusedUntilMs",
             "shrinkNotBeforeMs",
             "turnedAwayAfterMs");

@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import org.apache.kafka.common.message.ShareFetchResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -49,22 +48,6 @@ final class QueueChecks {
     /** No two records have the same offset and leader epoch (I9). */
     private record Place(long offset, int epoch) {}
 
-    /**
-     * A worker's request.
-     *
-     * @param leaderEpochs of the broker's replicas when the request arrived
-     */
-    record Request(long sentAt, Map<PartitionId, Integer> leaderEpochs) {
-        void arrivesAt(Process broker) {
-            broker.hosts().stream()
-                    .filter(host -> host.state() != null)
-                    .forEach(host -> leaderEpochs.put(host.id(), host.state().leaderEpoch()));
-        }
-    }
-
-    /** The request that has finished a job, and the time of its answer. */
-    private record Confirmation(Request request, long answeredAt) {}
-
     private final Simulation sim;
     private final String group;
     private final PartitionId id;
@@ -77,10 +60,8 @@ final class QueueChecks {
     /** The records that a worker has tried to accept or to reject. */
     private final Set<Delivery> finished = new HashSet<>();
 
-    private final Map<Place, Confirmation> confirmed = new HashMap<>();
-
-    /** For each interrupted rewind, its time and the offset from which the stored state has forgotten all. */
-    private final TreeMap<Long, Long> interruptedRewinds = new TreeMap<>();
+    /** The time at which a worker was told that a job is finished. */
+    private final Map<Place, Long> confirmed = new HashMap<>();
 
     QueueChecks(Simulation sim, String group, String topic, PartitionId id) {
         this.sim = sim;
@@ -93,8 +74,8 @@ final class QueueChecks {
 
     // ---- what workers do ----
 
-    /** Checks a row of the answer to a fetch, and returns its jobs. */
-    List<Job> received(String member, ShareFetchResponseData.PartitionData row, Request request) {
+    /** Checks a row of the answer to a fetch that was sent at that time, and returns its jobs. */
+    List<Job> received(String member, ShareFetchResponseData.PartitionData row, long sentAt) {
         if (row.errorCode() != Errors.NONE.code()) {
             sim.trace()
                     .note(
@@ -128,11 +109,11 @@ final class QueueChecks {
                 jobs.add(new Job(offset, range.deliveryCount(), byOffset.get(offset), epochs.getOrDefault(offset, -1)));
             }
         }
-        jobs.stream().filter(job -> job.record() != null).forEach(job -> check(job, request));
+        jobs.stream().filter(job -> job.record() != null).forEach(job -> check(job, sentAt));
         return jobs;
     }
 
-    private void check(Job job, Request request) {
+    private void check(Job job, long sentAt) {
         if (delivered.put(job.record(), job.epoch()) != null) {
             seen("a job comes again");
         }
@@ -142,17 +123,9 @@ final class QueueChecks {
         if (job.deliveries() >= QueueWork.DELIVERY_LIMIT) {
             breach("Q7.2", job.record(), "has had all its deliveries, which the workers should never cause");
         }
-        Confirmation before = confirmed.get(job.place());
-        if (before == null || before.answeredAt() >= request.sentAt()) {
-            return;
-        }
-        if (epochAt(request) < epochAt(before.request())) {
-            seen("a former leader delivers a finished job");
-        } else if (interruptedRewinds.tailMap(before.request().sentAt()).values().stream()
-                .anyMatch(start -> start <= job.offset())) {
-            seen("an interrupted rewind delivers a finished job");
-        } else if (!history().losses().took(job.offset(), job.epoch())) {
-            breach("Q7.1", job.record(), "comes again, but was finished at " + before.answeredAt() / 1000 + " ms");
+        Long finishedAt = confirmed.get(job.place());
+        if (finishedAt != null && finishedAt < sentAt && !history().losses().took(job.offset(), job.epoch())) {
+            breach("Q7.1", job.record(), "comes again, but was finished at " + finishedAt / 1000 + " ms");
         }
     }
 
@@ -164,10 +137,6 @@ final class QueueChecks {
                         && offset < host.pointer().localStart());
     }
 
-    private int epochAt(Request request) {
-        return request.leaderEpochs().getOrDefault(id, -1);
-    }
-
     /** Notes verdicts that a worker is about to send. */
     void acknowledges(Map<Job, Verdict> verdicts) {
         for (Job job : finishedBy(verdicts)) {
@@ -176,11 +145,11 @@ final class QueueChecks {
         }
     }
 
-    void answered(String member, Map<Job, Verdict> verdicts, Errors error, Request request) {
+    void answered(String member, Map<Job, Verdict> verdicts, Errors error) {
         sim.trace().note("jobs acknowledged", member, id.partition(), verdicts.size(), error.name());
         if (error == Errors.NONE) {
-            Confirmation confirmation = new Confirmation(request, sim.queue().now());
-            finishedBy(verdicts).forEach(job -> confirmed.put(job.place(), confirmation));
+            finishedBy(verdicts)
+                    .forEach(job -> confirmed.put(job.place(), sim.queue().now()));
         } else {
             seen("an acknowledgement fails");
         }
@@ -199,11 +168,6 @@ final class QueueChecks {
     void reset() {
         finished.clear();
         confirmed.clear();
-    }
-
-    /** Notes that a leader has erased the state from that offset on, and has failed to write its runs again (Q4.16). */
-    void rewindInterrupted(long start) {
-        interruptedRewinds.merge(sim.queue().now(), start, Math::min);
     }
 
     // ---- the end ----

@@ -16,7 +16,6 @@ final class QueueGroup {
     private final Chance chance;
     private final List<QueueWorker> workers = new ArrayList<>();
     private int members;
-    private int stateEpoch = 1;
     private long awayUntil;
 
     QueueGroup(Simulation sim, String name, int workersEach, Chance chance) {
@@ -27,7 +26,7 @@ final class QueueGroup {
     }
 
     void subscribe(String topic, PartitionId id) {
-        sim.queues().states.initialize(name, id, stateEpoch);
+        sim.queues().states.stored.initialize(name, id);
         partitions.put(id, new QueueChecks(sim, name, topic, id));
     }
 
@@ -55,10 +54,9 @@ final class QueueGroup {
     /** Stops the workers and removes the offsets of the group, which then gets all records again (Q3.10). */
     void reset() {
         leaveFor(0);
-        stateEpoch++;
         sim.checks().care.seen.add("a queue is reset");
         partitions.forEach((id, checks) -> {
-            sim.queues().states.initialize(name, id, stateEpoch);
+            sim.queues().states.stored.initialize(name, id);
             checks.reset();
         });
     }

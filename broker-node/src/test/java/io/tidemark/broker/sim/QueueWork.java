@@ -79,15 +79,6 @@ final class QueueWork {
         return new ConfigResource(ConfigResource.Type.GROUP, group.name);
     }
 
-    QueueChecks checksOf(String name, PartitionId id) {
-        return groups.stream()
-                .filter(group -> group.name.equals(name))
-                .findFirst()
-                .orElseThrow()
-                .partitions
-                .get(id);
-    }
-
     /** Returns why a queue is not drained; null if all are (Q7.3). The cluster must be at rest. */
     String unfinished() {
         return groups.stream()

@@ -128,10 +128,9 @@ final class QueueWorker {
         int mostJobs = sim.faultsGoOn() ? 30 : 200;
         AbstractRequest request =
                 !sent.isEmpty() && chance.oneIn(2) ? session.acknowledge(sent) : session.fetch(led, mostJobs, sent);
-        QueueChecks.Request noted = new QueueChecks.Request(sim.queue().now(), new TreeMap<>());
-        Machine target = sim.machine(broker);
+        long sentAt = sim.queue().now();
         int flipsBefore = sim.flips;
-        connection.send(request, () -> noted.arrivesAt(target.process()), response -> {
+        connection.send(request, () -> {}, response -> {
             if (gone) {
                 return;
             }
@@ -140,13 +139,12 @@ final class QueueWorker {
                 connection.close();
                 retry();
             } else {
-                answered(response, sent, noted);
+                answered(response, sent, sentAt);
             }
         });
     }
 
-    private void answered(
-            AbstractResponse response, Map<PartitionId, Map<Job, Verdict>> sent, QueueChecks.Request noted) {
+    private void answered(AbstractResponse response, Map<PartitionId, Map<Job, Verdict>> sent, long sentAt) {
         Errors error;
         boolean refused = false;
         if (response instanceof ShareAcknowledgeResponse answer) {
@@ -154,17 +152,17 @@ final class QueueWorker {
             answer.data()
                     .responses()
                     .forEach(topic -> topic.partitions()
-                            .forEach(row -> acknowledged(
-                                    idOf(topic.topicId(), row.partitionIndex()), row.errorCode(), sent, noted)));
+                            .forEach(row ->
+                                    acknowledged(idOf(topic.topicId(), row.partitionIndex()), row.errorCode(), sent)));
         } else {
             error = ((ShareFetchResponse) response).error();
             for (ShareFetchResponseData.ShareFetchableTopicResponse topic :
                     ((ShareFetchResponse) response).data().responses()) {
                 for (ShareFetchResponseData.PartitionData row : topic.partitions()) {
                     PartitionId id = idOf(topic.topicId(), row.partitionIndex());
-                    acknowledged(id, row.acknowledgeErrorCode(), sent, noted);
+                    acknowledged(id, row.acknowledgeErrorCode(), sent);
                     refused |= row.errorCode() != Errors.NONE.code();
-                    judge(id, group.partitions.get(id).received(member, row, noted));
+                    judge(id, group.partitions.get(id).received(member, row, sentAt));
                 }
             }
         }
@@ -183,10 +181,9 @@ final class QueueWorker {
         return new PartitionId(KafkaIds.topicId(topic), partition);
     }
 
-    private void acknowledged(
-            PartitionId id, short error, Map<PartitionId, Map<Job, Verdict>> sent, QueueChecks.Request noted) {
+    private void acknowledged(PartitionId id, short error, Map<PartitionId, Map<Job, Verdict>> sent) {
         if (sent.containsKey(id)) {
-            group.partitions.get(id).answered(member, sent.get(id), Errors.forCode(error), noted);
+            group.partitions.get(id).answered(member, sent.get(id), Errors.forCode(error));
         }
     }
 

@@ -71,8 +71,7 @@ final class SimShares {
                 ApiKeys.SHARE_FETCH, ofMembers,
                 ApiKeys.SHARE_ACKNOWLEDGE, ofMembers,
                 ApiKeys.READ_SHARE_GROUP_STATE, ofBrokers,
-                ApiKeys.WRITE_SHARE_GROUP_STATE, ofBrokers,
-                ApiKeys.INITIALIZE_SHARE_GROUP_STATE, ofBrokers);
+                ApiKeys.WRITE_SHARE_GROUP_STATE, ofBrokers);
     }
 
     void published(ClusterImage image) {

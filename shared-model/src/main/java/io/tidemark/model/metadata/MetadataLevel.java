@@ -133,6 +133,9 @@ public final class MetadataLevel {
      */
     public static final int STAMPED_SHARE_STATES = 6;
 
+    /** Writes that replace the state of a share group (Q4.18). An older coordinator would merge them into it. */
+    public static final int REPLACED_SHARE_STATES = 6;
+
     /** Late copies that go on and compare their keys with the source (M20). An older leader would not finish that. */
     public static final int LATE_COPIES = 6;
 

@@ -36,6 +36,9 @@ final class ShareCall {
     /** Fewer than for a Fetch, because the first look at a partition starts its load. */
     private static final int LOOKS_PER_TURN = 64;
 
+    /** A look may wait for a write of the partition's state, and many such waits must not add up (Q5.13). */
+    private static final long MOST_LOOKING_MS = 500;
+
     private final Call call;
     private final ShareRequest request;
     private final ShareSession session;
@@ -67,6 +70,10 @@ final class ShareCall {
     private boolean stepping;
 
     private boolean done;
+
+    private long lookBeganMs;
+    /** The time that the finished looks have taken together. */
+    private long lookedMs;
 
     /** @param maxBytes the broker's {@code fetch.max.bytes} */
     ShareCall(Call call, ShareRequest request, ShareSession session, Queues queues, int maxBytes) {
@@ -173,7 +180,7 @@ final class ShareCall {
         for (int looks = 0; fetching && !looking && session.readyCount() > 0; looks++) {
             if (looks == LOOKS_PER_TURN) {
                 looking = true;
-                home.slices().next(this::looked);
+                home.slices().next(this::resume);
             } else {
                 lookIfFree(session.takeReady());
             }
@@ -193,6 +200,7 @@ final class ShareCall {
 
     private void look(ShareSession.Entry entry) {
         looking = true;
+        lookBeganMs = home.now().ms();
         if (call.stamps().isAwaitingRecords()) {
             call.stamps().resumes(Cause.BUSY, System.nanoTime());
         }
@@ -289,6 +297,12 @@ final class ShareCall {
     }
 
     private void looked() {
+        lookedMs += home.now().ms() - lookBeganMs;
+        fetching &= lookedMs < MOST_LOOKING_MS;
+        resume();
+    }
+
+    private void resume() {
         looking = false;
         advance();
     }

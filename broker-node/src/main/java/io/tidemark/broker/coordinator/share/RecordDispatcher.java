@@ -12,9 +12,9 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Carries out each {@link ShareEffect.Read} for a {@link ShareHost}: reads the log for the member whose turn it is,
- * verifies the batches, lets the core choose among their records, and cuts out the batches to send. Called on the
- * partition loop only.
+ * Carries out each {@link ShareEffect.Read} for a {@link ShareHost}: waits for the core's lease, reads the log for the
+ * member whose turn it is, verifies the batches, lets the core choose among their records, and cuts out the batches to
+ * send. Called on the partition loop only.
  */
 final class RecordDispatcher {
     private static final int LEAST_READ_BYTES = 64 << 10;
@@ -38,6 +38,9 @@ final class RecordDispatcher {
     /** An estimate from the last read, which sizes the next one. */
     private long bytesPerRecord = 1 << 10;
 
+    /** The delivery that waits for the lease; null if there is none. */
+    private Delivery asking;
+
     /** @param proceed lets the core call the next member */
     RecordDispatcher(SharePlace place, ShareCounts counts, Core core, Runnable proceed) {
         this.place = place;
@@ -57,7 +60,24 @@ final class RecordDispatcher {
             ShareEffect.Read turn,
             boolean committed,
             Consumer<MemberSlot.Served> then) {
-        new Delivery(member, order, turn, then).read(committed);
+        asking = new Delivery(member, order, turn, committed, then);
+        // The loop's turn may have begun before the request was sent, and before the lease ran out.
+        place.loop().refreshTime();
+        long appendedMs = place.partition().replica().appendedMs(turn.offer().first());
+        core.step(new ShareEvent.LeaseAsked(appendedMs));
+        if (asking != null) {
+            proceed.run(); // Sets the timer for the end of the wait.
+        }
+    }
+
+    void leaseAnswered(boolean granted) {
+        Delivery delivery = asking;
+        asking = null;
+        if (granted) {
+            delivery.read();
+        } else {
+            delivery.decline(0);
+        }
     }
 
     /** One read for one member. */
@@ -65,6 +85,7 @@ final class RecordDispatcher {
         private final String member;
         private final MemberSlot.Order order;
         private final ShareEffect.Read turn;
+        private final boolean committed;
         private final Consumer<MemberSlot.Served> then;
 
         /** The number of records that the member asks for and has room for. */
@@ -73,16 +94,21 @@ final class RecordDispatcher {
         private final long begunMs = place.loop().now().ms();
 
         private Delivery(
-                String member, MemberSlot.Order order, ShareEffect.Read turn, Consumer<MemberSlot.Served> then) {
+                String member,
+                MemberSlot.Order order,
+                ShareEffect.Read turn,
+                boolean committed,
+                Consumer<MemberSlot.Served> then) {
             this.member = member;
             this.order = order;
             this.turn = turn;
+            this.committed = committed;
             this.then = then;
             this.wanted = Math.min(order.demand().records(), turn.room());
         }
 
         /** Clients allow 50 MB and take 500 records. A read far from the end of the log would verify all of it. */
-        private void read(boolean committed) {
+        private void read() {
             long enough = Math.min(MOST_READ_BYTES, Math.max(LEAST_READ_BYTES, 2 * wanted * bytesPerRecord));
             long began = order.allowance().workBegins();
             place.read(

@@ -147,7 +147,10 @@ final class ShareHost implements MarkListener, Watcher, ShareLoad.Receiver {
     public void loaded(int stateEpoch, ShareMemory stored, long start) {
         problem = null;
         boolean first = !core.isLoaded();
-        tell(new ShareEvent.Loaded(stateEpoch, stored, start));
+        // The wait for earlier leaders counts from here, and the loop's turn may have begun before they were fenced.
+        loop.refreshTime();
+        tell(new ShareEvent.Loaded(
+                stateEpoch, stored, start, place.partition().replica().epochStart()));
         if (first && core.isLoaded()) {
             counts.loaded(loop.now().ms() - startedMs);
         }
@@ -241,6 +244,8 @@ final class ShareHost implements MarkListener, Watcher, ShareLoad.Receiver {
             acknowledgements.remove(answered.token()).accept(answered.error(), answered.message());
         } else if (effect instanceof ShareEffect.Write write) {
             place.write(core.stateEpoch(), write, this::written);
+        } else if (effect instanceof ShareEffect.LeaseAnswered lease) {
+            dispatcher.leaseAnswered(lease.granted());
         } else if (effect instanceof ShareEffect.WriteLetters write) {
             letters.write(write.runs());
         } else if (effect instanceof ShareEffect.Call call) {

@@ -4,8 +4,6 @@ import io.tidemark.broker.coordinator.state.CoordinatorKind;
 import java.util.OptionalInt;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.internals.Topic;
-import org.apache.kafka.common.metrics.Metrics;
-import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorLoader;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorPlayback;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
@@ -13,13 +11,8 @@ import org.apache.kafka.coordinator.common.runtime.PartitionWriter;
 import org.apache.kafka.coordinator.share.ShareCoordinator;
 import org.apache.kafka.coordinator.share.ShareCoordinatorConfig;
 import org.apache.kafka.coordinator.share.ShareCoordinatorRecordSerde;
-import org.apache.kafka.coordinator.share.ShareCoordinatorService;
-import org.apache.kafka.coordinator.share.metrics.ShareCoordinatorMetrics;
-import org.apache.kafka.coordinator.share.metrics.ShareCoordinatorRuntimeMetrics;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
-import org.apache.kafka.server.util.timer.SystemTimer;
-import org.apache.kafka.server.util.timer.SystemTimerReaper;
 
 /**
  * Adapts Kafka's share coordinator to {@code HostedCoordinator}: builds it, and passes it the records of {@code
@@ -43,15 +36,7 @@ record ShareKind(int brokerId, ShareCoordinatorConfig config) implements Coordin
 
     @Override
     public ShareCoordinator start(CoordinatorLoader<CoordinatorRecord> loader, PartitionWriter writer, int partitions) {
-        Metrics metrics = new Metrics(Time.SYSTEM);
-        ShareCoordinator service = new ShareCoordinatorService.Builder(brokerId, config)
-                .withTime(Time.SYSTEM)
-                .withTimer(new SystemTimerReaper("share-coordinator-reaper", new SystemTimer("share-coordinator")))
-                .withLoader(loader)
-                .withWriter(writer)
-                .withCoordinatorRuntimeMetrics(new ShareCoordinatorRuntimeMetrics(metrics))
-                .withCoordinatorMetrics(new ShareCoordinatorMetrics(metrics))
-                .build();
+        ShareCoordinator service = ReplacingCoordinator.of(brokerId, config, loader, writer);
         service.startup(() -> partitions);
         return service;
     }

@@ -12,6 +12,7 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.apache.kafka.common.message.ReadShareGroupStateResponseData;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.coordinator.group.ShareGroupAutoOffsetResetStrategy;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -129,9 +130,14 @@ final class ShareLoad {
                 stored.end(),
                 end);
         ShareMemory kept = stored.below(end);
-        // A write can neither lower the start offset nor take a run back.
-        place.askCoordinator(
-                place.key().initialize(stateEpoch, kept.start()), ifWritten(() -> write(kept, this::start)));
+        if (place.replacesState()) {
+            AbstractRequest write = place.writeRequest(stateEpoch, new ShareEffect.Write(kept, kept.done()));
+            place.askCoordinator(StateReplacement.mark(write, stored.end()), ifWritten(this::start));
+        } else {
+            // A coordinator of release 0.4 can only erase all runs. A failure before the second call forgets them.
+            place.askCoordinator(
+                    place.key().initialize(stateEpoch, kept.start()), ifWritten(() -> write(kept, this::start)));
+        }
     }
 
     private void write(ShareMemory memory, Runnable then) {

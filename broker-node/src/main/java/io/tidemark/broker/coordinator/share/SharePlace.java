@@ -65,10 +65,19 @@ record SharePlace(
         return context.image().get().level() >= MetadataLevel.STAMPED_SHARE_STATES;
     }
 
+    /** True if every coordinator knows the {@link StateReplacement}. */
+    boolean replacesState() {
+        return context.image().get().level() >= MetadataLevel.REPLACED_SHARE_STATES;
+    }
+
     void write(int stateEpoch, ShareEffect.Write write, Consumer<PeerOutcome> then) {
+        askCoordinator(writeRequest(stateEpoch, write), then);
+    }
+
+    AbstractRequest writeRequest(int stateEpoch, ShareEffect.Write write) {
         int lastEpoch =
                 stampsState() ? write.memory().lastEpochIn(partition.replica().epochs()) : ShareMemory.NO_EPOCH;
-        askCoordinator(key.write(currentEpoch(), stateEpoch, write, lastEpoch), then);
+        return key.write(currentEpoch(), stateEpoch, write, lastEpoch);
     }
 
     /** Returns a message about a request to the coordinator that has failed. */

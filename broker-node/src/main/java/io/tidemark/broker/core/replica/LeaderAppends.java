@@ -15,6 +15,7 @@ final class LeaderAppends {
     private final LogView log;
     private final ClientLease lease;
     private final ProduceWaiters waiters = new ProduceWaiters();
+    private final RecentAppends recentAppends = new RecentAppends();
     private final Overtaking overtaking;
 
     LeaderAppends(LeaderState leader, ClientLease lease, Overtaking overtaking) {
@@ -71,6 +72,7 @@ final class LeaderAppends {
             await(request, duplicate.lastOffset() + 1, duplicate.firstOffset(), nowMs, effects);
         } else {
             long base = log.stagedEnd();
+            recentAppends.note(base, nowMs);
             log.stage(base + request.offsets());
             effects.add(new Effect.Stage(request.token(), base, leader.leaderEpoch()));
             await(request, base + request.offsets(), base, nowMs, effects);
@@ -124,6 +126,10 @@ final class LeaderAppends {
                 ? ErrorCode.NONE
                 : ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND;
         waiters.markReached(log.highWatermark(), log.logStart(), verdict, effects);
+    }
+
+    long appendedMs(long offset) {
+        return recentAppends.appendedMs(offset);
     }
 
     void expire(long nowMs, Effects effects) {

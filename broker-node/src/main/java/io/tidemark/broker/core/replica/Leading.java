@@ -334,6 +334,10 @@ final class Leading {
         return reads.offset(query, nowMs);
     }
 
+    long appendedMs(long offset) {
+        return appends.appendedMs(offset);
+    }
+
     boolean markBehindEpochStart() {
         return reads.markBehindEpochStart();
     }

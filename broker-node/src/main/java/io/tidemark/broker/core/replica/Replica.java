@@ -605,6 +605,19 @@ public final class Replica {
         return leading == null ? log.knownCommitted() : leading.state().committedAtStart();
     }
 
+    /** Earlier leaders have none of this log's records from this offset on. */
+    public long epochStart() {
+        return leading == null ? log.end() : leading.state().epochStart();
+    }
+
+    /**
+     * Returns a time before which this leader has appended no record from that offset on. It is {@link Long#MIN_VALUE}
+     * for all but the newest records.
+     */
+    public long appendedMs(long offset) {
+        return leading == null ? Long.MIN_VALUE : leading.appendedMs(offset);
+    }
+
     /** Returns the rules for the records of this log, once the replica was removed from its broker (B27). */
     public Departure departure() {
         return new Departure(settings.self(), log, confirmedIn);

@@ -34,6 +34,12 @@ public sealed interface ShareEffect {
         }
     }
 
+    /**
+     * Answers a {@link ShareEvent.LeaseAsked}. A read that is refused ends as {@link ShareEvent.ReadEnded#DECLINED},
+     * and its member is called when a write has succeeded.
+     */
+    record LeaseAnswered(boolean granted) implements ShareEffect {}
+
     /** Drops the share partition, and dismisses its members. It comes once, as the first effect of its event. */
     record Retire() implements ShareEffect {}
 

@@ -22,8 +22,9 @@ public sealed interface ShareEvent {
      * The load under way has read the stored state.
      *
      * @param start the offset at which the group begins if none is stored
+     * @param epochStart earlier leaders have none of the log's records from this offset on
      */
-    record Loaded(int stateEpoch, ShareMemory stored, long start) implements ShareEvent {}
+    record Loaded(int stateEpoch, ShareMemory stored, long start, long epochStart) implements ShareEvent {}
 
     /** The load under way has failed. */
     enum LoadFailed implements ShareEvent {
@@ -73,6 +74,15 @@ public sealed interface ShareEvent {
 
     /** The log has answered where a new group begins (Q4.14). */
     record StartChosen(long offset) implements ShareEvent {}
+
+    /**
+     * The {@link ShareEffect.Read} under way asks whether this leader may still hand out its records (Q3.12).
+     * {@link ShareEffect.LeaseAnswered} follows, at once or after a write.
+     *
+     * @param appendedMs this leader has appended none of these records before that time; {@link Long#MIN_VALUE} if
+     *     that is not known
+     */
+    record LeaseAsked(long appendedMs) implements ShareEvent {}
 
     /**
      * The log was read for a member.

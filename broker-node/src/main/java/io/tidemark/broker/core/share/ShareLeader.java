@@ -160,6 +160,7 @@ public final class ShareLeader {
         if (!isLoaded()) {
             stateEpoch = load.stateEpoch();
             records = new SharedPartition(load.stored(), limits, line);
+            records.loaded(load.epochStart(), now);
             effects.addAll(records.step(now, limits, new ShareEvent.StartChosen(load.start())));
         }
         return effects;

@@ -8,7 +8,7 @@ package io.tidemark.broker.core.share;
  * @param locks the most records of a partition that members hold together
  * @param renewable true if members may renew their locks
  * @param deadLetters true if the group has a dead-letter topic
- * @param writeTimeoutMs how long an acknowledgement waits for its write
+ * @param writeTimeoutMs how long an acknowledgement or a fetch waits for a write
  */
 public record ShareLimits(
         int deliveries, int locks, int lockMs, boolean renewable, boolean deadLetters, int writeTimeoutMs) {}

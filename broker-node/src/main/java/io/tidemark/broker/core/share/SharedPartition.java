@@ -32,6 +32,7 @@ public final class SharedPartition {
     private final StateWrites writes;
     private final PendingLetters letters;
     private final WaitingLine line;
+    private final DeliveryLease lease;
 
     /** No lock ends earlier. */
     private long firstLockEndMs = Long.MAX_VALUE;
@@ -50,6 +51,7 @@ public final class SharedPartition {
         this.runs = new Runs(stored.start());
         this.writes = new StateWrites(stored.start());
         this.letters = new PendingLetters(runs, writes);
+        this.lease = new DeliveryLease(writes, line);
         for (ShareMemory.Stored run : stored.runs()) {
             RecordState state = RecordState.stored(run.state(), run.deliveries() >= limits.deliveries());
             Span origin = state == RecordState.AVAILABLE ? new Span(run.first(), run.last()) : null;
@@ -60,10 +62,16 @@ public final class SharedPartition {
         }
     }
 
+    /** Notes when the state was loaded, and where the records of earlier leaders end (Q3.12). */
+    void loaded(long epochStart, MonoTime now) {
+        lease.loaded(epochStart, now.ms());
+    }
+
     List<ShareEffect> step(MonoTime now, ShareLimits limits, ShareEvent event) {
         List<ShareEffect> effects = new ArrayList<>(2);
         if (event instanceof ShareEvent.Ended) {
             writes.refuseAll(effects);
+            lease.end(effects);
             return effects;
         }
         expireLocks(now.ms(), limits);
@@ -71,6 +79,7 @@ public final class SharedPartition {
         apply(now.ms(), limits, event, effects);
         archiveTrimmed();
         letters.proceed(limits.deadLetters(), now.ms(), effects);
+        lease.proceed(now.ms(), effects);
         writes.proceed(runs, now.ms(), effects);
         return effects;
     }
@@ -82,6 +91,9 @@ public final class SharedPartition {
             acknowledge(nowMs, limits, acknowledge, effects);
         } else if (event instanceof ShareEvent.Written written) {
             writes.written(written.confirmed(), nowMs);
+            lease.written(written.confirmed(), nowMs);
+        } else if (event instanceof ShareEvent.LeaseAsked asked) {
+            lease.ask(asked, nowMs, limits.writeTimeoutMs());
         } else if (event instanceof ShareEvent.SessionOver over) {
             giveBack(run -> run.isHeldBy(over.member()), limits);
         } else if (event instanceof ShareEvent.StartChosen chosen && needsStart()) {
@@ -179,7 +191,8 @@ public final class SharedPartition {
             effects.add(new ShareEffect.Answered(event.token(), ErrorCode.NONE, null));
         } else {
             // Records below the start offset wait, too: that offset may not be stored yet.
-            writes.await(event.token(), nowMs + limits.writeTimeoutMs());
+            long first = event.acknowledgements().get(0).first();
+            writes.await(event.token(), lease.exclusiveFromMs(first), nowMs + limits.writeTimeoutMs());
         }
     }
 
@@ -250,7 +263,9 @@ public final class SharedPartition {
 
     /** The time for the next {@link ShareEvent.Tick}; {@link Long#MAX_VALUE} if nothing waits for time. */
     public long nextDeadlineMs() {
-        return Math.min(firstLockEndMs, Math.min(writes.nextDeadlineMs(), letters.nextDeadlineMs()));
+        return Math.min(
+                Math.min(firstLockEndMs, lease.nextDeadlineMs()),
+                Math.min(writes.nextDeadlineMs(), letters.nextDeadlineMs()));
     }
 
     /** True until {@link ShareEvent.StartChosen} if the group is new to the partition. */

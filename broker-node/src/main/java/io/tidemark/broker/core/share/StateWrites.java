@@ -14,7 +14,7 @@ final class StateWrites {
     private static final long LONGEST_WAIT_MS = 500;
 
     /** An acknowledgement whose answer waits until the change with this number is stored. */
-    private record Waiting(long token, long change, long deadlineMs) {}
+    private record Waiting(long token, long change, long notBeforeMs, long deadlineMs) {}
 
     private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
     private final Attempts attempts = new Attempts(LONGEST_WAIT_MS);
@@ -24,10 +24,12 @@ final class StateWrites {
     private long sent;
 
     private long sentStart;
+    private long sentMs;
     /** All changes up to this number are stored. */
     private long confirmed;
 
     private long confirmedStart;
+    private long confirmedSentMs = Long.MIN_VALUE;
 
     StateWrites(long storedStart) {
         this.confirmedStart = storedStart;
@@ -47,9 +49,14 @@ final class StateWrites {
         return confirmedStart;
     }
 
-    /** Answers once all changes so far are confirmed. */
-    void await(long token, long deadlineMs) {
-        waiting.add(new Waiting(token, changes, deadlineMs));
+    /** The time at which the last successful write was sent; {@link Long#MIN_VALUE} before the first. */
+    long confirmedSentMs() {
+        return confirmedSentMs;
+    }
+
+    /** Answers once all changes so far are confirmed, but not before {@code notBeforeMs}. */
+    void await(long token, long notBeforeMs, long deadlineMs) {
+        waiting.add(new Waiting(token, changes, notBeforeMs, deadlineMs));
     }
 
     void written(boolean success, long nowMs) {
@@ -57,23 +64,32 @@ final class StateWrites {
         if (success) {
             confirmed = sent;
             confirmedStart = sentStart;
+            confirmedSentMs = sentMs;
         }
     }
 
     /** Adds the answers and the write that are due. */
     void proceed(Runs runs, long nowMs, List<ShareEffect> effects) {
-        while (!waiting.isEmpty() && waiting.peek().change() <= confirmed) {
-            effects.add(new ShareEffect.Answered(waiting.remove().token(), ErrorCode.NONE, null));
-        }
-        while (!waiting.isEmpty() && waiting.peek().deadlineMs() <= nowMs) {
-            effects.add(new ShareEffect.Answered(
-                    waiting.remove().token(),
-                    ErrorCode.COORDINATOR_NOT_AVAILABLE,
-                    "the acknowledgement is not stored yet; check the ISRs of __share_group_state"));
+        while (!waiting.isEmpty() && dueMs(waiting.peek()) <= nowMs) {
+            effects.add(answer(waiting.remove()));
         }
         if (!allConfirmed() && attempts.begin(nowMs)) {
+            sentMs = nowMs;
             effects.add(write(runs));
         }
+    }
+
+    private long dueMs(Waiting one) {
+        return one.change() <= confirmed ? one.notBeforeMs() : one.deadlineMs();
+    }
+
+    private ShareEffect answer(Waiting one) {
+        return one.change() <= confirmed
+                ? new ShareEffect.Answered(one.token(), ErrorCode.NONE, null)
+                : new ShareEffect.Answered(
+                        one.token(),
+                        ErrorCode.COORDINATOR_NOT_AVAILABLE,
+                        "the acknowledgement is not stored yet; check the ISRs of __share_group_state");
     }
 
     private ShareEffect write(Runs runs) {
@@ -103,6 +119,6 @@ final class StateWrites {
     long nextDeadlineMs() {
         return Math.min(
                 allConfirmed() ? Long.MAX_VALUE : attempts.dueMs(),
-                waiting.isEmpty() ? Long.MAX_VALUE : waiting.peek().deadlineMs());
+                waiting.isEmpty() ? Long.MAX_VALUE : dueMs(waiting.peek()));
     }
 }

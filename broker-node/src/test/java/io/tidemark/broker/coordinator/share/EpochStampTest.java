@@ -41,8 +41,16 @@ class EpochStampTest {
                     cluster.admin(),
                     Map.of("bootstrap.servers", cluster.brokers().bootstrap()));
             cluster.create("jobs", Map.of("remote.storage.enable", "false"), 1);
-            clients.write("jobs", numbers(0, 10));
-            clients.seek("jobs", 5);
+            clients.write("jobs", numbers(0, 5));
+            clients.seek("jobs", 1_000);
+            try (KafkaShareConsumer<String, String> member = clients.member("jobs", Map.of())) {
+                // A queue also goes back at a level at which its coordinator need not know replacements (Q4.18).
+                await().atMost(BrokerCluster.PATIENCE)
+                        .pollInSameThread()
+                        .until(() -> member.poll(QueueClients.POLL).isEmpty()
+                                && clients.stored("jobs").startOffset() == 5);
+            }
+            clients.write("jobs", numbers(5, 10));
             assertThat(values(clients.workOff("jobs", 5))).isEqualTo(numbers(5, 10));
             assertThat(statesAsKafkaReadsThem(cluster))
                     .contains("startOffset=10")

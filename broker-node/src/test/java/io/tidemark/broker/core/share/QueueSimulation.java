@@ -148,7 +148,7 @@ public final class QueueSimulation {
     /** Reads the stored state now, and answers later. */
     private void load() {
         ShareEvent outcome = calm || random.nextInt(12) > 0
-                ? new ShareEvent.Loaded(stateEpoch, store.read(epoch), logEnd)
+                ? new ShareEvent.Loaded(stateEpoch, store.read(epoch), logEnd, logEnd)
                 : ShareEvent.LoadFailed.values()[random.nextInt(3)];
         turns.add(() -> {
             step(outcome);

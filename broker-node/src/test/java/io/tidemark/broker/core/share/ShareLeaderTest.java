@@ -11,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Checks admission and the waiting line. A row has events, and the effects of the last one with its
+ * Checks admission, the waiting line and the lease. A row has events, and the effects of the last one with its
  * {@link ShareEvent.Proceed}. {@code loaded 1 10} is a stored state with state epoch 1 and start offset 10.
  */
 @Tag("core")
@@ -80,6 +80,50 @@ class ShareLeaderTest {
         assertThat(run(events)).isEqualTo(effects);
     }
 
+    /** The log is about to be read for member a, at time 0. {@code ask 5} is about records that were appended at 5. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            ask                                                   | Write
+            at 399, ask 0                                         | Granted
+            at 400, ask 0                                         | Write
+            ask, written                                          | Granted
+            ask, at 4999, written                                 | Granted
+            ask, at 300, written, at 399, ask                     | Granted
+            ask, at 300, written, at 400, ask                     | Write
+            acquire a, accept a 10, at 399, ask                   | -
+            acquire a, accept a 10, at 399, ask, written          | Granted, Answered NONE
+            acquire a, accept a 10, at 400, ask, written          | Answered NONE, Write
+            ask, fenced                                           | Retire, Refused
+            ask, unwritten                                        | Refused
+            ask, deadline                                         | Refused
+            ask, deadline, read DECLINED, fetch a, ask            | Refused
+            ask, deadline, read DECLINED, written                 | Call a
+            ask, deadline, read DECLINED, written, fetch a, ask   | Write
+            ask, unwritten, read DECLINED                         | -
+            ask, unwritten, read DECLINED, deadline               | Write
+            ask, unwritten, read DECLINED, deadline, written      | Call a
+            """)
+    void q3_12_leaderHandsOutRecordsOnlyUnderItsLease(String events, String effects) {
+        run("join a, loaded 1 10, append, fetch a");
+        assertThat(run(events)).isEqualTo(effects);
+    }
+
+    /** The state is loaded at time 0. After an append before that, an earlier leader may have the record 10. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            join a, append, loaded 1 10 | written                | -
+            join a, append, loaded 1 10 | written, at 499        | -
+            join a, append, loaded 1 10 | written, deadline      | Answered NONE
+            join a, append, loaded 1 10 | at 500, written        | Answered NONE
+            join a, append, loaded 1 10 | deadline               | Answered COORDINATOR_NOT_AVAILABLE
+            join a, append, loaded 1 10 | written, fenced        | Retire, Answered NOT_LEADER_OR_FOLLOWER
+            join a, loaded 1 10, append | written                | Answered NONE
+            """)
+    void q3_12_successorOutwaitsTheLeasesOfEarlierLeaders(String beginning, String events, String effects) {
+        run(beginning + ", fetch a, acquire a, read DONE, accept a 10");
+        assertThat(run(events)).isEqualTo(effects);
+    }
+
     private String run(String events) {
         List<ShareEffect> effects = new ArrayList<>();
         for (String text : events.split(", ", -1)) {
@@ -103,10 +147,26 @@ class ShareLeaderTest {
             case "letters" -> new ShareEvent.LettersSought();
             case "loaded" ->
                 new ShareEvent.Loaded(
-                        Integer.parseInt(words[1]), new ShareMemory(Long.parseLong(words[2]), List.of()), logEnd);
+                        Integer.parseInt(words[1]),
+                        new ShareMemory(Long.parseLong(words[2]), List.of()),
+                        logEnd,
+                        logEnd);
             case "load" -> ShareEvent.LoadFailed.valueOf(words[1]);
             case "read" -> ShareEvent.ReadEnded.valueOf(words[1]);
             case "acquire" -> new ShareEvent.Acquire(words[1], new Demand(1, 1, true), available, List.of(available));
+            case "accept" -> {
+                long offset = Long.parseLong(words[2]);
+                yield new ShareEvent.Acknowledge(
+                        1, words[1], List.of(new Acknowledgement(offset, offset, Acknowledgement.Verdict.ACCEPT)));
+            }
+            case "ask" -> new ShareEvent.LeaseAsked(words.length == 1 ? Long.MIN_VALUE : Long.parseLong(words[1]));
+            case "written" -> new ShareEvent.Written(true);
+            case "unwritten" -> new ShareEvent.Written(false);
+            case "fenced" -> new ShareEvent.Ended();
+            case "at" -> {
+                nowMs = Long.parseLong(words[1]);
+                yield new ShareEvent.Tick();
+            }
             case "append" -> {
                 logEnd += 10;
                 yield new ShareEvent.Tick();
@@ -122,6 +182,12 @@ class ShareLeaderTest {
     private static String describe(ShareEffect effect) {
         if (effect instanceof ShareEffect.Call call) {
             return "Call " + call.member();
+        }
+        if (effect instanceof ShareEffect.LeaseAnswered lease) {
+            return lease.granted() ? "Granted" : "Refused";
+        }
+        if (effect instanceof ShareEffect.Answered answer) {
+            return "Answered " + answer.error();
         }
         return effect instanceof ShareEffect.Admitted admitted
                 ? "Admitted " + admitted.member()
