@@ -112,7 +112,8 @@ final class PartitionGrowth {
                     image,
                     new PartitionId(topic.id(), number),
                     replicas,
-                    !wanted.assignment().isEmpty())));
+                    !wanted.assignment().isEmpty(),
+                    image.topicConfig(topic.name(), ClusterImage.MIN_ISR_KEY))));
         }
         added += wanted.count() - present;
         return new Topics.Result(wanted.name(), topic.id(), wanted.count(), replicationFactor, ErrorCode.NONE, "");

@@ -3,6 +3,7 @@ package io.tidemark.quorum.core;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ErrorCode;
+import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.Placing;
 import java.util.HashSet;
@@ -54,13 +55,19 @@ final class ReplicaLists {
         return null;
     }
 
-    /** The active replicas are the ISR, and the first of them is the leader. At least one must be active. */
-    static PartitionState firstState(ClusterImage image, PartitionId id, List<Integer> replicas, boolean byClient) {
+    /**
+     * The active replicas are the ISR, and the first of them is the leader. At least one must be active.
+     *
+     * @param minIsr the value of the topic or the cluster; null if neither has one
+     */
+    static PartitionState firstState(
+            ClusterImage image, PartitionId id, List<Integer> replicas, boolean byClient, String minIsr) {
         List<Integer> isr = replicas.stream()
                 .filter(replica -> PartitionMoves.active(image, replica))
                 .toList();
-        return PartitionState.created(id, replicas, isr, isr.get(0))
+        PartitionState first = PartitionState.created(id, replicas, isr, isr.get(0))
                 .withPlacing(byClient ? Placing.byClient(image.level()) : Placing.FREE);
+        return image.level() >= MetadataLevel.SEATS_AT_CREATION ? first.withFirstSeats(minIsr) : first;
     }
 
     static Problem cordoned(int broker) {

@@ -1,5 +1,7 @@
 package io.tidemark.quorum.core;
 
+import static io.tidemark.model.metadata.ClusterImage.MIN_ISR_KEY;
+
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.ClusterImage;
@@ -14,8 +16,10 @@ import io.tidemark.model.metadata.QuorumCommand.CreateTopics;
 import io.tidemark.model.metadata.QuorumCommand.NewTopic;
 import io.tidemark.model.metadata.QuorumReply;
 import io.tidemark.model.metadata.QuorumReply.Topics;
+import io.tidemark.model.metadata.TopicState;
 import io.tidemark.quorum.core.StatelessChecks.TopicRows;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -31,6 +35,9 @@ final class TopicCreation {
     private final ReplicaPlacement placement;
     private final TopicNameRules names = new TopicNameRules();
     private final List<MetadataRecord> records;
+
+    /** The min ISR of each topic that this command creates; null if neither the topic nor the cluster sets one. */
+    private final Map<TopicId, String> minIsrs = new HashMap<>();
 
     /** @param records receives the records of the new topics */
     TopicCreation(ClusterImage image, DecideContext context, List<MetadataRecord> records) {
@@ -116,6 +123,12 @@ final class TopicCreation {
     /** Adds the records of a topic that precede its partitions. */
     void addTopic(String name, TopicId id, Map<String, String> configs) {
         records.add(new TopicCreated(name, id));
+        String own = configs.get(MIN_ISR_KEY);
+        minIsrs.put(
+                id,
+                own != null
+                        ? TopicConfigRules.stored(MIN_ISR_KEY, own)
+                        : image.configs(ConfigResource.CLUSTER_DEFAULT).get(MIN_ISR_KEY));
         new TreeMap<>(configs)
                 .forEach((key, value) -> records.add(
                         new ConfigSet(ConfigResource.topic(name), key, TopicConfigRules.stored(key, value))));
@@ -129,12 +142,14 @@ final class TopicCreation {
             int replicationFactor,
             List<List<Integer>> assignment) {
         List<PartitionState> states = new ArrayList<>();
+        TopicState existing = image.anyTopic(id);
+        String minIsr = existing == null ? minIsrs.get(id) : image.topicConfig(existing.name(), MIN_ISR_KEY);
         placement.beginTopic(present, count);
         for (int i = 0; i < count; i++) {
             List<Integer> replicas =
                     assignment.isEmpty() ? placement.next(replicationFactor) : placement.chosen(assignment.get(i));
             states.add(ReplicaLists.firstState(
-                    image, new PartitionId(id, present.size() + i), replicas, !assignment.isEmpty()));
+                    image, new PartitionId(id, present.size() + i), replicas, !assignment.isEmpty(), minIsr));
         }
         return states;
     }

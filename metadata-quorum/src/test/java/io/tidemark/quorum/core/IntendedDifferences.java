@@ -29,6 +29,8 @@ final class IntendedDifferences {
 
     static final String SHUTS_DOWN = "R7.82 a broker that shuts down gets replicas like a fenced one";
 
+    static final String FIRST_SEATS = "R7.46 a partition that begins below its min ISR has an ELR";
+
     static final String NO_ELECTION = "R7.63 a balancing of leaders that elects nobody completes no reassignment";
 
     private static final String LAST_LED = "B1 nobody is elected for having led last";
@@ -160,10 +162,17 @@ final class IntendedDifferences {
 
     /** Returns the names of all differences. */
     static List<String> names() {
-        List<String> names = new ArrayList<>(List.of(TAKEOVER, REPORTED_FENCED, SHUTS_DOWN, NOT_REGISTERED, NO_ENTRY));
+        List<String> names =
+                new ArrayList<>(List.of(TAKEOVER, REPORTED_FENCED, SHUTS_DOWN, FIRST_SEATS, NOT_REGISTERED, NO_ENTRY));
         WHOLE.forEach(rule -> names.add(rule.name()));
         PARTS.forEach(rule -> names.add(rule.name()));
         return names;
+    }
+
+    /** Returns the wanted first state of a partition in place of Kafka's, whose ELR is always empty. */
+    static View created(View kafka, int minIsr) {
+        List<Integer> away = List.copyOf(new TreeSet<>(without(kafka.replicas(), kafka.isr())));
+        return kafka.isr().size() < minIsr ? with(kafka, kafka.isr(), away, kafka.lastKnownElr(), 0) : kafka;
     }
 
     /** Returns the wanted result in place of Kafka's, and adds the names of the rules that changed it. */
@@ -361,11 +370,11 @@ final class IntendedDifferences {
         boolean unclean = false;
         if (leader == -1 && !never) {
             boolean anybody = forced || c.uncleanAllowed();
+            // Every replica must have reported (R7.73), and after the last leader was lost (R7.76).
+            boolean reported = doubted.size() == all.size() && doubted.stream().noneMatch(SeatReport::outdated);
             leader = anybody
                     ? best(doubted.stream().filter(report -> report.logEnd() > 0 && acceptable.test(report.brokerId())))
-                    : isr.isEmpty() && seats.isEmpty() && doubted.size() == all.size()
-                            ? best(doubted.stream()) // every replica must have reported (R7.73)
-                            : -1;
+                    : isr.isEmpty() && seats.isEmpty() && reported ? best(doubted.stream()) : -1;
             if (anybody && leader == -1) {
                 // A doubted replica that was not the best one has an empty log.
                 IntPredicate nothing = id -> doubted.stream().anyMatch(report -> report.brokerId() == id);
@@ -435,6 +444,8 @@ final class IntendedDifferences {
             SeatReport report = c.was().report(id);
             if (returned && (report != null || doubted(c, c.returned()))) {
                 report = SideBySide.report(c.returned(), c.ours().id());
+            } else if (report != null && isr.isEmpty() && !c.before().isr().isEmpty()) {
+                report = report.asOutdated();
             }
             boolean seated = c.before().isr().contains(id) || c.before().elr().contains(id);
             if (!seated && c.was().report(id) == null) {

@@ -118,10 +118,15 @@ final class SideBySide {
             for (PartitionState state : topic.partitions()) {
                 View mine = view(state);
                 View theirs = kafka.partition(topic.name(), state.id().partition());
-                if (mine.equals(theirs)) {
+                PartitionState old = before.partition(state.id());
+                if (mine.equals(theirs) && (old != null || !state.underMinIsr())) {
                     continue;
                 }
-                PartitionState old = before.partition(state.id());
+                if (theirs != null && old == null && mine.equals(IntendedDifferences.created(theirs, state.minIsr()))) {
+                    explained.merge(IntendedDifferences.FIRST_SEATS, 1, Integer::sum);
+                    kafka.set(topic.name(), state.id().partition(), mine);
+                    continue;
+                }
                 if (theirs == null || old == null) {
                     throw new UnexplainedException(
                             step + ": " + topic.name() + " is with us " + mine + ", with Kafka " + theirs);

@@ -186,8 +186,7 @@ public final class ImageBuilder {
         if (record instanceof MetadataRecord.PartitionChanged changed) {
             change(changed);
         } else if (record instanceof MetadataRecord.PartitionCreated created) {
-            PartitionState first = created.state().withMinIsr(minIsrOf(created.state()));
-            put(level >= MetadataLevel.SEATS_AT_CREATION ? first.withFirstSeats() : first);
+            put(created.state().withMinIsr(minIsrOf(created.state())));
         } else if (record instanceof MetadataRecord.TopicCreated created) {
             createTopic(created.name(), created.topicId());
         } else if (record instanceof MetadataRecord.TopicDeleted deleted) {

@@ -110,7 +110,7 @@ public final class MetadataLevel {
     /** Reports of the replicas outside a lost ISR and ELR, and elections that wait for them (R7.73). */
     public static final int REPORTS_OF_ALL_REPLICAS = 6;
 
-    /** Seats in the ELR of a partition that is created below its min ISR (R7.46). The fold derives them. */
+    /** Seats in the ELR of a partition that is created below its min ISR (R7.46). */
     public static final int SEATS_AT_CREATION = 6;
 
     /** Reports that a leader has outdated, and elections that wait for new ones (R7.76). */

@@ -102,23 +102,6 @@ class ClusterImageTest {
     }
 
     @Test
-    void partitionThatBeginsBelowItsMinIsrHasTheOtherReplicasInItsElr() {
-        assertThat(firstElr(MetadataLevel.SEATS_AT_CREATION, List.of(2))).containsExactly(1, 3);
-        assertThat(firstElr(MetadataLevel.SEATS_AT_CREATION, List.of(2, 3))).isEmpty();
-        assertThat(firstElr(MetadataLevel.SEATS_AT_CREATION - 1, List.of(2))).isEmpty();
-    }
-
-    private static List<Integer> firstElr(int level, List<Integer> isr) {
-        PartitionId id = new PartitionId(U, 1);
-        return after(
-                        cluster(),
-                        new MetadataRecord.LevelFinalized(level),
-                        new MetadataRecord.PartitionCreated(PartitionState.created(id, List.of(1, 2, 3), isr, 2)))
-                .partition(id)
-                .elr();
-    }
-
-    @Test
     void brokerEpochIsTheIndexOfItsRegistration() {
         ClusterImage image = cluster();
         assertThat(image.broker(2).epoch()).isEqualTo(1);
