@@ -80,7 +80,9 @@ final class QuorumWiring implements Part {
     @Override
     public void start() throws IOException, InterruptedException {
         int level = level();
-        QuorumCommand.RegisterBroker registration = registration();
+        String incarnationId = Uuids.random();
+        storage.drives().registering(incarnationId);
+        QuorumCommand.RegisterBroker registration = registration(incarnationId);
         long epoch = BrokerRegistration.register(link, registration.at(level), broker.stopping());
         // Must happen before any record is acknowledged under this epoch.
         storage.drives().judged(epoch);
@@ -98,11 +100,11 @@ final class QuorumWiring implements Part {
         }
     }
 
-    private QuorumCommand.RegisterBroker registration() {
+    private QuorumCommand.RegisterBroker registration(String incarnationId) {
         return QuorumCommand.RegisterBroker.of(
                         broker.node().clusterId(),
                         broker.id(),
-                        Uuids.random(),
+                        incarnationId,
                         member.endpoints(),
                         broker.config().rack().orElse(""),
                         storage.found())

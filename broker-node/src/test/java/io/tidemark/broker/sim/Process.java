@@ -329,6 +329,7 @@ public final class Process {
             sim.checks().recovered(machine, log, recovered.get(recovered.size() - 1));
         }
         directory.allLogsOpened(synced);
+        directory.registering(incarnation);
         reports = new ArrayList<>();
         for (int i = 0; i < found.size(); i++) {
             reports.add(recovered.get(i).report(id(), found.get(i).id()));

@@ -43,6 +43,7 @@ final class SimDrives {
         List<SimDrive> readable = new ArrayList<>(all);
         readable.removeIf(drive -> fails(drive, () -> spare.addAll(drive.spare())));
         readable.removeIf(drive -> fails(drive, () -> drive.recover(drive.open(), new BrokenMoves(spare, false))));
+        readable.removeIf(drive -> fails(drive, () -> drive.directory().files().registering(process.incarnation())));
         if (readable.isEmpty()) {
             throw new IOException("no data directory is left");
         }

@@ -112,7 +112,7 @@ final class Registration {
         for (DiskReport told : command.everyDisk()) {
             String id = told.disk().id();
             String evidence = old != null && before.isOnline(id)
-                    ? ReturnedLogs.evidence(image, old.epoch(), before.disk(id).evidence(), told)
+                    ? ReturnedLogs.evidence(image, old, before.disk(id).evidence(), told)
                     : null;
             opened.put(id, new ReturnedLogs(image, command.brokerId(), told, evidence));
         }

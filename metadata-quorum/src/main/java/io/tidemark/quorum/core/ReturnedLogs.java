@@ -24,8 +24,8 @@ import java.util.stream.Stream;
  *
  * <pre>
  * the directory   shut down cleanly as the registered epoch, or
- *                 last used by the registered epoch, and the broker knows of every loss since: it is on the same kernel
- *                 boot and mount, or what it acknowledged was synced, at least in the logs that it does not doubt
+ *                 last used by the registered incarnation, and the broker knows of every loss since: it is on the same
+ *                 kernel boot and mount, or what it acknowledged was synced, at least in the logs that it does not doubt
  * the single log  the broker itself misses nothing in it, and
  *                 nothing is missing below an exact floor: the leader that reported it had exposed that much. An
  *                 inexact floor may lie above what intact logs hold (trap C9)
@@ -54,7 +54,7 @@ final class ReturnedLogs {
                         ? null
                         : evidence(
                                 image,
-                                old.epoch(),
+                                old,
                                 command.directoryIds().containsAll(old.directoryIds()) ? old.bootEvidence() : "",
                                 command.everyDisk().get(0)));
     }
@@ -69,19 +69,19 @@ final class ReturnedLogs {
         BrokerState registered = image.broker(brokerId);
         boolean provesUnwritten = image.level() >= MetadataLevel.LOSS_NOTICES
                 && registered != null
-                && registered.epoch() == disk.doubts().lastEpoch();
+                && disk.doubts().wasLeftBy(registered);
         disk.logs().forEach(log -> reports.put(log.partition(), provesUnwritten ? log : log.maybeWritten()));
     }
 
-    /** Returns why a directory that was online under that epoch and boot evidence is trusted; null if it is not. */
-    static String evidence(ClusterImage image, long epoch, String registered, DiskReport told) {
-        if (told.previousBrokerEpoch() == epoch) {
+    /** Returns why a directory that was online under that registration is trusted; null if it is not. */
+    static String evidence(ClusterImage image, BrokerState old, String registered, DiskReport told) {
+        if (told.previousBrokerEpoch() == old.epoch()) {
             return "clean shutdown";
         }
         String boot = told.disk().evidence();
         boolean same = !boot.isEmpty() && since(boot).equals(since(registered));
-        boolean olderCopy =
-                image.level() >= MetadataLevel.EVIDENCE_PER_LOG && told.doubts().lastEpoch() != epoch;
+        boolean olderCopy = image.level() >= MetadataLevel.EVIDENCE_PER_LOG
+                && !told.doubts().wasLeftBy(old);
         if (!same || olderCopy || !told.nothingCut()) {
             return null;
         }

@@ -17,6 +17,8 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * R7.1-R7.3, with the takeover of B5 and the evidence of B1 for intact logs. Without evidence, a seat has to wait for
@@ -201,6 +203,16 @@ class RegistrationTest {
         DirectoryState older = new DirectoryState(earlier, List.of());
         seatKept(false, earlier, c.image.broker(2).bootEvidence(), true, List.of("dir-2"), older);
         assertThat(c.lastCause.reason()).isEqualTo("new incarnation, logs possibly incomplete");
+    }
+
+    /** The registered process was killed before the answer to its registration arrived, and so was the next one. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void directoryWithAnEarlierEpochKeepsTheSeatIfItNamesTheRegisteredIncarnation(boolean named) {
+        seatTwo();
+        String first = named ? c.image.broker(2).incarnationId() : "earlier";
+        DirectoryState unanswered = new DirectoryState(c.epoch(2) - 1, List.of(), List.of(first, "never heard of"));
+        seatKept(named, -1, c.image.broker(2).bootEvidence(), true, List.of("dir-2"), unanswered);
     }
 
     @Test

@@ -134,7 +134,8 @@ final class DiskCodec {
     }
 
     static DirectoryStateP of(QuorumCommand.DirectoryState state) {
-        DirectoryStateP.Builder builder = DirectoryStateP.newBuilder().setLastEpoch(state.lastEpoch());
+        DirectoryStateP.Builder builder =
+                DirectoryStateP.newBuilder().setLastEpoch(state.lastEpoch()).addAllIncarnations(state.incarnations());
         state.doubted()
                 .forEach(log -> builder.addDoubted(
                         LogRefP.newBuilder().setTopic(log.topic()).setPartition(log.partition())));
@@ -146,7 +147,8 @@ final class DiskCodec {
                 state.getLastEpoch(),
                 state.getDoubtedList().stream()
                         .map(log -> new QuorumCommand.LogRef(log.getTopic(), log.getPartition()))
-                        .toList());
+                        .toList(),
+                state.getIncarnationsList());
     }
 
     static List<DiskReportP> of(List<DiskReport> reports) {

@@ -236,14 +236,26 @@ public sealed interface QuorumCommand {
      * The evidence that a broker itself has against its data directory (B1).
      *
      * @param lastEpoch broker epoch under which the directory was last used, -1 if unknown. If the controllers know a
-     *     later one, the directory is an older copy
+     *     later one, the directory may be an older copy
      * @param doubted logs that miss records which they are known to have held, or may miss some since a loss of power
+     * @param incarnations the processes that have asked to register with the directory since {@code lastEpoch}, and
+     *     have ended before they stored a broker epoch. None of them has written to a log
      */
-    record DirectoryState(long lastEpoch, List<LogRef> doubted) {
+    record DirectoryState(long lastEpoch, List<LogRef> doubted, List<String> incarnations) {
         public static final DirectoryState UNKNOWN = new DirectoryState(-1, List.of());
 
         public DirectoryState {
             doubted = List.copyOf(doubted);
+            incarnations = List.copyOf(incarnations);
+        }
+
+        public DirectoryState(long lastEpoch, List<LogRef> doubted) {
+            this(lastEpoch, doubted, List.of());
+        }
+
+        /** True if the directory is as that registered incarnation has left it, and not an older copy. */
+        public boolean wasLeftBy(BrokerState registered) {
+            return lastEpoch == registered.epoch() || incarnations.contains(registered.incarnationId());
         }
     }
 

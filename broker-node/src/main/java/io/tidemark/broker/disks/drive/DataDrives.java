@@ -64,6 +64,11 @@ public abstract sealed class DataDrives permits OneDrive, SeveralDrives {
         });
     }
 
+    /** Blocking: stores the id of this process in each directory, before the broker asks to register. */
+    public void registering(String incarnationId) throws IOException {
+        onEach(drive -> use -> use.registering(incarnationId));
+    }
+
     /** Blocking: stores the broker epoch in each directory, after the controllers have accepted the registration. */
     public void judged(long brokerEpoch) throws IOException {
         onEach(drive -> use -> use.judged(brokerEpoch));

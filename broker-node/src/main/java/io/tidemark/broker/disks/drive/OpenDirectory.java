@@ -208,6 +208,11 @@ public class OpenDirectory implements Opening {
         return assigned;
     }
 
+    /** Blocking: stores the id of this process in the directory; see {@link DataDirectory#registering}. */
+    void registering(String incarnationId) throws IOException {
+        directory.files().registering(incarnationId);
+    }
+
     /** Blocking: stores the broker epoch in the directory; see {@link DataDirectory#judged}. */
     void judged(long brokerEpoch) throws IOException {
         directory.files().judged(brokerEpoch, ports.logs().disk().synced());

@@ -174,7 +174,10 @@ public final class DataDirectory implements AutoCloseable {
 
     /** The broker epoch of the last run and the logs that miss records (B1). Complete once all logs are open. */
     public synchronized DirectoryState state() {
-        return new DirectoryState(cleanBrokerEpoch.orElse(losses.lastRun().brokerEpoch()), losses.doubted());
+        return new DirectoryState(
+                cleanBrokerEpoch.orElse(losses.lastRun().brokerEpoch()),
+                losses.doubted(),
+                losses.lastRun().incarnations());
     }
 
     /** The partition directories found at {@link #open}. */
@@ -441,6 +444,14 @@ public final class DataDirectory implements AutoCloseable {
         synchronized (this) {
             losses.storeSynced(log, everything);
         }
+    }
+
+    /**
+     * Called before this process asks to register (B1). The controllers may accept that although the process ends before
+     * {@link #judged}. The directory then names an earlier epoch, and only this id shows that it is no older copy.
+     */
+    public synchronized void registering(String incarnationId) throws IOException {
+        losses.registering(incarnationId);
     }
 
     /**

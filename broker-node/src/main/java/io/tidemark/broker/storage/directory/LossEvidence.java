@@ -108,12 +108,12 @@ final class LossEvidence {
         if (nothingLost(synced) && !allKept(synced) && cleanBrokerEpoch.isEmpty()) {
             found.stream().filter(log -> !lastRun.synced(log)).forEach(doubted::add);
         }
-        writeEvidence(synced, cleanBrokerEpoch.orElse(lastRun.brokerEpoch()));
+        writeEvidence(synced, cleanBrokerEpoch.orElse(lastRun.brokerEpoch()), lastRun.incarnations());
     }
 
-    private void writeEvidence(boolean synced, long brokerEpoch) throws IOException {
+    private void writeEvidence(boolean synced, long brokerEpoch, List<String> incarnations) throws IOException {
         Set<LogName> some = synced ? Set.of() : syncedLogs;
-        write(new RunEvidence(boot, lineage(synced), synced, brokerEpoch, doubted, some));
+        write(new RunEvidence(boot, lineage(synced), synced, brokerEpoch, incarnations, doubted, some));
     }
 
     private void write(RunEvidence evidence) throws IOException {
@@ -154,9 +154,13 @@ final class LossEvidence {
         }
     }
 
+    void registering(String incarnationId) throws IOException {
+        write(present.withIncarnation(incarnationId));
+    }
+
     void judged(long brokerEpoch, boolean synced) throws IOException {
         doubted.clear();
-        writeEvidence(synced, brokerEpoch);
+        writeEvidence(synced, brokerEpoch, List.of());
     }
 
     /**

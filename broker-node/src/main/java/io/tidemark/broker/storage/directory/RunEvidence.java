@@ -24,6 +24,7 @@ import org.slf4j.LoggerFactory;
  * instance N     the instance of the file system, if known
  * since RUN      that run, while logs are doubted
  * epoch N        the broker epoch under which the directory was last used
+ * incarnation ID one line for each later process that has asked to register, and has not stored its broker epoch
  * doubted LOG    one line for each log that may miss records, until a controller has judged it
  * synced LOG     one line for each log of which everything acknowledged is synced, although that run acknowledged
  *                unsynced records of other logs: topics with flush.messages=1
@@ -33,7 +34,13 @@ import org.slf4j.LoggerFactory;
  * second line named a run.
  */
 record RunEvidence(
-        Boot boot, String lineage, boolean synced, long brokerEpoch, Set<LogName> doubted, Set<LogName> syncedLogs) {
+        Boot boot,
+        String lineage,
+        boolean synced,
+        long brokerEpoch,
+        List<String> incarnations,
+        Set<LogName> doubted,
+        Set<LogName> syncedLogs) {
     static final String FILE = "boot-evidence";
 
     private static final Logger LOG = LoggerFactory.getLogger(RunEvidence.class);
@@ -41,17 +48,22 @@ record RunEvidence(
     private static final String INSTANCE = "instance ";
     private static final String SINCE = "since ";
     private static final String EPOCH = "epoch ";
+    private static final String INCARNATION = "incarnation ";
     private static final String DOUBTED = "doubted ";
     private static final String SYNCED_LOG = "synced ";
 
+    /** Bounds the file of a broker that restarts again and again while it reaches no controller. */
+    private static final int INCARNATIONS_KEPT = 100;
+
     RunEvidence {
+        incarnations = List.copyOf(incarnations);
         doubted = Set.copyOf(doubted);
         syncedLogs = Set.copyOf(syncedLogs);
     }
 
     /** Proves nothing: no log counts as intact. */
     static RunEvidence unknown(long brokerEpoch) {
-        return new RunEvidence(Boot.UNKNOWN, "", false, brokerEpoch, Set.of(), Set.of());
+        return new RunEvidence(Boot.UNKNOWN, "", false, brokerEpoch, List.of(), Set.of(), Set.of());
     }
 
     static RunEvidence read(Disk disk, Path directory) throws IOException {
@@ -70,6 +82,7 @@ record RunEvidence(
         long epoch = -1;
         String lineage = lines[1];
         String instance = "";
+        List<String> incarnations = new ArrayList<>();
         Set<LogName> doubted = new TreeSet<>();
         Set<LogName> syncedLogs = new TreeSet<>();
         for (String line : lines) {
@@ -79,6 +92,8 @@ record RunEvidence(
                 instance = line.substring(INSTANCE.length());
             } else if (line.startsWith(SINCE)) {
                 lineage = line.substring(SINCE.length());
+            } else if (line.startsWith(INCARNATION)) {
+                incarnations.add(line.substring(INCARNATION.length()));
             } else if (line.startsWith(DOUBTED)) {
                 LogName.parse(line.substring(DOUBTED.length())).ifPresent(doubted::add);
             } else if (line.startsWith(SYNCED_LOG)) {
@@ -90,6 +105,7 @@ record RunEvidence(
                 lineage,
                 lines.length > 2 && lines[2].equals(SYNCED),
                 epoch,
+                incarnations,
                 doubted,
                 syncedLogs);
     }
@@ -112,16 +128,24 @@ record RunEvidence(
         if (brokerEpoch >= 0) {
             lines.add(EPOCH + brokerEpoch);
         }
+        incarnations.forEach(id -> lines.add(INCARNATION + id));
         new TreeSet<>(doubted).forEach(log -> lines.add(DOUBTED + log));
         new TreeSet<>(syncedLogs).forEach(log -> lines.add(SYNCED_LOG + log));
         disk.replace(directory.resolve(FILE), String.join("\n", lines).getBytes(StandardCharsets.UTF_8));
     }
 
     RunEvidence doubting(Set<LogName> logs) {
-        return new RunEvidence(boot, lineage, synced, brokerEpoch, logs, syncedLogs);
+        return new RunEvidence(boot, lineage, synced, brokerEpoch, incarnations, logs, syncedLogs);
     }
 
     RunEvidence withSyncedLogs(Set<LogName> logs) {
-        return new RunEvidence(boot, lineage, synced, brokerEpoch, doubted, logs);
+        return new RunEvidence(boot, lineage, synced, brokerEpoch, incarnations, doubted, logs);
+    }
+
+    RunEvidence withIncarnation(String id) {
+        List<String> all = new ArrayList<>(incarnations);
+        all.add(id);
+        List<String> newest = all.subList(Math.max(0, all.size() - INCARNATIONS_KEPT), all.size());
+        return new RunEvidence(boot, lineage, synced, brokerEpoch, newest, doubted, syncedLogs);
     }
 }

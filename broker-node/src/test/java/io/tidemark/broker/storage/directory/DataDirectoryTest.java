@@ -212,6 +212,25 @@ class DataDirectoryTest {
         assertThat(directory.state()).isEqualTo(new DirectoryState(5, List.of()));
     }
 
+    @Test
+    void incarnationsThatAskedToRegisterAreNamedUntilAnEpochIsStored() throws IOException {
+        create("boot 1").abandon();
+        directory.judged(5, false);
+        for (String incarnation : List.of("first", "second")) {
+            directory.close();
+            load("boot 1").log().abandon();
+            directory.registering(incarnation);
+        }
+        directory.close();
+        load("boot 1").log().abandon();
+        assertThat(directory.state()).isEqualTo(new DirectoryState(5, List.of(), List.of("first", "second")));
+        directory.registering("third");
+        directory.judged(9, false);
+        directory.close();
+        load("boot 1").log().abandon();
+        assertThat(directory.state()).isEqualTo(new DirectoryState(9, List.of()));
+    }
+
     /** Records that were synced or below the high watermark and are missing now, after any end of the last run. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
