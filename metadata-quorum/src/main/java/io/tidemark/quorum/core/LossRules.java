@@ -30,6 +30,7 @@ import java.util.Optional;
  * <pre>
  *   the winner                        has the acknowledged records
  *   was in the last ISR or ELR        up to its log end offset
+ *   was, but has an older copy        as far as its log equals that of such a member
  *   is an outsider with a report      up to its high watermark, or as far as its log equals that of such a member
  *   has no current report             up to its high watermark, which it reports as the leader
  * </pre>
@@ -89,7 +90,7 @@ final class LossRules {
     /** Returns the offset below which the winner has every acknowledged record. */
     private static long keptBy(SeatReport winner, UncleanElection election) {
         PartitionState before = election.before();
-        long kept = winner.isOfOutsider() ? committed(winner, before, before.leaderEpoch() + 1) : winner.logEnd();
+        long kept = winner.isOfOutsider() ? committed(winner, before, before.leaderEpoch() + 1) : 0;
         long diverges = BestLog.NOWHERE;
         for (SeatReport other : election.reports()) {
             long fork = BestLog.fork(winner, other);
@@ -98,7 +99,9 @@ final class LossRules {
             }
             long shared = Math.min(fork, Math.min(winner.logEnd(), other.logEnd()));
             int epoch = winner.epochs().epochAt(shared - 1);
-            if (!other.isOfOutsider() && epoch >= 0 && epoch == other.epochs().epochAt(shared - 1)) {
+            boolean same = other.brokerId() == winner.brokerId()
+                    || epoch >= 0 && epoch == other.epochs().epochAt(shared - 1);
+            if (same && !other.isOfOutsider() && !other.olderCopy()) {
                 kept = Math.max(kept, shared);
             }
         }

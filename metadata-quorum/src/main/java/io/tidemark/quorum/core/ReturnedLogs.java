@@ -13,6 +13,7 @@ import io.tidemark.model.metadata.QuorumCommand.RegisterBroker;
 import io.tidemark.model.metadata.SeatReport;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -70,7 +71,18 @@ final class ReturnedLogs {
         boolean provesUnwritten = image.level() >= MetadataLevel.LOSS_NOTICES
                 && registered != null
                 && disk.doubts().wasLeftBy(registered);
-        disk.logs().forEach(log -> reports.put(log.partition(), provesUnwritten ? log : log.maybeWritten()));
+        logsOf(image, brokerId, disk)
+                .forEach(log -> reports.put(log.partition(), provesUnwritten ? log : log.maybeWritten()));
+    }
+
+    /** Returns the reports of a directory, which say so if it is known to be an older copy (R7.74). */
+    static List<SeatReport> logsOf(ClusterImage image, int brokerId, DiskReport disk) {
+        BrokerState registered = image.broker(brokerId);
+        boolean olderCopy = image.level() >= MetadataLevel.LOSS_NOTICES
+                && registered != null
+                && disk.doubts().lastEpoch() >= 0
+                && !disk.doubts().wasLeftBy(registered);
+        return olderCopy ? disk.logs().stream().map(SeatReport::ofOlderCopy).toList() : disk.logs();
     }
 
     /** Returns why a directory that was online under that registration is trusted; null if it is not. */

@@ -27,7 +27,7 @@ record UncleanElection(PartitionState before, int leader, List<SeatReport> repor
         Map<PartitionId, SeatReport> brought = null;
         for (MetadataRecord record : decision.records()) {
             if (record instanceof PartitionChanged change && isUnclean(image, change)) {
-                brought = brought == null ? broughtBy(command) : brought;
+                brought = brought == null ? broughtBy(image, command) : brought;
                 PartitionState before = image.partition(change.id());
                 List<SeatReport> reports = reports(before, command, brought.get(change.id()));
                 elections.put(change.id(), new UncleanElection(before, change.leader(), reports));
@@ -64,10 +64,10 @@ record UncleanElection(PartitionState before, int leader, List<SeatReport> repor
                 && (change.recovering() == null ? before.recovering() : change.recovering());
     }
 
-    private static Map<PartitionId, SeatReport> broughtBy(QuorumCommand command) {
+    private static Map<PartitionId, SeatReport> broughtBy(ClusterImage image, QuorumCommand command) {
         List<SeatReport> logs = new ArrayList<>();
         if (command instanceof QuorumCommand.RegisterBroker register) {
-            logs.addAll(register.everyLog());
+            register.everyDisk().forEach(disk -> logs.addAll(ReturnedLogs.logsOf(image, register.brokerId(), disk)));
         } else if (command instanceof QuorumCommand.ReportLogs told) {
             told.logs().forEach(row -> logs.add(row.log()));
         }

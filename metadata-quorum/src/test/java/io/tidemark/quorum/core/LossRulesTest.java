@@ -248,6 +248,22 @@ class LossRulesTest {
         assertThat(offsets()).isEqualTo("0..");
     }
 
+    /** The copy may have records that the broker has truncated since, in the place of acknowledged ones. */
+    @ParameterizedTest
+    @CsvSource({"0, false, 0..", "30, false, 30..", "30, true, 30.."})
+    void olderCopyIsTrustedOnlyAsFarAsAnotherMemberHasItsRecords(long otherEnd, boolean restarts, String offsets) {
+        c = TestCluster.baseline(2, 2, false);
+        c.fence(1, 2);
+        SeatReport copy = new SeatReport(1, c.partition(), 0, 80, EpochHistory.of(0, 0));
+        comeBack(copy, c.epoch(1) - 1);
+        if (restarts) {
+            comeBack(copy);
+        }
+        comeBack(new SeatReport(2, c.partition(), 0, otherEnd, EpochHistory.of(0, 0)));
+        assertThat(c.state().leader()).isEqualTo(1);
+        assertThat(offsets()).isEqualTo(offsets);
+    }
+
     @Test
     void logThatWasCreatedAnewDoesNotProveThatItWasNeverWritten() {
         c = TestCluster.baseline(1, 1, false);

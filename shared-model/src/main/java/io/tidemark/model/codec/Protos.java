@@ -176,7 +176,8 @@ final class Protos {
                 .setLogStart(report.logStart())
                 .setLogEnd(report.logEnd())
                 .setUnwritten(report.unwritten())
-                .setOutdated(report.outdated());
+                .setOutdated(report.outdated())
+                .setOlderCopy(report.olderCopy());
         for (EpochAndOffset entry : report.epochs().entries()) {
             builder.addEpochs(EpochStartP.newBuilder().setEpoch(entry.epoch()).setOffset(entry.offset()));
         }
@@ -199,7 +200,8 @@ final class Protos {
                 EpochHistory.of(entries),
                 report.hasHighWatermark() ? report.getHighWatermark() : -1,
                 report.getUnwritten(),
-                report.getOutdated());
+                report.getOutdated(),
+                report.getOlderCopy());
     }
 
     static IdsP ids(List<Integer> ids) {

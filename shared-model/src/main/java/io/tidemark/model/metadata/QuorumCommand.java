@@ -202,10 +202,6 @@ public sealed interface QuorumCommand {
                             reports));
         }
 
-        public List<SeatReport> everyLog() {
-            return everyDisk().stream().flatMap(one -> one.logs().stream()).toList();
-        }
-
         /**
          * Returns the command for controllers of that metadata level. Below {@link MetadataLevel#EVIDENCE_PER_LOG} they
          * trust all logs of a broker or none, so one doubted log makes all of them doubtful.

@@ -14,6 +14,8 @@ import io.tidemark.model.PartitionId;
  * @param unwritten true if the log's files prove that it has never had a record. An empty log alone does not, because
  *     a loss of power can take all its records (R7.74)
  * @param outdated true if the replica may have followed a leader since this report, and so has to report again (R7.76)
+ * @param olderCopy true if the broker has returned with an older copy of its directory. The log may then end with
+ *     records that the replica had truncated since, and others may have been committed at their offsets (R7.74)
  */
 public record SeatReport(
         int brokerId,
@@ -23,7 +25,8 @@ public record SeatReport(
         EpochHistory epochs,
         long highWatermark,
         boolean unwritten,
-        boolean outdated) {
+        boolean outdated,
+        boolean olderCopy) {
 
     /** Describes a log as it is now. */
     public SeatReport(
@@ -34,7 +37,7 @@ public record SeatReport(
             EpochHistory epochs,
             long highWatermark,
             boolean unwritten) {
-        this(brokerId, partition, logStart, logEnd, epochs, highWatermark, unwritten, false);
+        this(brokerId, partition, logStart, logEnd, epochs, highWatermark, unwritten, false, false);
     }
 
     /** Describes a log that may have had records. */
@@ -57,16 +60,32 @@ public record SeatReport(
     public SeatReport replacing(SeatReport earlier) {
         return earlier.isOfOutsider()
                 ? asOutsider(earlier.highWatermark)
-                : new SeatReport(brokerId, partition, logStart, logEnd, epochs, -1, unwritten);
+                : new SeatReport(
+                        brokerId,
+                        partition,
+                        logStart,
+                        logEnd,
+                        epochs,
+                        -1,
+                        unwritten,
+                        false,
+                        olderCopy || earlier.olderCopy);
     }
 
     public SeatReport asOutdated() {
-        return new SeatReport(brokerId, partition, logStart, logEnd, epochs, highWatermark, unwritten, true);
+        return new SeatReport(brokerId, partition, logStart, logEnd, epochs, highWatermark, unwritten, true, olderCopy);
+    }
+
+    public SeatReport ofOlderCopy() {
+        return new SeatReport(brokerId, partition, logStart, logEnd, epochs, highWatermark, unwritten, outdated, true);
     }
 
     /** Returns this report without the claim that the log has never had a record. */
     public SeatReport maybeWritten() {
-        return unwritten ? new SeatReport(brokerId, partition, logStart, logEnd, epochs, highWatermark) : this;
+        return unwritten
+                ? new SeatReport(
+                        brokerId, partition, logStart, logEnd, epochs, highWatermark, false, outdated, olderCopy)
+                : this;
     }
 
     public boolean isOfOutsider() {

@@ -363,6 +363,9 @@ final class StateDigest {
         if (report.outdated()) {
             hasher.putChar('o');
         }
+        if (report.olderCopy()) {
+            hasher.putChar('c');
+        }
     }
 
     private static Hasher start(char kind) {
