@@ -7,6 +7,7 @@ import io.tidemark.model.PartitionId;
 import io.tidemark.model.Settlement;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.PartitionState;
+import io.tidemark.model.metadata.SeatReport;
 import io.tidemark.model.metadata.TierPointer;
 import java.util.List;
 import java.util.function.LongUnaryOperator;
@@ -42,6 +43,9 @@ public final class Replica {
     private Following following;
     /** The metadata with which this replica leads once its log was cut or replaced; else null (M18, H8). */
     private ReplicaEvent.MetadataChanged leadsAfterCut;
+
+    /** The lowest log start offset with which this replica may lead in the present epoch (R7.73). */
+    private long startOfMembers;
 
     /** The last leader epoch in which a fetch of this run has found that the logs do not diverge; -1 if none has. */
     private int confirmedIn = -1;
@@ -262,12 +266,10 @@ public final class Replica {
         state = newer;
         appliedIndex = Math.max(appliedIndex, changed.index());
         if (newEpoch) {
+            startOfMembers = before != null && before.dependsOnReports() ? highestStartOfMembers(before) : 0;
             newLeaderEpoch(changed, now, effects);
             if (leading != null && before != null) {
                 leading.succeeds(before.leader(), now);
-                if (before.dependsOnReports()) {
-                    keepDeletions(before, effects);
-                }
             }
         } else if (leading != null) {
             leading.metadata(newer, changed.brokers(), changed.index(), now, effects);
@@ -281,16 +283,20 @@ public final class Replica {
         }
     }
 
+    private static long highestStartOfMembers(PartitionState leaderless) {
+        return leaderless.unproven().stream()
+                .filter(report -> !report.isOfOutsider())
+                .mapToLong(SeatReport::logStart)
+                .max()
+                .orElse(0);
+    }
+
     /**
      * R7.73: the winner of an unclean election starts its log no lower than the members of the last ISR and ELR. It may
      * have been away while they deleted records.
      */
-    private void keepDeletions(PartitionState leaderless, Effects effects) {
-        long start = leaderless.unproven().stream()
-                .filter(report -> !report.isOfOutsider())
-                .mapToLong(report -> Math.min(report.logStart(), log.end()))
-                .max()
-                .orElse(0);
+    private void keepDeletions(Effects effects) {
+        long start = Math.min(startOfMembers, log.end());
         if (start > log.highWatermark()) {
             // Only committed records are deleted.
             log.highWatermark(start);
@@ -355,6 +361,7 @@ public final class Replica {
             lead(leadsAfterCut, before, now, effects);
             leadsAfterCut = null;
             leading.deleteBelow(TieredLog.lowestStart(log, pointer, pointer), effects);
+            keepDeletions(effects);
         }
     }
 

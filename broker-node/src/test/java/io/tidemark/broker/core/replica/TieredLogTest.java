@@ -9,7 +9,9 @@ import io.tidemark.model.PartitionId;
 import io.tidemark.model.Settlement;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.ErrorCode;
+import io.tidemark.model.metadata.Floor;
 import io.tidemark.model.metadata.PartitionState;
+import io.tidemark.model.metadata.SeatReport;
 import io.tidemark.model.metadata.TierPointer;
 import java.util.Arrays;
 import java.util.List;
@@ -116,6 +118,33 @@ class TieredLogTest {
         assertThat(leader.epochs()).isEqualTo(REMOTE.assign(EPOCH, 50));
         assertThat(fetch(leader, 70, 5)).isEqualTo(new ReadVerdict.Diverges(5, 50, 50, 10));
         assertThat(offer(leader, EPOCH, 50)).isEmpty();
+    }
+
+    /** R7.73: the other replica has deleted more than the cold tier has so far. */
+    @Test
+    void uncleanWinnerThatWaitsForTheBaseKeepsTheDeletionsOfTheMembers() {
+        Replica leader = recovered(LEADER, "0-0-20 3:0");
+        PartitionState leaderless = new PartitionState(
+                ID,
+                List.of(LEADER, FOLLOWER),
+                List.of(),
+                List.of(FOLLOWER),
+                List.of(),
+                PartitionState.NO_LEADER,
+                EPOCH - 1,
+                0,
+                false,
+                List.of(),
+                List.of(),
+                Floor.UNKNOWN,
+                List.of(new SeatReport(FOLLOWER, ID, 45, 45, EpochHistory.EMPTY)),
+                2);
+        leader.step(NOW, new ReplicaEvent.MetadataChanged(leaderless, Map.of(), 0));
+        leader.step(NOW, election(LEADER, EPOCH));
+        offer(leader, EPOCH, 50);
+        leader.step(NOW, new ReplicaEvent.LogTruncated(10, 50, 50, REMOTE));
+
+        assertThat(leader.logStart()).isEqualTo(45);
     }
 
     @ParameterizedTest
