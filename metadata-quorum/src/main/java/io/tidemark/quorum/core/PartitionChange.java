@@ -166,7 +166,7 @@ final class PartitionChange {
     Optional<PartitionChanged> build() {
         List<Integer> isr =
                 targetIsr.stream().filter(target.replicas()::contains).toList();
-        Assignment after = waitsForMinIsr(isr) ? target : target.completed(isr);
+        Assignment after = waitsForMinIsr(isr) || waitsForSecondCopy(isr) ? target : target.completed(isr);
         Placing placed = after.adding().isEmpty() ? placing.atRest() : placing;
         isr = isr.stream().filter(after.replicas()::contains).toList();
         Seats.Beside beside = seats.beside(isr, after.replicas(), minIsr);
@@ -210,6 +210,23 @@ final class PartitionChange {
         return isr.containsAll(target.removing())
                 || !sourceGone
                         && seats.beside(isr, target.replicas(), minIsr).elr().containsAll(target.removing());
+    }
+
+    /**
+     * R7.66: no reassignment ends by dropping all members of the ISR and ELR but one, if the min ISR asks for more. That
+     * replica would have the only copy of the committed records.
+     */
+    private boolean waitsForSecondCopy(List<Integer> isr) {
+        if (minIsr < 2 || target.removing().isEmpty()) {
+            return false;
+        }
+        List<Integer> staying = without(isr, target.removing());
+        if (staying.size() != 1
+                || !before.isr().contains(staying.get(0)) && !before.elr().contains(staying.get(0))) {
+            return false;
+        }
+        List<Integer> others = seats.beside(staying, target.replicas(), minIsr).elr();
+        return !others.isEmpty() && target.removing().containsAll(others);
     }
 
     /**

@@ -98,7 +98,7 @@ final class Reassignments {
     /**
      * R7.62: removes the replicas that were being added. Unless the unclean recovery strategy is aggressive, this is
      * refused where it would take the last member out of the ISR, or leave a leaderless partition without an ELR member
-     * to wait for.
+     * to wait for. So it is where it would leave a single copy of the committed records (R7.66).
      */
     private Problem cancel(PartitionState state) {
         if (!state.reassigning()) {
@@ -115,14 +115,28 @@ final class Reassignments {
         }
         Assignment former =
                 new Assignment(PartitionChange.without(state.replicas(), state.adding()), List.of(), List.of());
+        if (mode != LeaderElection.Mode.AGGRESSIVE && leavesOneCopy(state, former)) {
+            return ReplicaLists.invalid(
+                    "without the replicas " + state.adding()
+                            + " that are being added, only one replica would have all committed records; cancel once another one is in sync, or reassign the partition to its former replicas");
+        }
         change(state, former).targetIsr(isr).mode(mode).build().ifPresent(records::add);
         return null;
     }
 
+    private boolean leavesOneCopy(PartitionState state, Assignment former) {
+        List<Integer> members = new ArrayList<>(state.isr());
+        members.addAll(state.eligible());
+        return members.removeAll(state.adding()) && members.size() == 1 && minIsr(state, former) > 1;
+    }
+
+    private int minIsr(PartitionState state, Assignment assignment) {
+        return image.effectiveMinIsr(image.anyTopic(state.id().topicId()).name(), assignment.size());
+    }
+
     private PartitionChange change(PartitionState state, Assignment assignment) {
-        String topic = image.anyTopic(state.id().topicId()).name();
         return new PartitionChange(state, image.level(), PartitionMoves.acceptable(image, outOfService, state))
                 .placing(Placing.byClient(image.level()))
-                .assignment(assignment, image.effectiveMinIsr(topic, assignment.size()));
+                .assignment(assignment, minIsr(state, assignment));
     }
 }

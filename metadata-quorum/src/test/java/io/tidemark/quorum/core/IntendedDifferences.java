@@ -38,8 +38,7 @@ final class IntendedDifferences {
     private static final String NO_ENTRY = "R7.80 what can never be is refused before anybody looks at the cluster";
     private static final String OWN_MIN = "B3 S19 the min ISR of a partition is its own";
     private static final String EVIDENCE = "B1 seats and elections go by what is known of logs";
-    private static final String CANCEL =
-            "R7.62 a partition that waits for its ELR goes on waiting when its reassignment is cancelled";
+    private static final String CANCEL = "R7.62 R7.66 whether a reassignment can be cancelled depends on the ELR too";
 
     private IntendedDifferences() {}
 
@@ -132,6 +131,15 @@ final class IntendedDifferences {
                     ? CANCEL
                     : null;
         }
+        if (step instanceof Step.Reassign cancel
+                && cancel.target() == null
+                && ours == ErrorCode.INVALID_REPLICA_ASSIGNMENT.code()
+                && kafka == ErrorCode.NONE.code()) {
+            PartitionState state = before.topic(cancel.topic()).partition(cancel.partition());
+            int staying = without(state.isr(), state.adding()).size()
+                    + without(state.eligible(), state.adding()).size();
+            return staying == 1 && state.isr().size() + state.eligible().size() > 1 ? CANCEL : null;
+        }
         return null;
     }
 
@@ -142,7 +150,7 @@ final class IntendedDifferences {
     private static final List<Rule> WHOLE = List.of(
             new Rule("B4 brokers that go together are taken away together", IntendedDifferences::together),
             new Rule("R7.61 the last target counts", IntendedDifferences::target),
-            new Rule(CANCEL, IntendedDifferences::waiting),
+            new Rule(CANCEL, IntendedDifferences::refusedByOne),
             new Rule(NO_ELECTION, IntendedDifferences::withoutElection),
             new Rule(
                     "R7.62 a leader that was in no seat is one by an unclean election",
@@ -279,11 +287,15 @@ final class IntendedDifferences {
         return decided(c, replicas, List.copyOf(adding), List.copyOf(removing), before.isr(), List.of(), c::active);
     }
 
-    /** Kafka refuses, as if the cancellation took the last member out of the ISR. */
-    private static View waiting(Case c, View kafka) {
-        return c.step() instanceof Step.Reassign reassign && reassign.target() == null && c.otherAnswers()
-                ? cancelled(c)
-                : kafka;
+    /**
+     * Kafka refuses while the partition waits for its ELR, as if the cancellation took the last member out of the ISR. We
+     * refuse if it would leave a single copy.
+     */
+    private static View refusedByOne(Case c, View kafka) {
+        if (!(c.step() instanceof Step.Reassign reassign && reassign.target() == null && c.otherAnswers())) {
+            return kafka;
+        }
+        return kafka.equals(c.before()) ? cancelled(c) : c.before();
     }
 
     /**

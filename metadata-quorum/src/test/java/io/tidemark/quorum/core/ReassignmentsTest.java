@@ -15,6 +15,8 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Starts, changes, cancels and completes reassignments (R7.60-R7.63). */
 @Tag("core")
@@ -104,6 +106,22 @@ class ReassignmentsTest {
         assertThat(c.alter(1, 0, 1, 1, 2, 3, 4)).isEqualTo(ErrorCode.NONE);
         assertThat(cancel()).isEqualTo(ErrorCode.NONE);
         is("M{L=1 LE=1 PE=3 R=[1, 2, 3] ISR=[1, 2, 3] ELR=[] LKE=[]}");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void cancellingIsRefusedWhileAnAddedReplicaHasTheOnlySecondCopy(boolean inIsr) {
+        reassign(4, 5, 3);
+        c.alter(1, 0, 1, 1, 2, 3, 4);
+        c.fence(2, 3);
+        if (!inIsr) {
+            c.fence(4);
+        }
+        assertThat(cancel()).isEqualTo(ErrorCode.INVALID_REPLICA_ASSIGNMENT);
+        assertThat(c.lastRecords).isEmpty();
+        c.comeBack(2, Return.CLEAN);
+        c.alter(1, 0, c.state().partitionEpoch(), 1, 2);
+        assertThat(cancel()).isEqualTo(ErrorCode.NONE);
     }
 
     /** Only 4, which is being added, is in sync. */

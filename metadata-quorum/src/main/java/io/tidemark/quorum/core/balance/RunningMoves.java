@@ -160,10 +160,12 @@ public final class RunningMoves {
         return Optional.empty();
     }
 
-    /** True if the broker is in the ELR, and may only be restarting. */
+    /** True if the broker is in the ELR, and may only be restarting or has the only second copy (R7.66). */
     private boolean keepsSeat(PlannedPartition part, Node node) {
         long keptMs = Math.min(SEAT_KEPT_MS, BalanceSettings.of(layout.image).replaceAfterMs());
-        return part.state.elr().contains(node.id) && (node.present || timers.absentMs(node, nowMs) < keptMs);
+        boolean secondCopy = part.state.isr().size() + part.state.elr().size() <= 2;
+        return part.state.elr().contains(node.id)
+                && (secondCopy || node.present || timers.absentMs(node, nowMs) < keptMs);
     }
 
     /** True if the racks allow the source to stay in the place of that replica, or a next move can restore them. */

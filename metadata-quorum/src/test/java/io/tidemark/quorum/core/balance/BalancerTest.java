@@ -361,6 +361,30 @@ class BalancerTest {
         assertThat(first().replicas()).hasSize(3).doesNotContain(1, 2, 3);
     }
 
+    /** Brokers 2 and 3 are lost, and 1 and 4 have the only copies. An operator may take the move over. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void waitingMoveKeepsAnAbsentSourceThatHasTheOnlySecondCopy(boolean takenOver) {
+        c.set("balance.mode", "advise");
+        brokers("aaaa");
+        c.topic("t", 1, GIB, 1, 2, 3);
+        c.lose(2);
+        c.lose(3);
+        retire(1);
+        c.minutes(5);
+        if (takenOver) {
+            c.run(new QuorumCommand.AlterReassignments(
+                    List.of(new QuorumCommand.Reassignment(first().id(), List.of(4, 2, 3))), false, "operator"));
+        }
+        c.lose(1);
+        c.minutes(30);
+        assertThat(first().isr()).containsExactly(4);
+        assertThat(first().elr()).containsExactly(1);
+        c.back(2);
+        c.minutes(5);
+        assertThat(first().replicas()).containsExactly(4, 2, 3);
+    }
+
     @ParameterizedTest
     @CsvSource({"2, false", "3, false", "2, true", "3, true"})
     void seatsOfTwoBrokersThatAreGoneHoldUpNoRepairOrRetirement(int minIsr, boolean retires) {
