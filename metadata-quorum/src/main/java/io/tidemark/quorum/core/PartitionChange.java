@@ -213,8 +213,8 @@ final class PartitionChange {
     }
 
     /**
-     * R7.66: no reassignment ends by dropping all members of the ISR and ELR but one, if the min ISR asks for more. That
-     * replica would have the only copy of the committed records.
+     * R7.66: no reassignment ends by dropping all members of the ISR and ELR but one, if the min ISR asks for more.
+     * That replica would have the only copy of the committed records.
      */
     private boolean waitsForSecondCopy(List<Integer> isr) {
         if (minIsr < 2 || target.removing().isEmpty()) {

@@ -98,7 +98,7 @@ final class Reassignments {
     /**
      * R7.62: removes the replicas that were being added. Unless the unclean recovery strategy is aggressive, this is
      * refused where it would take the last member out of the ISR, or leave a leaderless partition without an ELR member
-     * to wait for. So it is where it would leave a single copy of the committed records (R7.66).
+     * to wait for. It is also refused where it would leave a single copy of the committed records (R7.66).
      */
     private Problem cancel(PartitionState state) {
         if (!state.reassigning()) {
@@ -116,9 +116,9 @@ final class Reassignments {
         Assignment former =
                 new Assignment(PartitionChange.without(state.replicas(), state.adding()), List.of(), List.of());
         if (mode != LeaderElection.Mode.AGGRESSIVE && leavesOneCopy(state, former)) {
-            return ReplicaLists.invalid(
-                    "without the replicas " + state.adding()
-                            + " that are being added, only one replica would have all committed records; cancel once another one is in sync, or reassign the partition to its former replicas");
+            return ReplicaLists.invalid("without the replicas " + state.adding()
+                    + " that are being added, only one replica would have all committed records;"
+                    + " cancel once another one is in sync, or reassign the partition to its former replicas");
         }
         change(state, former).targetIsr(isr).mode(mode).build().ifPresent(records::add);
         return null;

@@ -26,7 +26,8 @@ import java.util.stream.Stream;
  * <pre>
  * the directory   shut down cleanly as the registered epoch, or
  *                 last used by the registered incarnation, and the broker knows of every loss since: it is on the same
- *                 kernel boot and mount, or what it acknowledged was synced, at least in the logs that it does not doubt
+ *                 kernel boot and mount, or what it acknowledged was synced, at least in the logs that it does not
+ *                 doubt
  * the single log  the broker itself misses nothing in it, and
  *                 nothing is missing below an exact floor: the leader that reported it had exposed that much. An
  *                 inexact floor may lie above what intact logs hold (trap C9)

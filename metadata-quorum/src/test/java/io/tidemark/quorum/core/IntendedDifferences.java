@@ -288,8 +288,8 @@ final class IntendedDifferences {
     }
 
     /**
-     * Kafka refuses while the partition waits for its ELR, as if the cancellation took the last member out of the ISR. We
-     * refuse if it would leave a single copy.
+     * Kafka refuses while the partition waits for its ELR, as if the cancellation took the last member out of the ISR.
+     * We refuse if it would leave a single copy.
      */
     private static View refusedByOne(Case c, View kafka) {
         if (!(c.step() instanceof Step.Reassign reassign && reassign.target() == null && c.otherAnswers())) {

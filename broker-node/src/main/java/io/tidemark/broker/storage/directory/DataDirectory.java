@@ -447,8 +447,9 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * Called before this process asks to register (B1). The controllers may accept that although the process ends before
-     * {@link #judged}. The directory then names an earlier epoch, and only this id shows that it is no older copy.
+     * Called before this process asks to register (B1). The controllers may accept that although the process ends
+     * before {@link #judged}. The directory then names an earlier epoch, and only this id shows that it is no older
+     * copy.
      */
     public synchronized void registering(String incarnationId) throws IOException {
         losses.registering(incarnationId);
