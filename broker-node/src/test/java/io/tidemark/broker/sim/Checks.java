@@ -46,6 +46,7 @@ final class Checks implements Controllers.Observer {
     private final RestoreChecks restores;
     private final ElectionChecks elections;
     final NoticeChecks notices;
+    final KeptFolders keptFolders = new KeptFolders();
     private final Map<PartitionId, PartitionHistory> histories = new TreeMap<>();
     private final Map<PartitionHost, ReplicaChecks.Before> before = new HashMap<>();
     private ClusterImage newest = ClusterImage.EMPTY;
@@ -280,6 +281,7 @@ final class Checks implements Controllers.Observer {
     }
 
     private void topics(ClusterImage imageBefore, ClusterImage after) {
+        keptFolders.applied(after);
         for (TopicState topic : imageBefore.allTopics()) {
             if (after.anyTopic(topic.id()) == null) {
                 sim.trace().note("topic deleted", topic.name());
@@ -305,6 +307,11 @@ final class Checks implements Controllers.Observer {
         }
         if (message.contains("They were set aside in")) {
             restores.setAside(message);
+            return;
+        }
+        List<PartitionId> kept = keptFolders.logged(message);
+        if (!kept.isEmpty() && sim.fillsDisks()) {
+            restores.setAside(message, kept::contains);
             return;
         }
         StringWriter trace = new StringWriter();

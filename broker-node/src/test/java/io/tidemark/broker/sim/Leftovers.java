@@ -118,7 +118,9 @@ final class Leftovers {
             if (identified
                     && !names.contains(name)
                     && !mayHaveLostRecords(name)
-                    && !(sim.decays() && name.contains("-damaged"))) {
+                    && !sim.checks().keptFolders.has(name)
+                    && !(sim.decays() && name.contains("-damaged"))
+                    && !machine.segments.explainsDamaged(name)) {
                 return "directory " + name;
             }
         }

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -198,6 +199,11 @@ final class RestoreChecks {
      * their writer has truncated from records that it has lost, and an unclean election gives committed records up.
      */
     void setAside(String message) {
+        setAside(message, id -> message.contains("/" + id.partition() + "." + id.topicId() + "."));
+    }
+
+    /** @param named tells whether the message is about a partition */
+    void setAside(String message, Predicate<PartitionId> named) {
         sim.trace().note("set aside", message);
         Matcher writer = WRITER.matcher(message);
         if (writer.find() && hasLostItsIsrAgain(writer)) {
@@ -207,7 +213,7 @@ final class RestoreChecks {
         if (!message.contains("this broker led with them")
                 && !(message.contains("an unclean election has given them up")
                         && sim.checks().uncleanElections() > 0)
-                && !wasGivenUp(message)
+                && !wasGivenUp(message, named)
                 && !(writer.find() && (writerDiscards(writer) || writerLacksADisk(writer)))
                 && IntStream.rangeClosed(1, sim.profile().brokers())
                         .allMatch(id -> sim.machine(id).powerLostAt() < 0)) {
@@ -219,12 +225,10 @@ final class RestoreChecks {
      * True if the records begin below the high watermark, in a partition that has lost some to an unclean election. The
      * broker does not know that reason in a mirror's copy (M10), or once the partition has forgotten the election.
      */
-    private boolean wasGivenUp(String message) {
+    private boolean wasGivenUp(String message, Predicate<PartitionId> named) {
         return message.contains("they begin below the high watermark")
                 && sim.checks().histories().values().stream()
-                        .anyMatch(history -> !history.losses().taken().isEmpty()
-                                && message.contains("/" + history.id().partition() + "."
-                                        + history.id().topicId() + "."));
+                        .anyMatch(history -> !history.losses().taken().isEmpty() && named.test(history.id()));
     }
 
     /** True if another broker than the writer leads, and has won the last election after a loss of the whole ISR. */

@@ -90,6 +90,14 @@ final class SegmentLosses {
         return !lost.isEmpty() && file.endsWith(".segments.cleaned");
     }
 
+    /**
+     * True if this is the folder of a damaged log that has lost a segment here. A broker whose repair keeps failing
+     * copies the partition again, and leaves that folder to the operator.
+     */
+    boolean explainsDamaged(String folder) {
+        return lost.stream().anyMatch(one -> KeptFolders.isOf(one.id, folder, "-damaged"));
+    }
+
     static boolean lacksSegment(PartitionHost host) {
         return !host.failed() && host.replica() != null && !host.log().lost().isEmpty();
     }

@@ -32,7 +32,34 @@ final class SetAsideFiles {
                     machine.names(directory).forEach(name -> read(machine.file(directory.resolve(name))));
                 }
             }
+            machine.volumes.forEach(volume -> readKeptFolders(machine, volume.root, id));
         }
+    }
+
+    /** A disk that has no room for a copy keeps the whole log. */
+    private void readKeptFolders(Machine machine, Path root, PartitionId id) {
+        for (String name : machine.names(root)) {
+            if (KeptFolders.isOf(id, name, "-unknown")) {
+                Path folder = root.resolve(name);
+                directories.add("broker " + machine.id() + " " + folder);
+                machine.names(folder).stream()
+                        .filter(file -> file.endsWith(".log"))
+                        .forEach(file -> read(wholeBatches(machine.file(folder.resolve(file)))));
+            }
+        }
+    }
+
+    /** A loss of power can tear the unsynced end of a kept log. */
+    private static ByteBuffer wholeBatches(ByteBuffer file) {
+        int at = 0;
+        while (file.limit() - at >= BatchHeader.SIZE) {
+            int size = BatchHeader.read(file, at).sizeInBytes();
+            if (size < BatchHeader.SIZE || size > file.limit() - at || !BatchHeader.checksumMatches(file, at, size)) {
+                break;
+            }
+            at += size;
+        }
+        return file.slice(0, at);
     }
 
     private void read(ByteBuffer file) {
