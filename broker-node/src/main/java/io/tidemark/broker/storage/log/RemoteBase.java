@@ -39,6 +39,25 @@ record RemoteBase(PartitionId id, SegmentList segments, OffsetIndex index, Segme
         segments.disk().replace(path(), base.toBytes());
         segments.base = base;
         markFolder();
+        if (keepInIndex(base)) {
+            index.flush();
+        }
+    }
+
+    /**
+     * Gives the index a snapshot of the base's producers, from which {@link #rebuild} takes them. A replica that starts
+     * over has had no roll that stored one. Returns false if there are no producers.
+     */
+    private boolean keepInIndex(LogBase base) throws IOException {
+        if (base.producers().size() == 0) {
+            return false;
+        }
+        if (index.newestSnapshot(id, base.offset())
+                .filter(snapshot -> snapshot.offset() == base.offset())
+                .isEmpty()) {
+            index.putSnapshot(id, base.offset(), base.producers().toBytes());
+        }
+        return true;
     }
 
     private void markFolder() throws IOException {
@@ -79,6 +98,7 @@ record RemoteBase(PartitionId id, SegmentList segments, OffsetIndex index, Segme
                 index.deleteSegment(id, deleted);
             }
             segments.base = base;
+            keepInIndex(base);
         }
         return true;
     }

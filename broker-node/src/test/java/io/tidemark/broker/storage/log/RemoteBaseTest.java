@@ -116,13 +116,38 @@ class RemoteBaseTest {
     @EnumSource(names = {"ORDERLY", "KILLED", "POWER_LOST"})
     void missingFileIsRebuilt(Stop stop) throws IOException {
         TransactionalLog rig = tiered();
-        rig.index.flush();
-        rig.disk.delete(FILE);
-        rig.disk.syncDirectory(TransactionalLog.DIRECTORY);
 
-        rig.restart(stop, 7);
+        restartWithoutTheFile(rig, stop);
 
         assertLikeTheWholeLog(rig);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"ORDERLY", "KILLED", "POWER_LOST"})
+    void missingFileOfAReplicaThatStartedOverIsRebuilt(Stop stop) throws IOException {
+        LogBase base = tiered().log.base().orElseThrow();
+        TransactionalLog follower = new TransactionalLog(2);
+        follower.log.startOver(base, 0);
+
+        restartWithoutTheFile(follower, stop);
+
+        assertThat(follower.log.base()).contains(base);
+    }
+
+    @Test
+    void indexAndFileMayBeLostOneAfterTheOther() throws IOException {
+        TransactionalLog rig = tiered();
+        rig.loseIndex();
+        rig.restart(Stop.ORDERLY, 7);
+
+        restartWithoutTheFile(rig, Stop.ORDERLY);
+
+        assertLikeTheWholeLog(rig);
+    }
+
+    private static void restartWithoutTheFile(TransactionalLog rig, Stop stop) throws IOException {
+        rig.disk.lose(FILE);
+        rig.restart(stop, rig.log.logEndOffset());
     }
 
     @Test
