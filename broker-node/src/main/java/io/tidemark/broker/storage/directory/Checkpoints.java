@@ -64,6 +64,19 @@ final class Checkpoints {
         return names;
     }
 
+    /** True if {@link #names} has this log. */
+    boolean has(LogName log) {
+        return recoveryPoints.containsKey(log) || highWatermarks.containsKey(log);
+    }
+
+    /** Stores the high watermark 0 for each of these logs that has none. */
+    void add(Set<LogName> logs) throws IOException {
+        Map<LogName, Long> more = new TreeMap<>(highWatermarks);
+        logs.forEach(log -> more.putIfAbsent(log, 0L));
+        highWatermarkFile.write(more);
+        highWatermarks.putAll(more);
+    }
+
     /** Returns the logs whose recovery point or high watermark shows that they have had records. */
     Set<LogName> written() {
         Set<LogName> names = names();

@@ -323,6 +323,9 @@ public final class DataDirectory implements AutoCloseable {
 
     private SegmentLog.CheckpointGuard guardOf(MovableFolder folder) {
         return new SegmentLog.CheckpointGuard() {
+            /** True once the checkpoints name the log. Later leader epochs then do not wait for the lock. */
+            private volatile boolean named;
+
             @Override
             public void beforeCut(long recoveryPoint, long end) throws IOException {
                 synchronized (DataDirectory.this) {
@@ -341,7 +344,29 @@ public final class DataDirectory implements AutoCloseable {
             public void beforeBase() throws IOException {
                 markAsTiered();
             }
+
+            @Override
+            public void beforeRecords() throws IOException {
+                if (!named) {
+                    synchronized (DataDirectory.this) {
+                        nameInCheckpoints(List.of(folder.name()));
+                    }
+                    named = true;
+                }
+            }
         };
+    }
+
+    /**
+     * Makes sure that the checkpoints name these open logs, because a start misses only the folders of named logs (B1).
+     * A write names all open logs, so the partitions of a new topic share it.
+     */
+    private void nameInCheckpoints(List<LogName> logs) throws IOException {
+        if (logs.stream().anyMatch(log -> open.containsKey(log) && !checkpoints.has(log))) {
+            // First, or a loss of power could keep the name of a new log without its folder.
+            disk.syncDirectory(root);
+            checkpoints.add(open.keySet());
+        }
     }
 
     /** Makes earlier versions refuse this directory: they would take the first segment of a log for its start (H9). */
@@ -391,6 +416,13 @@ public final class DataDirectory implements AutoCloseable {
         // A log may start at its present first segment only because older ones were deleted, and that deletion may not
         // be durable.
         checkpointLogStarts(() -> {});
+        if (tiered) {
+            // Recovery has given a lost index the producers of each base again (H9).
+            index.flush();
+        }
+        // A checkpoint may have been lost.
+        nameInCheckpoints(
+                List.copyOf(Maps.filterValues(open, log -> !log.unwritten()).keySet()));
         losses.allLogsOpened(foundNames(), synced, cleanBrokerEpoch);
         new RenameNote(disk, root).delete();
     }

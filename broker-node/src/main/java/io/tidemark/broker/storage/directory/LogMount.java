@@ -42,4 +42,9 @@ final class LogMount implements SegmentLog.CheckpointGuard {
     public void beforeBase() throws IOException {
         checkpoints.beforeBase();
     }
+
+    @Override
+    public void beforeRecords() throws IOException {
+        checkpoints.beforeRecords();
+    }
 }

@@ -37,7 +37,7 @@ public final class LogTransfer {
     /** The offsets in the target's checkpoints. */
     private record Expected(long highWatermark, long recoveryPoint, long firstDirty) {}
 
-    /** Null until the first {@link #complete}, which fixes these offsets. */
+    /** Null until the first {@link #complete}. The first one that finds records fixes these offsets. */
     private Expected expected;
 
     private SpareFolder.Committed committed;
@@ -88,7 +88,8 @@ public final class LogTransfer {
         Gate.Action rest = copy.rest();
         boolean first = expected == null;
         boolean synced = source.logs().synced(from);
-        expected = first
+        // The checkpoints do not name a log whose offsets are 0, so a start would not miss its folder.
+        expected = first || expected.recoveryPoint == 0
                 ? new Expected(highWatermark, log.logEndOffset(), log.cleaned().firstDirty())
                 : expected;
         committed = SpareFolder.Committed.of(log, highWatermark);

@@ -69,6 +69,12 @@ public final class SegmentLog {
 
         /** Called before the log gets a {@link LogBase}, which earlier versions would ignore. Durable on return. */
         default void beforeBase() throws IOException {}
+
+        /**
+         * Called before the log may get its first record, and perhaps again later. From then on a start must notice the
+         * loss of the whole folder (B1). Durable on return.
+         */
+        default void beforeRecords() throws IOException {}
     }
 
     /** The log start offset, log end offset and recovery point that recovery found. */
@@ -451,6 +457,7 @@ public final class SegmentLog {
      * {@link #epochs} then returns it.
      */
     public void persistEpochs(EpochHistory changed) throws IOException {
+        guard.beforeRecords();
         if (epochs.writeAhead(changed)) {
             // After a power loss, recovery scans only from the recovery point on and takes the epochs of older records
             // from this file. So the file must be durable before the recovery point rises.
@@ -606,6 +613,7 @@ public final class SegmentLog {
         checkNothingStaged();
         Check.that(!flushes.underWay(), "a log is not truncated during a flush");
         reader.truncated();
+        guard.beforeRecords();
         // Below the first segment: a power loss can bring any deleted segment back, and recovery must then scan it.
         lowerCheckpoints(Math.min(offset, segments.first().base()));
         truncation.fully(base, remoteBase());

@@ -516,7 +516,7 @@ class DataDirectoryTest {
         append(log, 2);
         directory.checkpointHighWatermarks(Map.of(gone, 20L));
         assertThat(Files.readString(root.resolve(DataDirectory.HIGH_WATERMARKS)))
-                .doesNotContain(NAME.topic());
+                .isEqualTo("0\n1\n" + NAME.topic() + " 1 0\n");
         directory.checkpointHighWatermarks(Map.of(gone, 20L, ID, 10L));
         assertThat(Files.readString(root.resolve(DataDirectory.HIGH_WATERMARKS)))
                 .contains(NAME.topic() + " 1 10");

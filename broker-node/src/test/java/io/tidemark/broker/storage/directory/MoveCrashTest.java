@@ -159,6 +159,28 @@ class MoveCrashTest {
         source.files().checkpointHighWatermarks(Map.of());
     }
 
+    @Test
+    void targetMissesALogThatGotItsFirstRecordsDuringTheMove() throws IOException {
+        prepare(0);
+        Claim claim = claimOf(1);
+        source.logs().whenFree(claim, () -> {});
+        log = source.logs().create(claim, LogSettings.DEFAULTS).log();
+        LogTransfer transfer = new LogTransfer(source, claim, claim.held, log, target, "1");
+        target.logs().whenFree(transfer.claim(), () -> {});
+        transfer.begin();
+        transfer.complete(0).run();
+        append();
+        transfer.complete(acknowledged).run();
+        transfer.commit();
+        transfer.leave();
+        transfer.arrive();
+        transfer.arrived();
+
+        disk.lose(ROOTS.get(1).resolve("n-1"));
+
+        assertThat(open(1, "boot", BrokenMoves.NONE).files().state().doubted()).hasToString("[n-1]");
+    }
+
     private boolean crashes(LogTransfer transfer, int step) {
         disk.faults(SimDisk.Faults.after(new AtomicInteger(step)));
         try {
