@@ -72,7 +72,10 @@ final class PartitionFolders {
                     disk.delete(path);
                 } else {
                     unidentified.add(path);
-                    logName.ifPresent(missing::add);
+                    // An empty log that no checkpoint lists yet may be a new one of this directory, too.
+                    if (!isUnwritten(path, true)) {
+                        logName.ifPresent(missing::add);
+                    }
                 }
             }
         }

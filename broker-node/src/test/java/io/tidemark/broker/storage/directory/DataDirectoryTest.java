@@ -308,6 +308,23 @@ class DataDirectoryTest {
         assertThat(folder).doesNotExist();
     }
 
+    /** The cut of power may also come before any checkpoint lists the log. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void unlistedLogWithoutItsTopicIsMissingOnlyIfItHasRecords(boolean written) throws IOException {
+        SegmentLog log = create("boot 1");
+        if (written) {
+            append(log, 1);
+        }
+        log.abandon();
+        directory.close();
+        Files.delete(root.resolve(NAME.toString()).resolve(PartitionMetadata.NAME));
+
+        open("boot 2");
+
+        assertThat(directory.state().doubted()).hasSize(written ? 1 : 0);
+    }
+
     @Test
     void partitionUnderRemovalDoesNotCountAsMissing() throws IOException {
         create("boot 1").abandon();
