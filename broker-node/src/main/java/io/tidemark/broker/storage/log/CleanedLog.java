@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.stream.Stream;
 
 /**
  * The compaction state of one log. It tracks how far the log is compacted, and applies the results of the cleaner's
@@ -182,6 +183,12 @@ public final class CleanedLog {
     void cutAt(long end) throws IOException {
         settled.cutAt(end);
         unreadable = unreadable < end ? unreadable : -1;
+    }
+
+    /** Returns the names of the empty files that repeat the offsets of the two checkpoints (G1.38). */
+    List<String> notes() {
+        return Stream.concat(completeness.file.notes().stream(), settled.file.notes().stream())
+                .toList();
     }
 
     /** Called after a repair from {@code offset} on, whose source may have kept records that are superseded (G3.5). */

@@ -2,8 +2,9 @@ package io.tidemark.broker.storage.log;
 
 import io.tidemark.broker.storage.io.Disk;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,30 +22,44 @@ import org.slf4j.LoggerFactory;
  */
 final class Completeness {
     static final String FILE = "compaction-checkpoint";
+    static final NotedCheckpoint.Kind KIND = new NotedCheckpoint.Kind(FILE, 3);
 
     private static final Logger LOG = LoggerFactory.getLogger(Completeness.class);
 
     private record Offsets(long cleanedTo, long copyFrom, long copyTo) {
         static final Offsets NONE = new Offsets(0, 0, 0);
+
+        static Offsets of(long[] noted) {
+            return new Offsets(noted[0], noted[1], noted[2]);
+        }
     }
 
-    private final Disk disk;
-    private final Path path;
+    final NotedCheckpoint file;
     private volatile Offsets offsets = Offsets.NONE;
 
-    /** @param highWatermark takes the place of the offsets of a damaged file: nothing above it is compacted */
-    Completeness(Disk disk, Path directory, long highWatermark) throws IOException {
-        this.disk = disk;
-        this.path = directory.resolve(FILE);
-        if (!disk.exists(path)) {
+    /**
+     * @param names the content of the directory
+     * @param highWatermark takes the place of offsets that are lost: nothing above it is compacted
+     */
+    Completeness(Disk disk, Path directory, List<String> names, long highWatermark) throws IOException {
+        this.file = new NotedCheckpoint(disk, directory, names, KIND);
+        if (!file.found()) {
             return;
         }
         try {
-            offsets = read(disk, path);
-        } catch (CheckpointText.Malformed | NumberFormatException e) {
-            LOG.warn("{} is damaged: the log counts as compacted up to its high watermark {}", path, highWatermark);
-            store(new Offsets(highWatermark, 0, 0));
+            offsets = read(disk, file.path());
+            file.confirm(offsets.cleanedTo, offsets.copyFrom, offsets.copyTo);
+        } catch (NoSuchFileException | CheckpointText.Malformed | NumberFormatException e) {
+            write(file.recover().map(Offsets::of).orElseGet(() -> worstCase(highWatermark)));
         }
+    }
+
+    private Offsets worstCase(long highWatermark) {
+        LOG.warn(
+                "{} is missing or damaged: the log counts as compacted up to its high watermark {}",
+                file.path(),
+                highWatermark);
+        return new Offsets(highWatermark, 0, 0);
     }
 
     private static Offsets read(Disk disk, Path path) throws IOException {
@@ -59,7 +74,11 @@ final class Completeness {
     static long storedIn(Disk disk, Path directory) throws IOException {
         Path path = directory.resolve(FILE);
         try {
-            Offsets stored = disk.exists(path) ? read(disk, path) : Offsets.NONE;
+            Offsets stored = disk.exists(path)
+                    ? read(disk, path)
+                    : NotedCheckpoint.notedIn(disk, directory, KIND)
+                            .map(Offsets::of)
+                            .orElse(Offsets.NONE);
             return Math.max(stored.cleanedTo, stored.copyTo);
         } catch (CheckpointText.Malformed | NumberFormatException e) {
             throw new IOException(path + " is damaged: restart its broker, which writes it anew", e);
@@ -106,9 +125,13 @@ final class Completeness {
 
     private void store(Offsets changed) throws IOException {
         if (!changed.equals(offsets)) {
-            String text = "0\n1\n" + changed.cleanedTo + " " + changed.copyFrom + " " + changed.copyTo + "\n";
-            disk.replace(path, text.getBytes(StandardCharsets.UTF_8));
-            offsets = changed;
+            write(changed);
         }
+    }
+
+    private void write(Offsets changed) throws IOException {
+        String entry = changed.cleanedTo + " " + changed.copyFrom + " " + changed.copyTo;
+        file.write(entry, changed.cleanedTo, changed.copyFrom, changed.copyTo);
+        offsets = changed;
     }
 }

@@ -240,6 +240,7 @@ public final class LogCopy {
         if (segments.note.exists()) {
             files.put(segments.note.bases().fileName(), new byte[0]);
         }
+        log.cleaned().notes().forEach(note -> files.put(note, new byte[0]));
         return files;
     }
 

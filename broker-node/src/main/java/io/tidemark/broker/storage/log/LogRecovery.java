@@ -72,6 +72,9 @@ public final class LogRecovery {
     private final LogSettings settings;
     private final SegmentLog.CheckpointGuard guard;
     private final EpochCheckpoint epochCheckpoint;
+    /** The content of the directory as the last run has left it. */
+    private final List<String> names;
+
     private final SegmentList segments;
     private final LostSegments lost;
 
@@ -97,7 +100,8 @@ public final class LogRecovery {
         this.settings = settings;
         this.known = known;
         this.epochCheckpoint = new EpochCheckpoint(disk, directory);
-        this.segments = SegmentList.recover(disk, directory);
+        this.names = disk.list(directory);
+        this.segments = SegmentList.recover(disk, directory, names);
         this.lost = new LostSegments(id, segments, index, settings, guard);
     }
 
@@ -185,8 +189,9 @@ public final class LogRecovery {
         }
         guard.beforeCut(synced, Math.max(logStart, end));
         SegmentLog.Bounds bounds = new SegmentLog.Bounds(Math.min(logStart, end), end, synced);
-        Completeness completeness = new Completeness(disk, segments.directory(), Math.min(end, known.highWatermark()));
-        SettlementFile settled = new SettlementFile(disk, segments.directory(), completeness.completeFrom());
+        Completeness completeness =
+                new Completeness(disk, segments.directory(), names, Math.min(end, known.highWatermark()));
+        SettlementFile settled = new SettlementFile(disk, segments.directory(), names, completeness.completeFrom());
         settled.cutAt(end);
         long lowest =
                 Math.max(settled.settlement().settledTo(), settled.settlement().purgedTo());
@@ -369,7 +374,7 @@ public final class LogRecovery {
      * index are lost with the process. In a compacted log, any segment may be that new.
      */
     private void repairSealed() throws IOException {
-        boolean compacted = disk.exists(segments.directory().resolve(Completeness.FILE));
+        boolean compacted = names.stream().anyMatch(name -> name.startsWith(Completeness.FILE));
         for (Segment segment : segments.newestFirst()) {
             if (segment != segments.active()) {
                 if (!compacted && LogScan.storedSummary(id, segment, index).isPresent()) {

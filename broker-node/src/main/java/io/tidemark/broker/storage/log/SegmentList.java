@@ -66,9 +66,12 @@ final class SegmentList {
         this.note = new SegmentNote(disk, directory);
     }
 
-    /** Finishes the deletions and swaps that an earlier run has begun, and then finds the segments. */
-    static SegmentList recover(Disk disk, Path directory) throws IOException {
-        List<String> names = disk.list(directory);
+    /**
+     * Finishes the deletions and swaps that an earlier run has begun, and then finds the segments.
+     *
+     * @param names the content of the directory
+     */
+    static SegmentList recover(Disk disk, Path directory, List<String> names) throws IOException {
         for (String name : names) {
             if (name.endsWith(Segment.SUFFIX + DELETED)) {
                 disk.delete(directory.resolve(name));
@@ -80,7 +83,11 @@ final class SegmentList {
         SegmentSwap.recover(
                 disk,
                 directory,
-                names.stream().filter(name -> !name.equals(note)).toList());
+                names.stream()
+                        .filter(name -> !name.equals(note)
+                                && !Completeness.KIND.isNote(name)
+                                && !SettlementFile.KIND.isNote(name))
+                        .toList());
         segments.load(names.stream().anyMatch(SegmentSwap::isDecided) ? disk.list(directory) : names);
         return segments;
     }

@@ -4,6 +4,7 @@ import io.tidemark.broker.storage.io.Disk;
 import io.tidemark.model.Settlement;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
@@ -20,38 +21,50 @@ import org.slf4j.LoggerFactory;
  */
 final class SettlementFile {
     static final String FILE = "settled-checkpoint";
+    static final NotedCheckpoint.Kind KIND = new NotedCheckpoint.Kind(FILE, 2);
 
     private static final Logger LOG = LoggerFactory.getLogger(SettlementFile.class);
     private static final int FIELDS = 6;
 
-    private final Disk disk;
-    private final Path path;
+    final NotedCheckpoint file;
     private volatile Settlement settlement = Settlement.NONE;
     private volatile Removables removables = Removables.NONE;
 
-    /** @param completeFrom takes the place of the offsets of a damaged file: nothing above it was removed */
-    SettlementFile(Disk disk, Path directory, long completeFrom) throws IOException {
-        this.disk = disk;
-        this.path = directory.resolve(FILE);
-        if (disk.exists(path) && !read()) {
-            LOG.warn(
-                    "{} is damaged: no tombstone or marker of this log goes until it is compacted up to offset {} again",
-                    path,
-                    completeFrom);
-            store(new Settlement(0, completeFrom), Removables.unseenFrom(0));
+    /**
+     * @param names the content of the directory
+     * @param completeFrom takes the place of offsets that are lost: nothing above it was removed
+     */
+    SettlementFile(Disk disk, Path directory, List<String> names, long completeFrom) throws IOException {
+        this.file = new NotedCheckpoint(disk, directory, names, KIND);
+        if (!file.found()) {
+            return;
         }
-    }
-
-    private boolean read() throws IOException {
-        long[] fields = fieldsOf(disk, path);
-        if (fields != null) {
-            settlement = new Settlement(fields[0], fields[1]);
+        long[] fields = fieldsOf(disk, file.path());
+        if (fields == null) {
+            Settlement recovered =
+                    file.recover().map(SettlementFile::settlementOf).orElseGet(() -> worstCase(completeFrom));
+            write(recovered, kept(recovered, Removables.unseenFrom(0)));
+        } else {
+            settlement = settlementOf(fields);
             removables = new Removables(fields[2], fields[3], fields[4], fields[5]);
+            file.confirm(settlement.settledTo(), settlement.purgedTo());
         }
-        return fields != null;
     }
 
-    /** Returns null if the file is damaged. */
+    private Settlement worstCase(long completeFrom) {
+        LOG.warn(
+                "{} is missing or damaged: no tombstone or marker of this log goes until it is compacted up to offset"
+                        + " {} again",
+                file.path(),
+                completeFrom);
+        return new Settlement(0, completeFrom);
+    }
+
+    private static Settlement settlementOf(long[] fields) {
+        return new Settlement(fields[0], fields[1]);
+    }
+
+    /** Returns null if the file is missing or damaged. */
     private static long[] fieldsOf(Disk disk, Path path) throws IOException {
         try {
             List<String[]> lines = CheckpointText.parse(disk.read(path), FIELDS + 1);
@@ -61,7 +74,7 @@ final class SettlementFile {
             long[] fields =
                     Arrays.stream(lines.get(0)).mapToLong(Long::parseLong).toArray();
             return fields[FIELDS] == checksum(line(Arrays.copyOf(fields, FIELDS))) ? fields : null;
-        } catch (CheckpointText.Malformed | NumberFormatException e) {
+        } catch (NoSuchFileException | CheckpointText.Malformed | NumberFormatException e) {
             return null;
         }
     }
@@ -70,13 +83,15 @@ final class SettlementFile {
     static Settlement storedIn(Disk disk, Path directory) throws IOException {
         Path path = directory.resolve(FILE);
         if (!disk.exists(path)) {
-            return Settlement.NONE;
+            return NotedCheckpoint.notedIn(disk, directory, KIND)
+                    .map(SettlementFile::settlementOf)
+                    .orElse(Settlement.NONE);
         }
         long[] fields = fieldsOf(disk, path);
         if (fields == null) {
             throw new IOException(path + " is damaged: restart its broker, which writes it anew");
         }
-        return new Settlement(fields[0], fields[1]);
+        return settlementOf(fields);
     }
 
     Settlement settlement() {
@@ -89,13 +104,20 @@ final class SettlementFile {
 
     /** Called before the log gets batches that need it, and after those that allow it. */
     void store(Settlement changed, Removables left) throws IOException {
-        Removables kept = changed.equals(Settlement.NONE) ? Removables.NONE : left;
-        if (changed.equals(settlement) && kept.equals(removables)) {
-            return;
+        Removables kept = kept(changed, left);
+        if (!changed.equals(settlement) || !kept.equals(removables)) {
+            write(changed, kept);
         }
+    }
+
+    private static Removables kept(Settlement changed, Removables left) {
+        return changed.equals(Settlement.NONE) ? Removables.NONE : left;
+    }
+
+    private void write(Settlement changed, Removables kept) throws IOException {
         String line = line(
                 changed.settledTo(), changed.purgedTo(), kept.bytes(), kept.offset(), kept.horizonMs(), kept.dueMs());
-        disk.replace(path, ("0\n1\n" + line + " " + checksum(line) + "\n").getBytes(StandardCharsets.UTF_8));
+        file.write(line + " " + checksum(line), changed.settledTo(), changed.purgedTo());
         settlement = changed;
         removables = kept;
     }

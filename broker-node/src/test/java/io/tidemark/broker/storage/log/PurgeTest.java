@@ -260,6 +260,7 @@ class PurgeTest {
         rig.keyed().settle(ALL, 0).settle(ALL, DAY_MS);
         if (damagedFile) {
             rig.disk.replace(TransactionalLog.DIRECTORY.resolve(SettlementFile.FILE), new byte[] {'x'});
+            loseNotes(rig);
             rig.restart(Stop.KILLED, 3);
         }
         rig.damage(0);
@@ -332,13 +333,14 @@ class PurgeTest {
     }
 
     @Test
-    void wrongDigitInTheFileCountsAsTheWorstCase() throws IOException {
+    void wrongDigitInAFileWithoutItsNoteCountsAsTheWorstCase() throws IOException {
         TransactionalLog rig = new TransactionalLog(1).write("a=1; a; b; seal");
         rig.keyed().settle(ALL, 0).settle(2, DAY_MS);
         Path file = TransactionalLog.DIRECTORY.resolve(SettlementFile.FILE);
         byte[] text = rig.disk.read(file);
         text[4]++;
         rig.disk.replace(file, text);
+        loseNotes(rig);
 
         rig.restart(Stop.KILLED, 3);
 
@@ -432,6 +434,11 @@ class PurgeTest {
         RecordBatch batch = MemoryRecords.readableRecords(rest).firstBatch();
         assertThat(batch.deleteHorizonMs()).hasValue(7 + DAY_MS);
         assertThat(batch).extracting(record -> record.timestamp()).containsExactly(1L, 2L);
+    }
+
+    /** Leaves the checkpoints as release 0.4 has them (G1.38). */
+    private static void loseNotes(TransactionalLog rig) {
+        rig.log.cleaned().notes().forEach(note -> rig.disk.lose(TransactionalLog.DIRECTORY.resolve(note)));
     }
 
     private static boolean due(TransactionalLog rig, long bound, long nowMs) throws IOException {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.model.EpochHistory;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.ConcurrentNavigableMap;
@@ -98,8 +99,8 @@ class RollCostTest {
                 (recoveryPoint, end) -> {},
                 settings,
                 new SegmentLog.Bounds(0, 0, 0),
-                new Completeness(disk, DIRECTORY, 0),
-                new SettlementFile(disk, DIRECTORY, 0));
+                new Completeness(disk, DIRECTORY, List.of(), 0),
+                new SettlementFile(disk, DIRECTORY, List.of(), 0));
         log.persistEpochs(EpochHistory.of(0, 0));
     }
 
