@@ -72,6 +72,8 @@ class LogUpkeepTest {
     @BeforeEach
     void partitions() throws IOException {
         disk.createDirectory(ROOT);
+        DataDirectory directory = DataDirectory.open(disk, ROOT, new MemoryOffsetIndex(), "boot", "run");
+        directory.startLoading();
         disk.faults((operation, path, bytes) -> {
             if (path.endsWith(LOG_STARTS)) {
                 checkpoints++;
@@ -80,8 +82,6 @@ class LogUpkeepTest {
                 }
             }
         });
-        DataDirectory directory = DataDirectory.open(disk, ROOT, new MemoryOffsetIndex(), "boot", "run");
-        directory.startLoading();
         PartitionPorts ports = new PartitionPorts(
                 new LogDirectories(
                         List.of(new LogDirectory(

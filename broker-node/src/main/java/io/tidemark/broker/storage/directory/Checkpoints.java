@@ -25,6 +25,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Checkpoints {
     private static final Logger LOG = LoggerFactory.getLogger(Checkpoints.class);
+    private static final String FROM_EPOCHS = "each log starts where its first leader epoch starts";
 
     private final OffsetCheckpoint highWatermarkFile;
     private final OffsetCheckpoint recoveryPointFile;
@@ -100,15 +101,28 @@ final class Checkpoints {
             warn(recoveryPointFile, "if the machine was restarted, every log is verified from its start");
         }
         if (logStartFile.damage() != null) {
-            warn(logStartFile, "each log starts where its first leader epoch starts");
-            for (DataDirectory.FoundLog log : found) {
-                new EpochCheckpoint(disk, log.directory())
-                        .read()
-                        .filter(epochs -> !epochs.isEmpty())
-                        .ifPresent(epochs -> logStarts.put(
-                                log.name(), epochs.entries().get(0).offset()));
+            warn(logStartFile, FROM_EPOCHS);
+            takeStartsFromEpochs(disk, found);
+        } else if (logStartFile.missing() && takeStartsFromEpochs(disk, found)) {
+            LOG.warn("{} is missing: {}", logStartFile.path(), FROM_EPOCHS);
+        }
+    }
+
+    /** Returns true if a log starts above offset 0. */
+    private boolean takeStartsFromEpochs(Disk disk, List<DataDirectory.FoundLog> found) throws IOException {
+        boolean any = false;
+        for (DataDirectory.FoundLog log : found) {
+            long start = new EpochCheckpoint(disk, log.directory())
+                    .read()
+                    .filter(epochs -> !epochs.isEmpty())
+                    .map(epochs -> epochs.entries().get(0).offset())
+                    .orElse(0L);
+            if (start > 0) {
+                logStarts.merge(log.name(), start, Math::max);
+                any = true;
             }
         }
+        return any;
     }
 
     private static void warn(OffsetCheckpoint file, String instead) {
@@ -121,6 +135,10 @@ final class Checkpoints {
         keepOnly(names, recoveryPoints, recoveryPointFile);
         keepOnly(names, logStarts, logStartFile);
         keepOnly(names, firstDirty, firstDirtyFile);
+        if (logStartFile.missing()) {
+            // Also without entries, so that later starts take offsets from the epochs only after a loss of this file.
+            logStartFile.write(logStarts);
+        }
     }
 
     /** Writes the file, too: a later log of the same name must not inherit an old entry. */

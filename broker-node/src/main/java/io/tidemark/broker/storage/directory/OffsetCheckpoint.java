@@ -14,6 +14,7 @@ final class OffsetCheckpoint {
     private final Disk disk;
     private final Path path;
     private String damage;
+    private boolean missing;
 
     OffsetCheckpoint(Disk disk, Path path) {
         this.disk = disk;
@@ -23,7 +24,8 @@ final class OffsetCheckpoint {
     /** Returns no entries if the file is missing or malformed; {@link #damage} tells the two apart. */
     Map<LogName, Long> read() throws IOException {
         Map<LogName, Long> offsets = new TreeMap<>();
-        if (!disk.exists(path)) {
+        missing = !disk.exists(path);
+        if (missing) {
             return offsets;
         }
         try {
@@ -42,6 +44,11 @@ final class OffsetCheckpoint {
     /** What {@link #read} found wrong with the file, null if nothing. A later {@link #write} does not clear it. */
     String damage() {
         return damage;
+    }
+
+    /** True if {@link #read} found no file. A later {@link #write} does not clear it. */
+    boolean missing() {
+        return missing;
     }
 
     Path path() {

@@ -169,6 +169,18 @@ class DamagedFilesTest {
         }
     }
 
+    @Test
+    void deletedRecordsStayDeletedWithoutTheLogStartOffsets() throws IOException {
+        Files.delete(root.resolve(DataDirectory.LOG_STARTS));
+
+        try (LogLines lines = new LogLines()) {
+            SegmentLog log = load(BOOT).log();
+            log.abandon();
+            assertThat(log.logStartOffset()).isEqualTo(5);
+            assertThat(lines.all()).singleElement().asString().contains(DataDirectory.LOG_STARTS + " is missing");
+        }
+    }
+
     /** After a reboot, recovery does not read below the recovery point; if that is lost, nothing counts as synced. */
     @Test
     void withoutRecoveryPointsARebootVerifiesTheWholeLog() throws IOException {
