@@ -2,22 +2,55 @@ package io.tidemark.broker.coordinator.share;
 
 import io.tidemark.broker.core.share.RecordState;
 import io.tidemark.broker.core.share.ShareMemory;
+import io.tidemark.broker.core.share.Stamp;
+import io.tidemark.model.EpochAndOffset;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import org.apache.kafka.common.message.ReadShareGroupStateResponseData;
 
 /**
- * Stores a leader epoch in the state of a share partition, so that a later leader can tell whether its log has the
- * records that the state describes (Q4.16). Kafka's format has no field for that: its leader epoch changes with a read
- * and is erased with new offsets. So the stamp is a run far above all offsets, whose length gives the epoch. The
- * coordinator joins overlapping runs, which keeps the highest epoch, and drops the stamp with all other runs.
+ * Stores a {@link Stamp} in the state of a share partition (Q4.16). Kafka's format has no field for that: its leader
+ * epoch changes with a read and is erased with new offsets. So each number of the stamp is the length of a run, in a
+ * lane of its own far above all offsets. The coordinator joins overlapping runs, which keeps the highest number of each
+ * lane, and drops the stamp with all other runs.
+ *
+ * <p>Lane 0 has the last epoch. Each further pair of lanes is a slot for an epoch and its end. A later epoch also has
+ * a higher end, so it takes over both lanes of its slot, and the stamp's size is bounded.
  */
 final class EpochStamp {
-    private static final long FIRST_OFFSET = 1L << 62;
+    static final long FIRST_OFFSET = 1L << 62;
+    private static final long LANE_WIDTH = 1L << 55;
+    private static final int SLOTS = 32;
+    private static final int LANES = 1 + 2 * SLOTS;
 
     private EpochStamp() {}
 
-    static ShareMemory.Stored of(int epoch) {
-        return new ShareMemory.Stored(FIRST_OFFSET, FIRST_OFFSET + epoch, RecordState.AVAILABLE.code(), 0);
+    /** Returns the runs that store a stamp, in order. */
+    static List<ShareMemory.Stored> runsOf(Stamp stamp) {
+        long[] lanes = emptyLanes();
+        lanes[0] = stamp.lastEpoch();
+        for (EpochAndOffset end : stamp.ends()) {
+            int lane = 1 + 2 * (end.epoch() % SLOTS);
+            lanes[lane] = end.epoch();
+            // A run that touched the next lane would be joined with it.
+            lanes[lane + 1] = Math.min(end.offset(), LANE_WIDTH - 2);
+        }
+        List<ShareMemory.Stored> runs = new ArrayList<>();
+        for (int lane = 0; lane < LANES; lane++) {
+            if (lanes[lane] >= 0) {
+                long first = FIRST_OFFSET + lane * LANE_WIDTH;
+                runs.add(new ShareMemory.Stored(first, first + lanes[lane], RecordState.AVAILABLE.code(), 0));
+            }
+        }
+        return runs;
+    }
+
+    private static long[] emptyLanes() {
+        long[] lanes = new long[LANES];
+        Arrays.fill(lanes, -1);
+        return lanes;
     }
 
     private static boolean is(ReadShareGroupStateResponseData.StateBatch run) {
@@ -35,12 +68,22 @@ final class EpochStamp {
                         .toList());
     }
 
-    /** Returns {@link ShareMemory#NO_EPOCH} if the runs have no stamp. */
-    static int among(List<ReadShareGroupStateResponseData.StateBatch> runs) {
-        return runs.stream()
-                .filter(EpochStamp::is)
-                .mapToInt(run -> (int) (run.lastOffset() - FIRST_OFFSET))
-                .max()
-                .orElse(ShareMemory.NO_EPOCH);
+    /** Returns {@link Stamp#NONE} if the runs have no stamp. */
+    static Stamp among(List<ReadShareGroupStateResponseData.StateBatch> runs) {
+        long[] lanes = emptyLanes();
+        for (ReadShareGroupStateResponseData.StateBatch run : runs) {
+            long lane = (run.firstOffset() - FIRST_OFFSET) / LANE_WIDTH;
+            if (is(run) && lane < LANES) {
+                lanes[(int) lane] = Math.max(lanes[(int) lane], (run.lastOffset() - FIRST_OFFSET) % LANE_WIDTH);
+            }
+        }
+        List<EpochAndOffset> ends = new ArrayList<>();
+        for (int lane = 1; lane < LANES; lane += 2) {
+            if (lanes[lane] >= 0) {
+                ends.add(new EpochAndOffset((int) lanes[lane], lanes[lane + 1]));
+            }
+        }
+        ends.sort(Comparator.comparingInt(EpochAndOffset::epoch));
+        return new Stamp((int) lanes[0], ends);
     }
 }

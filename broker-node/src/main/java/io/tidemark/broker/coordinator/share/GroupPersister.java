@@ -6,6 +6,7 @@ import io.tidemark.broker.coordinator.share.StateStep.AskLeader;
 import io.tidemark.broker.coordinator.share.StateStep.Done;
 import io.tidemark.broker.core.share.ShareEffect;
 import io.tidemark.broker.core.share.ShareMemory;
+import io.tidemark.broker.core.share.Stamp;
 import io.tidemark.broker.partition.loop.PartitionLoop;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.MetadataLevel;
@@ -155,8 +156,8 @@ public final class GroupPersister implements Persister {
             return new Done(initialized);
         }
         ShareEffect.Write write = new ShareEffect.Write(new ShareMemory(start, List.of()), 0);
-        return new AskCoordinator(
-                key.write(partition.leaderEpoch(), stateEpoch, write, partition.leaderEpoch()), Done::new);
+        Stamp stamp = new Stamp(partition.leaderEpoch(), List.of());
+        return new AskCoordinator(key.write(partition.leaderEpoch(), stateEpoch, write, stamp), Done::new);
     }
 
     private static PartitionErrorData error(StateKey key, PeerOutcome outcome) {

@@ -53,6 +53,8 @@ final class ShareHost implements MarkListener, Watcher, ShareLoad.Receiver {
 
     /** The monotonic time of the last successful write; -1 before the first. */
     private long lastWriteMs = -1;
+    /** The stored stamp has the leader epochs that end at or below this offset, so a write need not repeat them. */
+    private long stampedEnd;
     /** True while a {@link #look} is scheduled for the end of the loop's turn. */
     private boolean lookAsked;
 
@@ -146,6 +148,7 @@ final class ShareHost implements MarkListener, Watcher, ShareLoad.Receiver {
     @Override
     public void loaded(int stateEpoch, ShareMemory stored, long start) {
         problem = null;
+        stampedEnd = 0;
         boolean first = !core.isLoaded();
         // The wait for earlier leaders counts from here, and the loop's turn may have begun before they were fenced.
         loop.refreshTime();
@@ -165,6 +168,14 @@ final class ShareHost implements MarkListener, Watcher, ShareLoad.Receiver {
         } else {
             tell(FENCES.contains(error) ? ShareEvent.LoadFailed.FENCED : ShareEvent.LoadFailed.UNAVAILABLE);
         }
+    }
+
+    private void write(ShareEffect.Write write) {
+        long end = place.stampsState() ? write.memory().end() : 0;
+        place.askCoordinator(place.writeRequest(core.stateEpoch(), write, stampedEnd), outcome -> {
+            stampedEnd = outcome.succeeded() ? Math.max(stampedEnd, end) : stampedEnd;
+            written(outcome);
+        });
     }
 
     private void written(PeerOutcome outcome) {
@@ -243,7 +254,7 @@ final class ShareHost implements MarkListener, Watcher, ShareLoad.Receiver {
         if (effect instanceof ShareEffect.Answered answered) {
             acknowledgements.remove(answered.token()).accept(answered.error(), answered.message());
         } else if (effect instanceof ShareEffect.Write write) {
-            place.write(core.stateEpoch(), write, this::written);
+            write(write);
         } else if (effect instanceof ShareEffect.LeaseAnswered lease) {
             dispatcher.leaseAnswered(lease.granted());
         } else if (effect instanceof ShareEffect.WriteLetters write) {

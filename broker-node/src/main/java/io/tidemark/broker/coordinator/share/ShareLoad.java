@@ -4,6 +4,7 @@ import io.tidemark.broker.core.replica.OffsetQuery;
 import io.tidemark.broker.core.replica.Replica;
 import io.tidemark.broker.core.share.ShareEffect;
 import io.tidemark.broker.core.share.ShareMemory;
+import io.tidemark.broker.core.share.Stamp;
 import io.tidemark.broker.storage.log.TimestampLookup;
 import io.tidemark.model.codec.Json;
 import io.tidemark.model.metadata.ErrorCode;
@@ -67,16 +68,16 @@ final class ShareLoad {
     private void read(ReadShareGroupStateResponseData.PartitionResult row) {
         stateEpoch = row.stateEpoch();
         stored = EpochStamp.without(row);
-        int lastEpoch = EpochStamp.among(row.stateBatches());
+        Stamp stamp = EpochStamp.among(row.stateBatches());
         Replica replica = place.partition().replica();
-        long knownEnd = ShareMemory.knownEnd(lastEpoch, replica.epochs(), replica.logEnd());
+        long knownEnd = stamp.knownEnd(replica.epochs(), replica.logEnd());
         Runnable loaded = () -> receiver.loaded(stateEpoch, stored, stored.start());
         if (stored.isNew()) {
             chooseStart(place.settings().reset());
         } else if (stored.end() > knownEnd) {
             // A lost marker lowers the last stable offset, but the records below the loss stay finished.
             offset(OffsetQuery.Bound.LATEST, false, latest -> rewind(Math.min(latest, knownEnd)));
-        } else if (lastEpoch == ShareMemory.NO_EPOCH && place.stampsState()) {
+        } else if (stamp.isNone() && place.stampsState()) {
             write(stored, loaded);
         } else {
             loaded.run();
@@ -131,8 +132,7 @@ final class ShareLoad {
                 end);
         ShareMemory kept = stored.below(end);
         if (place.replacesState()) {
-            AbstractRequest write = place.writeRequest(stateEpoch, new ShareEffect.Write(kept, kept.done()));
-            place.askCoordinator(StateReplacement.mark(write, stored.end()), ifWritten(this::start));
+            place.askCoordinator(StateReplacement.mark(writeRequest(kept), stored.end()), ifWritten(this::start));
         } else {
             // A coordinator of release 0.4 can only erase all runs. A failure before the second call forgets them.
             place.askCoordinator(
@@ -141,7 +141,11 @@ final class ShareLoad {
     }
 
     private void write(ShareMemory memory, Runnable then) {
-        place.write(stateEpoch, new ShareEffect.Write(memory, memory.done()), ifWritten(then));
+        place.askCoordinator(writeRequest(memory), ifWritten(then));
+    }
+
+    private AbstractRequest writeRequest(ShareMemory memory) {
+        return place.writeRequest(stateEpoch, new ShareEffect.Write(memory, memory.done()), 0);
     }
 
     private Consumer<PeerOutcome> ifWritten(Runnable then) {

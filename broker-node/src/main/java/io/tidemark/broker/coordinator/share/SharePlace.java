@@ -3,7 +3,7 @@ package io.tidemark.broker.coordinator.share;
 import io.tidemark.broker.coordinator.group.GroupConfigs;
 import io.tidemark.broker.core.replica.Fetch;
 import io.tidemark.broker.core.share.ShareEffect;
-import io.tidemark.broker.core.share.ShareMemory;
+import io.tidemark.broker.core.share.Stamp;
 import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.partition.ReadSink;
 import io.tidemark.broker.partition.loop.PartitionLoop;
@@ -60,7 +60,7 @@ record SharePlace(
         states.ask(loop, SharePeers.Lane.STATE, key, request, then);
     }
 
-    /** True if the stored state gets the leader epoch of its last record (Q4.16). */
+    /** True if the stored state gets a {@link Stamp} (Q4.16). */
     boolean stampsState() {
         return context.image().get().level() >= MetadataLevel.STAMPED_SHARE_STATES;
     }
@@ -70,14 +70,13 @@ record SharePlace(
         return context.image().get().level() >= MetadataLevel.REPLACED_SHARE_STATES;
     }
 
-    void write(int stateEpoch, ShareEffect.Write write, Consumer<PeerOutcome> then) {
-        askCoordinator(writeRequest(stateEpoch, write), then);
-    }
-
-    AbstractRequest writeRequest(int stateEpoch, ShareEffect.Write write) {
-        int lastEpoch =
-                stampsState() ? write.memory().lastEpochIn(partition.replica().epochs()) : ShareMemory.NO_EPOCH;
-        return key.write(currentEpoch(), stateEpoch, write, lastEpoch);
+    /** @param stampedEnd the stored stamp has the epochs that end at or below this offset; 0 to write them all */
+    AbstractRequest writeRequest(int stateEpoch, ShareEffect.Write write, long stampedEnd) {
+        Stamp stamp = stampsState()
+                ? Stamp.of(
+                        partition.replica().epochs(), stampedEnd, write.memory().end())
+                : Stamp.NONE;
+        return key.write(currentEpoch(), stateEpoch, write, stamp);
     }
 
     /** Returns a message about a request to the coordinator that has failed. */

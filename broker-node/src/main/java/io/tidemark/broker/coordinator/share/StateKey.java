@@ -2,6 +2,7 @@ package io.tidemark.broker.coordinator.share;
 
 import io.tidemark.broker.core.share.ShareEffect;
 import io.tidemark.broker.core.share.ShareMemory;
+import io.tidemark.broker.core.share.Stamp;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.TopicState;
@@ -134,13 +135,10 @@ record StateKey(String group, Uuid topic, int partition, int hash) {
         return new DeleteShareGroupStateRequest.Builder(request).build();
     }
 
-    /** @param lastEpoch for the {@link EpochStamp}; {@link ShareMemory#NO_EPOCH} to write none */
-    AbstractRequest write(int leaderEpoch, int stateEpoch, ShareEffect.Write write, int lastEpoch) {
+    AbstractRequest write(int leaderEpoch, int stateEpoch, ShareEffect.Write write, Stamp stamp) {
         List<WriteShareGroupStateRequestData.StateBatch> batches = new ArrayList<>();
         write.memory().runs().forEach(run -> batches.add(batch(run)));
-        if (lastEpoch != ShareMemory.NO_EPOCH) {
-            batches.add(batch(EpochStamp.of(lastEpoch)));
-        }
+        EpochStamp.runsOf(stamp).forEach(run -> batches.add(batch(run)));
         WriteShareGroupStateRequestData.PartitionData row = new WriteShareGroupStateRequestData.PartitionData()
                 .setPartition(partition)
                 .setLeaderEpoch(leaderEpoch)

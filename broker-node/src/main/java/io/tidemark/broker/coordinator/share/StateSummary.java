@@ -1,6 +1,9 @@
 package io.tidemark.broker.coordinator.share;
 
 import io.tidemark.broker.core.share.ShareMemory;
+import io.tidemark.broker.core.share.Stamp;
+import io.tidemark.broker.core.share.StampComparison;
+import io.tidemark.model.EpochAndOffset;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.PartitionState;
@@ -8,6 +11,7 @@ import java.util.List;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetForLeaderPartition;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetForLeaderTopic;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetForLeaderTopicCollection;
+import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData.EpochEndOffset;
 import org.apache.kafka.common.message.ReadShareGroupStateResponseData;
 import org.apache.kafka.common.message.ReadShareGroupStateSummaryResponseData;
 import org.apache.kafka.common.requests.AbstractRequest;
@@ -22,7 +26,7 @@ import org.apache.kafka.common.requests.OffsetsForLeaderEpochResponse;
  * <pre>
  *   1. reads the summary; that is all unless the partition has had a winner from outside its ISR
  *   2. reads the whole state; that is all unless its stamp is older than that election
- *   3. asks the leader where its log ends the epoch of the stamp, and leaves out the records from there on
+ *   3. asks the leader where its log ends the epochs of the stamp, and leaves out the records that the log lacks
  * </pre>
  */
 final class StateSummary {
@@ -64,13 +68,22 @@ final class StateSummary {
 
     private StateStep read(PeerOutcome outcome) {
         ReadShareGroupStateResponseData.PartitionResult state = StateKey.stateIn(outcome);
-        int stamp = EpochStamp.among(state.stateBatches());
-        if (stamp == ShareMemory.NO_EPOCH || stamp >= partition.history().lastLoss()) {
+        Stamp stamp = EpochStamp.among(state.stateBatches());
+        if (stamp.isNone() || stamp.lastEpoch() >= partition.history().lastLoss()) {
             // A leader may have taken the state back since the summary was read.
             return state.startOffset() < row.startOffset() ? first() : new StateStep.Done(summary);
         }
+        return compare(StampComparison.of(stamp), EpochStamp.without(state));
+    }
+
+    private StateStep compare(StampComparison comparison, ShareMemory stored) {
+        if (comparison.isDone()) {
+            return keepBelow(comparison.knownEnd(), stored);
+        }
         return new StateStep.AskLeader(
-                partition.leader(), endOfEpoch(stamp), answer -> keepBelow(endIn(answer), EpochStamp.without(state)));
+                partition.leader(),
+                endOfEpoch(comparison.epoch()),
+                answer -> compare(comparison.after(endIn(answer)), stored));
     }
 
     private AbstractRequest endOfEpoch(int epoch) {
@@ -85,19 +98,19 @@ final class StateSummary {
                 .build();
     }
 
-    private static long endIn(PeerOutcome answer) {
-        return ((OffsetsForLeaderEpochResponse) answer.response())
+    private static EpochAndOffset endIn(PeerOutcome answer) {
+        EpochEndOffset end = ((OffsetsForLeaderEpochResponse) answer.response())
                 .data()
                 .topics()
                 .iterator()
                 .next()
                 .partitions()
-                .get(0)
-                .endOffset();
+                .get(0);
+        return new EpochAndOffset(end.leaderEpoch(), end.endOffset());
     }
 
     private StateStep keepBelow(long knownEnd, ShareMemory stored) {
-        if (knownEnd >= 0 && (stored.end() > knownEnd || stored.start() < row.startOffset())) {
+        if (stored.end() > knownEnd || stored.start() < row.startOffset()) {
             ShareMemory kept = stored.below(knownEnd);
             row.setStartOffset(kept.start()).setDeliveryCompleteCount((int) Math.min(Integer.MAX_VALUE, kept.done()));
         }

@@ -1,7 +1,5 @@
 package io.tidemark.broker.core.share;
 
-import io.tidemark.model.EpochAndOffset;
-import io.tidemark.model.EpochHistory;
 import java.util.List;
 
 /**
@@ -12,8 +10,6 @@ import java.util.List;
  * @param runs in order; a write has only those that changed
  */
 public record ShareMemory(long start, List<Stored> runs) {
-    public static final int NO_EPOCH = -1;
-
     /** @param state see {@link RecordState#code} */
     public record Stored(long first, long last, byte state, int deliveries) {}
 
@@ -35,29 +31,6 @@ public record ShareMemory(long start, List<Stored> runs) {
                 .filter(run -> RecordState.stored(run.state, false).done())
                 .mapToLong(run -> Math.max(0, run.last + 1 - Math.max(start, run.first)))
                 .sum();
-    }
-
-    /**
-     * Returns the leader epoch of the last record of this state. If that record is deleted, the log's first epoch
-     * stands for it: an epoch that is too low would look like a loss. Returns {@link #NO_EPOCH} if the log has no
-     * epochs.
-     */
-    public int lastEpochIn(EpochHistory log) {
-        return log.isEmpty() ? NO_EPOCH : Math.max(log.entries().get(0).epoch(), log.epochAt(end() - 1));
-    }
-
-    /**
-     * Returns the offset from which a log has none of the records that a state describes (Q4.16). After a loss, new
-     * records have a higher leader epoch than all lost ones.
-     *
-     * @param lastEpoch no record of the state has a higher leader epoch; {@link #NO_EPOCH} if that is not known
-     */
-    public static long knownEnd(int lastEpoch, EpochHistory log, long logEnd) {
-        return log.entries().stream()
-                .filter(entry -> lastEpoch != NO_EPOCH && entry.epoch() > lastEpoch)
-                .mapToLong(EpochAndOffset::offset)
-                .findFirst()
-                .orElse(logEnd);
     }
 
     /** Returns this state without all that it says about the records from that offset on. */

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.broker.api.FakeCall;
 import io.tidemark.broker.core.share.RecordState;
 import io.tidemark.broker.core.share.ShareMemory;
+import io.tidemark.broker.core.share.Stamp;
+import io.tidemark.model.EpochAndOffset;
+import io.tidemark.model.EpochHistory;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -122,6 +125,39 @@ class FinishedJobsTest extends QueueBroker {
     }
 
     // ---- a queue goes back ----
+
+    private void storeStamped(EpochHistory log, long stampedEnd, long start) {
+        ShareMemory memory = new ShareMemory(start, List.of());
+        states.write(GROUP, topic.partition(0).id(), 0, memory, Stamp.of(log, stampedEnd, start));
+    }
+
+    private Stamp storedStamp() {
+        return states.stamp(GROUP, topic.partition(0).id(), 0);
+    }
+
+    @Test
+    void q4_16_queueGoesBackToTheLastEpochThatTheLogHasToo() throws IOException {
+        openQueues(1, 1);
+        append(6);
+        storeStamped(EpochHistory.of(0, 0, 1, 2, 2, 3), 0, 5);
+
+        assertThat(take(10)).containsExactly(2L, 3L, 4L, 5L);
+        assertThat(storedStamp()).isEqualTo(new Stamp(0, List.of(new EpochAndOffset(0, 2))));
+    }
+
+    @Test
+    void q4_16_coordinatorJoinsTheStampsOfAllWritesAndKeepsTheNewestEpochs() throws IOException {
+        openQueues(1, 1);
+        long step = 1L << 40;
+        EpochHistory log = EpochHistory.EMPTY;
+        for (int epoch = 0; epoch < 100; epoch++) {
+            log = log.assign(epoch, epoch * step);
+            storeStamped(log, epoch * step, epoch * step + 1);
+            storeStamped(log, epoch * step + 1, (epoch + 1) * step);
+        }
+
+        assertThat(storedStamp()).isEqualTo(Stamp.of(log.newest(32), 0, 100 * step));
+    }
 
     /** The log ends at 6. The first call of the load reads the state, and the next ones take it back. */
     @ParameterizedTest

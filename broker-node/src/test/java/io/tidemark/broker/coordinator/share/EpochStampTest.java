@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Tag("long")
 class EpochStampTest {
-    private static final String STAMP = "firstOffset=" + EpochStamp.of(0).first();
+    private static final String STAMP = "firstOffset=" + EpochStamp.FIRST_OFFSET;
 
     @Test
     void q4_16_stateOfAnEarlierLevelLoadsAndIsStampedOnceTheLevelAllowsIt(@TempDir Path root) throws Exception {

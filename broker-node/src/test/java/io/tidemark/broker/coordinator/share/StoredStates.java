@@ -2,7 +2,9 @@ package io.tidemark.broker.coordinator.share;
 
 import io.tidemark.broker.core.share.ShareEffect;
 import io.tidemark.broker.core.share.ShareMemory;
+import io.tidemark.broker.core.share.Stamp;
 import io.tidemark.model.PartitionId;
+import java.util.List;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.InitializeShareGroupStateRequestData;
@@ -75,9 +77,18 @@ public final class StoredStates {
 
     /** Writes a state as the leader of that epoch does, which fences all earlier ones. */
     public void write(String group, PartitionId id, int leaderEpoch, ShareMemory memory) {
+        write(group, id, leaderEpoch, memory, new Stamp(leaderEpoch, List.of()));
+    }
+
+    public void write(String group, PartitionId id, int leaderEpoch, ShareMemory memory, Stamp stamp) {
         StateKey key = StateKey.of(group, id);
         serve(key.read(leaderEpoch));
-        serve(key.write(leaderEpoch, stateEpochOf(key), new ShareEffect.Write(memory, memory.done()), leaderEpoch));
+        serve(key.write(leaderEpoch, stateEpochOf(key), new ShareEffect.Write(memory, memory.done()), stamp));
+    }
+
+    public Stamp stamp(String group, PartitionId id, int leaderEpoch) {
+        AbstractResponse read = serve(StateKey.of(group, id).read(leaderEpoch));
+        return EpochStamp.among(StateKey.stateIn(PeerOutcome.of(read)).stateBatches());
     }
 
     private int stateEpochOf(StateKey key) {
