@@ -132,13 +132,16 @@ final class LogRepair {
     }
 
     private void swap() {
-        if (finished == null || !partition.replica().mayRepairWith(source, repair.cleanedTo())) {
+        if (finished == null
+                || !partition.replica().mayRepairWith(source, repair.cleanedTo())
+                || (skip == null && !partition.replica().mayLearnEpochsFrom(source, repair.learnedTo()))) {
             close();
             return;
         }
         partition.swap(finished, repair.cleanedTo(), swapped -> {
             if (swapped) {
                 repaired = true;
+                sealed.learnsFrom(partition.log());
                 partition.log().cleaned().dirtyFrom(segment.base());
                 damage.forget();
                 OpenPartition.LOG.warn(

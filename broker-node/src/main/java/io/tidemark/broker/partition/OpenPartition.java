@@ -100,6 +100,7 @@ final class OpenPartition {
                 id, replicaSettings, log.logStartOffset(), log.logEndOffset(), opened.highWatermark(), log.epochs());
         replica.completeFrom(log.cleaned().completeFrom());
         replica.localStart(log.localStartOffset());
+        replica.epochGuesses(log::epochGuesses);
         replica.settlement(log.cleaned()::settlement);
         recent = directory.logs().recentHighWatermark(id);
         replica.committedBefore(recent.offset());

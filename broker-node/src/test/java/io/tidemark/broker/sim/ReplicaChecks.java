@@ -224,7 +224,7 @@ final class ReplicaChecks {
             history.written(process.id(), batch);
             // Records below the log start are deleted, though the batch that contains them is still complete.
             long first = Math.max(batch.base(), replica.logStart());
-            if (replica.epochs().epochAt(first) != batch.epoch()) {
+            if (replica.epochs().epochAt(first) != batch.epoch() && !replica.guessesEpochAt(first)) {
                 throw new Violation(
                         "I8", "broker " + process.id() + " " + host.name() + ": " + replica.epochs() + " for " + batch);
             }

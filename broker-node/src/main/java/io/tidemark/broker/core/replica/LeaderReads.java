@@ -18,6 +18,10 @@ final class LeaderReads {
     /** The reason why a follower's fetch gets no records: an error or a divergence; null if the follower may read. */
     ReadVerdict refusal(Fetch.OfFollower fetch, long nowMs) {
         ErrorCode error = error(fetch);
+        if (error == ErrorCode.NONE && log.cannotCompare(fetch.lastFetchedEpoch(), fetch.offset())) {
+            // The follower keeps its records, which the repair may need, and asks again.
+            error = ErrorCode.KAFKA_STORAGE_ERROR;
+        }
         Claim claim = Claim.at(fetch.offset());
         if (error == ErrorCode.NONE && claim != null && leader.comparison().claimed(claim, fetch, nowMs)) {
             // B26: the follower keeps its records, and repeats its claim after a moment.
@@ -150,7 +154,7 @@ final class LeaderReads {
                 && query.epoch() >= Math.max(0, log.epochs().latestEpoch())) {
             return endOfOpenEpoch(query.epoch());
         }
-        EpochAndOffset found = log.epochs().endOffsetFor(query.epoch(), log.writtenEnd());
+        EpochAndOffset found = log.endOfEpoch(query.epoch());
         return new EpochQuery.Answer(ErrorCode.NONE, found.epoch(), found.offset());
     }
 

@@ -2,7 +2,9 @@ package io.tidemark.broker.core.replica;
 
 import io.tidemark.model.Check;
 import io.tidemark.model.EpochAndOffset;
+import io.tidemark.model.EpochGuesses;
 import io.tidemark.model.EpochHistory;
+import io.tidemark.model.OffsetRange;
 import io.tidemark.model.Settlement;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
@@ -34,6 +36,11 @@ final class LogView {
     private long committedBefore;
 
     private EpochHistory epochs;
+
+    /** See {@link Replica#epochGuesses}. */
+    private Supplier<EpochGuesses> guesses = () -> EpochGuesses.NONE;
+    /** The guesses by which {@link #epochs} was last corrected. */
+    private EpochGuesses applied = EpochGuesses.NONE;
 
     /** While the log ends below this offset, it lacks records that compaction has removed for later ones (G1.37). */
     private long completeFrom;
@@ -117,12 +124,37 @@ final class LogView {
     }
 
     EpochHistory epochs() {
+        EpochGuesses latest = guesses.get();
+        if (!latest.learned().isEmpty() && !latest.equals(applied)) {
+            epochs = latest.correct(epochs);
+            applied = latest;
+        }
         return epochs;
+    }
+
+    EpochGuesses guesses() {
+        return guesses.get();
+    }
+
+    void guesses(Supplier<EpochGuesses> ofLog) {
+        guesses = ofLog;
+    }
+
+    /** G3.15: true if only a guess could tell whether a log that ends with this epoch at that offset diverges. */
+    boolean cannotCompare(int epoch, long offset) {
+        OffsetRange guessed = guesses().hidingEndOf(epochs(), epoch, logStart);
+        return guessed != null && offset > Math.max(guessed.from(), logStart);
+    }
+
+    /** Returns where an epoch ends (R6.20). If that is guessed, returns the latest end that is possible (G3.15). */
+    EpochAndOffset endOfEpoch(int epoch) {
+        OffsetRange guessed = guesses().hidingEndOf(epochs(), epoch, logStart);
+        return guessed == null ? epochs().endOffsetFor(epoch, writtenEnd) : new EpochAndOffset(epoch, guessed.to());
     }
 
     /** Returns the offset at which the records of all epochs below this one end. */
     long endBefore(int epoch) {
-        for (EpochAndOffset entry : epochs.entries()) {
+        for (EpochAndOffset entry : epochs().entries()) {
             if (entry.epoch() >= epoch) {
                 return entry.offset();
             }

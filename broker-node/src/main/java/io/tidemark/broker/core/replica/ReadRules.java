@@ -31,7 +31,9 @@ final class ReadRules {
         long offset = fetch.offset();
         int lastFetchedEpoch = fetch.lastFetchedEpoch();
         if (lastFetchedEpoch >= 0) {
-            EpochAndOffset found = log.epochs().endOffsetFor(lastFetchedEpoch, log.writtenEnd());
+            EpochAndOffset found = fetch instanceof Fetch.OfConsumer
+                    ? log.endOfEpoch(lastFetchedEpoch)
+                    : log.epochs().endOffsetFor(lastFetchedEpoch, log.writtenEnd());
             if (found.isUndefined() || offset < log.logStart()) {
                 return outOfRange(log);
             }

@@ -1,6 +1,7 @@
 package io.tidemark.broker.core.replica;
 
 import io.tidemark.model.Check;
+import io.tidemark.model.EpochGuesses;
 import io.tidemark.model.EpochHistory;
 import io.tidemark.model.MonoTime;
 import io.tidemark.model.PartitionId;
@@ -94,6 +95,11 @@ public final class Replica {
     /** Sets, before the first event, the source of the settlement that the log has stored (G1.30). */
     public void settlement(Supplier<Settlement> ofLog) {
         log.settlement(ofLog);
+    }
+
+    /** Sets, before the first event, the source of the offsets whose leader epochs the log only guesses (G3.15). */
+    public void epochGuesses(Supplier<EpochGuesses> ofLog) {
+        log.guesses(ofLog);
     }
 
     public Effects step(MonoTime time, ReplicaEvent event) {
@@ -674,6 +680,11 @@ public final class Replica {
         return log.epochs();
     }
 
+    /** True if {@link #epochs} only guesses the leader epoch of this offset. */
+    public boolean guessesEpochAt(long offset) {
+        return log.guesses().at(offset).isPresent();
+    }
+
     /** The leader's ISR state in words, for status and tests; "" if this replica does not lead. */
     public String isrState() {
         return leading == null ? "" : leading.isr().toString();
@@ -749,6 +760,19 @@ public final class Replica {
         return cleanedTo == 0
                 || cleanedTo <= log.highWatermark()
                         && (source == settings.self() || state.isr().contains(source) && sameAsLeader);
+    }
+
+    /**
+     * G3.15: true if the source is known to have this log's records below that offset, although no leader epoch proves it.
+     *
+     * @param to 0 if the epochs of all its batches were checked
+     */
+    public boolean mayLearnEpochsFrom(int source, long to) {
+        boolean confirmed = following != null && following.confirmed();
+        return to == 0
+                || source == settings.self()
+                || (confirmed && source == state.leader())
+                || ((confirmed || leading != null) && state.isr().contains(source) && to <= log.knownCommitted());
     }
 
     /** B11. Changes nothing. */

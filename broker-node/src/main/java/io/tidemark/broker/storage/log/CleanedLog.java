@@ -22,6 +22,7 @@ public final class CleanedLog {
     private final OffsetIndex index;
     private final LogReader reader;
     private final FlushProgress flushes;
+    private final StoredEpochs epochs;
     private volatile long firstDirty;
     /** The number of repairs, each of which may bring records that a running round has not seen. */
     private int repairs;
@@ -41,9 +42,11 @@ public final class CleanedLog {
             OffsetIndex index,
             LogReader reader,
             FlushProgress flushes,
+            StoredEpochs epochs,
             Completeness completeness,
             SettlementFile settled) {
         this.flushes = flushes;
+        this.epochs = epochs;
         this.id = id;
         this.segments = segments;
         this.index = index;
@@ -158,6 +161,7 @@ public final class CleanedLog {
      * @param beside closes the originals: that frees their blocks, which takes long for a large file
      */
     public void completed(SegmentSwap swap, Executor beside) {
+        epochs.learn(swap.replacement.learned);
         segments.replace(swap.replacement.originals, swap.replacement.summary(), swap.replacement.gaps, beside);
     }
 

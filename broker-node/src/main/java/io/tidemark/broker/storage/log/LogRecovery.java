@@ -4,6 +4,7 @@ import io.tidemark.broker.storage.io.Disk;
 import io.tidemark.broker.storage.io.IndexEntry;
 import io.tidemark.broker.storage.io.OffsetIndex;
 import io.tidemark.broker.storage.io.SegmentSummary;
+import io.tidemark.model.EpochGuesses;
 import io.tidemark.model.EpochHistory;
 import io.tidemark.model.PartitionId;
 import java.io.IOException;
@@ -83,6 +84,8 @@ public final class LogRecovery {
     private long end;
     private int lastEpoch = -1;
     private boolean cut;
+    /** True if the scan has skipped damage, and so has not seen the epochs that begin there. */
+    private boolean skippedDamage;
 
     private LogRecovery(
             Disk disk,
@@ -167,17 +170,22 @@ public final class LogRecovery {
                 known.own() ? known.logStart() : Math.min(known.logStart(), end),
                 tiered ? segments.base.logStart() : segments.first().base());
         long localStart = Math.max(logStart, segments.first().base());
-        history = history.truncateFromEnd(end).truncateFromStart(Math.min(localStart, end));
+        EpochHistory stored = checkpointed.orElse(EpochHistory.EMPTY);
+        EpochGuesses guesses = EpochGuesses.NONE;
+        history = (skippedDamage ? stored : history).truncateFromEnd(end).truncateFromStart(Math.min(localStart, end));
         if (end > segments.first().base() && !explains(localStart)) {
-            history = rebuiltHistory().truncateFromStart(Math.min(localStart, end));
+            RebuiltEpochs rebuilt = rebuiltEpochs(stored, localStart);
+            history = rebuilt.history();
+            guesses = rebuilt.guesses();
         }
         if (logStart < localStart) {
             history = remote.epochsWith(history.truncateFromEnd(end)).truncateFromStart(logStart);
         }
         // Only a log that has never had a record may lack the file, see StoredEpochs.
         boolean unwritten = absent && end == 0 && !cut && known.highWatermark() == 0 && known.recoveryPoint() == 0;
-        if ((absent && !unwritten) || !history.equals(checkpointed.orElse(EpochHistory.EMPTY))) {
-            epochCheckpoint.write(history);
+        EpochHistory certain = guesses.certainPart(history, end);
+        if ((absent && !unwritten) || !certain.equals(stored)) {
+            epochCheckpoint.write(certain);
         }
 
         long synced = known.clean()
@@ -203,7 +211,7 @@ public final class LogRecovery {
                 id,
                 segments,
                 index,
-                new StoredEpochs(epochCheckpoint, history, unwritten),
+                new StoredEpochs(epochCheckpoint, history, guesses, unwritten),
                 guard,
                 settings,
                 bounds,
@@ -319,6 +327,7 @@ public final class LogRecovery {
         if (segment.gaps().isEmpty()) {
             return false;
         }
+        skippedDamage = true;
         segment.index = new MemoryIndex();
         end = segment.base();
         lastEpoch = lastEpochBefore(segment);
@@ -421,8 +430,8 @@ public final class LogRecovery {
         return refuting == 0;
     }
 
-    private EpochHistory rebuiltHistory() throws IOException {
-        EpochHistory[] rebuilt = {EpochHistory.EMPTY};
+    private RebuiltEpochs rebuiltEpochs(EpochHistory stored, long localStart) throws IOException {
+        RebuiltEpochs rebuilt = new RebuiltEpochs(stored, Math.min(localStart, end));
         LogScan.headers(
                 id,
                 segments,
@@ -431,7 +440,8 @@ public final class LogRecovery {
                 end,
                 // A batch with a damaged record still has the right leader epoch.
                 false,
-                (header, marker) -> rebuilt[0] = rebuilt[0].assign(header.leaderEpoch(), header.baseOffset()));
-        return rebuilt[0];
+                (header, marker) -> rebuilt.add(header));
+        rebuilt.finish(end, lastEpoch);
+        return rebuilt;
     }
 }

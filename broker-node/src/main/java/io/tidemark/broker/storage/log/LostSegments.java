@@ -168,8 +168,10 @@ final class LostSegments {
         }
         // Retention and searches by time need the largest timestamp of the lost records.
         long newest = former.map(SegmentSummary::maxTimestamp).orElse(-1L);
+        int lastEpoch = Math.max(
+                epochs.epochAt(to - 1), former.map(SegmentSummary::lastEpoch).orElse(-1));
         index.deleteSegment(id, empty.base());
-        index.putSummary(id, empty.base(), new SegmentSummary(0, to, newest, epochs.epochAt(to - 1)));
+        index.putSummary(id, empty.base(), new SegmentSummary(0, to, newest, lastEpoch));
         return to > logStart;
     }
 }

@@ -3,6 +3,7 @@ package io.tidemark.broker.storage.log;
 import io.tidemark.broker.storage.io.Disk;
 import io.tidemark.broker.storage.io.SegmentSummary;
 import io.tidemark.model.Check;
+import io.tidemark.model.EpochGuesses;
 import io.tidemark.model.Settlement;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -30,6 +31,8 @@ public final class NewSegment {
     final MemoryIndex index = new MemoryIndex();
     /** Damage that a repair has left as it is. */
     final List<Gap> gaps = new ArrayList<>();
+    /** The leader epochs of the batches that a repair has brought back for guessed offsets. */
+    final List<EpochGuesses.Run> learned = new ArrayList<>();
 
     /** How the batches of this file change the settlement of the log. */
     Settlement settlement = Settlement.NEUTRAL;
@@ -155,5 +158,10 @@ public final class NewSegment {
     /** True if this must replace no further segment, because the swap keeps all originals open (R10.10). */
     public boolean isFull() {
         return originals.size() > disk.openFiles().limit() / 4;
+    }
+
+    /** Notes the leader epoch of offsets for which the log has only a guess (G3.15). */
+    public void learns(EpochGuesses.Run run) {
+        run.addTo(learned);
     }
 }

@@ -28,7 +28,9 @@ public record OpenedLog(SegmentLog log, long highWatermark, boolean cut) {
                 id,
                 log.logStartOffset(),
                 Math.max(log.logStartOffset(), log.cleaned().completeEnd(log.logEndOffset())),
-                log.epochs().newest(REPORTED_EPOCHS),
+                log.epochGuesses()
+                        .certainPart(log.epochs(), log.logEndOffset() - 1)
+                        .newest(REPORTED_EPOCHS),
                 -1,
                 log.unwritten());
     }

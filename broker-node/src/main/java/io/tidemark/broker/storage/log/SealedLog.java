@@ -3,6 +3,7 @@ package io.tidemark.broker.storage.log;
 import io.tidemark.broker.storage.io.AbortedTransaction;
 import io.tidemark.broker.storage.io.OffsetIndex;
 import io.tidemark.model.Check;
+import io.tidemark.model.EpochGuesses;
 import io.tidemark.model.EpochHistory;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.Settlement;
@@ -41,7 +42,6 @@ public final class SealedLog {
     private final SegmentList files;
     private final OffsetIndex index;
     private final LogSettings settings;
-    private final EpochHistory epochs;
     private final List<SealedSegment> segments = new ArrayList<>();
     private final Set<Long> producers = new HashSet<>();
     private final AbortedTransactions aborted;
@@ -54,6 +54,8 @@ public final class SealedLog {
     /** Null unless the log has left records to the cold tier. */
     private final LogBase base;
 
+    private EpochHistory epochs;
+    private EpochGuesses guesses;
     private Limit limit = Limit.ACTIVE_SEGMENT;
     private long limitOffset;
     private long firstDirty;
@@ -69,6 +71,7 @@ public final class SealedLog {
         this.repairs = log.cleaned().repairs();
         this.settings = log.settings();
         this.epochs = log.epochs();
+        this.guesses = log.epochGuesses();
         this.firstDirty = log.cleaned().firstDirty();
         this.aborted = log.transactions().aborted().copy();
         this.decidedTo = Math.min(highWatermark, log.logEndOffset());
@@ -230,6 +233,16 @@ public final class SealedLog {
 
     public EpochHistory epochs() {
         return epochs;
+    }
+
+    /** Takes over the leader epochs that the repair of a segment has found. Called on the loop, between two segments. */
+    public void learnsFrom(SegmentLog log) {
+        guesses = log.epochGuesses();
+        epochs = guesses.correct(epochs);
+    }
+
+    public EpochGuesses epochGuesses() {
+        return guesses;
     }
 
     /** Blocking: begins the file that is to replace {@code first}, and perhaps the segments behind it. */

@@ -5,6 +5,7 @@ import io.tidemark.broker.storage.io.OffsetIndex;
 import io.tidemark.broker.storage.io.SegmentSummary;
 import io.tidemark.model.Check;
 import io.tidemark.model.EpochAndOffset;
+import io.tidemark.model.EpochGuesses;
 import io.tidemark.model.EpochHistory;
 import io.tidemark.model.OffsetRange;
 import io.tidemark.model.PartitionId;
@@ -103,7 +104,7 @@ public final class SegmentLog {
         this.logStart = bounds.logStart();
         this.rolls = new RollRule(id, segments.active());
         this.retention = new LogRetention(this, index, flushes);
-        this.cleaned = new CleanedLog(id, segments, index, reader, flushes, completeness, settled);
+        this.cleaned = new CleanedLog(id, segments, index, reader, flushes, epochs, completeness, settled);
         this.transactions = transactionsOf(new ProducerStates());
     }
 
@@ -156,6 +157,11 @@ public final class SegmentLog {
     /** The start offset of each leader epoch. {@link StoredEpochs} says when the file differs. */
     public EpochHistory epochs() {
         return epochs.history();
+    }
+
+    /** The offsets for which {@link #epochs} only guesses. May be called on any thread. */
+    public EpochGuesses epochGuesses() {
+        return epochs.guesses();
     }
 
     /** Sets which batches were copied from another log. Only the metadata stores that. */
@@ -490,7 +496,7 @@ public final class SegmentLog {
     public void close() throws IOException {
         checkNothingStaged();
         Check.that(!flushes.underWay(), "a log is not closed during a flush");
-        if (epochs.hasDropped()) {
+        if (epochs.isOutdated()) {
             persistEpochs(epochs.history());
         }
         if (flushes.recoveryPoint() < tail.end()) {
@@ -571,7 +577,7 @@ public final class SegmentLog {
 
     private void cutAtBatch(long target) throws IOException {
         if (target >= tail.end()) {
-            epochs.cut(epochs.history().truncateFromEnd(target));
+            epochs.cut(epochs.history().truncateFromEnd(target), target);
         } else if (target < segments.first().base()) {
             truncateFullyAndStartAt(endAfterCut(target));
         } else {
@@ -593,7 +599,7 @@ public final class SegmentLog {
         truncation.perform(cut, settings);
         tail.moveTo(cut.end());
         flushes.snapshotAt(cut.last().base());
-        epochs.cut(epochs.history().truncateFromEnd(cut.end()));
+        epochs.cut(epochs.history().truncateFromEnd(cut.end()), cut.end());
         replayTransactions(transactions.highWatermark());
     }
 
@@ -622,7 +628,7 @@ public final class SegmentLog {
         flushes.restartAt(offset);
         transactions = transactionsOf(base.producers());
         deletedCopiesEnd = firstOwnEpoch > 0 && producers().size() > 0 ? logStart : 0;
-        epochs.cut(base.epochs());
+        epochs.cut(base.epochs(), 0);
         cleaned.cutAt(0);
         cleaned.completeness.reset(0);
     }

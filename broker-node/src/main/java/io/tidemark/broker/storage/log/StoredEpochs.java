@@ -1,7 +1,9 @@
 package io.tidemark.broker.storage.log;
 
+import io.tidemark.model.EpochGuesses;
 import io.tidemark.model.EpochHistory;
 import java.io.IOException;
+import java.util.List;
 
 /**
  * Keeps the start offset of each leader epoch of a log, in memory and in the checkpoint file. The file differs only
@@ -9,10 +11,14 @@ import java.io.IOException;
  *
  * <p>A new log has no such file. Its name is durable before the first batch is written, and it is never deleted. So an
  * empty log without the file has never had a record, even after a loss of power (R5.24).
+ *
+ * <p>The file has only the epochs behind the last guess. So each start rebuilds the history, and finds the guesses again,
+ * until a repair has replaced them (G3.15).
  */
 final class StoredEpochs {
     private final EpochCheckpoint checkpoint;
     private EpochHistory history;
+    private volatile EpochGuesses guesses;
     private boolean dirty;
     /** True if the file lacks the latest epoch, which has no batch yet. */
     private boolean announced;
@@ -20,10 +26,11 @@ final class StoredEpochs {
     private boolean absent;
 
     /**
-     * @param history the content of the checkpoint
+     * @param history as recovery has found it
      * @param absent true if there is no such file
      */
-    StoredEpochs(EpochCheckpoint checkpoint, EpochHistory history, boolean absent) {
+    StoredEpochs(EpochCheckpoint checkpoint, EpochHistory history, EpochGuesses guesses, boolean absent) {
+        this.guesses = guesses;
         this.checkpoint = checkpoint;
         this.history = history;
         this.absent = absent;
@@ -37,33 +44,55 @@ final class StoredEpochs {
         return history;
     }
 
+    EpochGuesses guesses() {
+        return guesses;
+    }
+
+    /** Takes the epochs that a repair has found for guessed offsets. The file is written later. */
+    void learn(List<EpochGuesses.Run> runs) {
+        guesses = guesses.with(runs);
+        history = guesses.correct(history);
+        dirty |= !runs.isEmpty();
+    }
+
     /**
      * See {@link SegmentLog#persistEpochs}. Returns true if the file was replaced; the directory must then be synced to
      * make it durable.
      */
-    boolean writeAhead(EpochHistory changed) throws IOException {
+    boolean writeAhead(EpochHistory given) throws IOException {
+        // A repair may have ended since the replica derived that history.
+        EpochHistory changed = guesses.correct(given);
         if (!dirty && !announced && changed.equals(history)) {
             return false;
         }
         if (absent) {
-            checkpoint.write(changed);
+            checkpoint.write(certainPart(changed));
         } else {
-            checkpoint.writeAhead(changed);
+            checkpoint.writeAhead(certainPart(changed));
         }
         wrote(changed);
         return true;
     }
 
-    /** Stores the history of a log that was cut (R6.22). Durable on return. */
-    void cut(EpochHistory shorter) throws IOException {
+    /**
+     * Stores the history of a log that was cut (R6.22). Durable on return.
+     *
+     * @param keptTo the log has kept its batches below this offset
+     */
+    void cut(EpochHistory shorter, long keptTo) throws IOException {
+        guesses = guesses.below(keptTo);
         if (absent && shorter.isEmpty()) {
             history = shorter;
             dirty = false;
             announced = false;
         } else if (dirty || announced || !shorter.equals(history)) {
-            checkpoint.write(shorter);
+            checkpoint.write(certainPart(shorter));
             wrote(shorter);
         }
+    }
+
+    private EpochHistory certainPart(EpochHistory whole) {
+        return guesses.certainPart(whole, Long.MAX_VALUE);
     }
 
     private void wrote(EpochHistory written) {
@@ -81,7 +110,8 @@ final class StoredEpochs {
     }
 
     /** See {@link SegmentLog#announceEpochs}. */
-    void announce(EpochHistory changed) {
+    void announce(EpochHistory given) {
+        EpochHistory changed = guesses.correct(given);
         announced |= !changed.equals(history);
         history = changed;
     }
@@ -90,8 +120,8 @@ final class StoredEpochs {
         return announced;
     }
 
-    /** True if the file has epochs below the log start offset. */
-    boolean hasDropped() {
+    /** True if the file has epochs below the log start offset, or lacks some that a repair has found. */
+    boolean isOutdated() {
         return dirty;
     }
 }

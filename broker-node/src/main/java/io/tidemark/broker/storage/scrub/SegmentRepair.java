@@ -9,6 +9,8 @@ import io.tidemark.broker.storage.log.NewSegment;
 import io.tidemark.broker.storage.log.SealedLog;
 import io.tidemark.broker.storage.log.SealedSegment;
 import io.tidemark.model.Check;
+import io.tidemark.model.EpochGuesses;
+import io.tidemark.model.EpochHistory;
 import io.tidemark.model.OffsetRange;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -45,6 +47,12 @@ public final class SegmentRepair {
     private long end;
     private long cleanedTo;
 
+    /** Both include what the batches so far have shown. */
+    private EpochHistory epochs;
+
+    private EpochGuesses guesses;
+    private long learnedTo;
+
     /** @param compacted true if the batches of this log may differ from those that were appended */
     public SegmentRepair(SealedLog log, SealedSegment segment, long logStart, boolean compacted) {
         this.log = log;
@@ -53,6 +61,8 @@ public final class SegmentRepair {
         this.logStart = logStart;
         this.compacted = compacted;
         this.end = segment.base();
+        this.epochs = log.epochs();
+        this.guesses = log.epochGuesses();
         nextGap();
     }
 
@@ -64,6 +74,11 @@ public final class SegmentRepair {
     /** The log is complete with the new segment if it ends at or above this offset (G3.5). */
     public long cleanedTo() {
         return cleanedTo;
+    }
+
+    /** The end of the last batch whose leader epoch the log could not check (G3.15); 0 if there is none. */
+    public long learnedTo() {
+        return learnedTo;
     }
 
     private void nextGap() {
@@ -110,8 +125,8 @@ public final class SegmentRepair {
         if (from > wanted
                 || to <= wanted
                 || !(whole || compacted || thinnedThere)
-                || log.epochs().epochAt(wanted) != header.leaderEpoch()
-                || log.epochs().epochAt(to - 1) != header.leaderEpoch()) {
+                || !guesses.allows(epochs, wanted, header.leaderEpoch())
+                || !guesses.allows(epochs, to - 1, header.leaderEpoch())) {
             return false;
         }
         cleanedTo = Math.max(cleanedTo, thinnedThere ? sourceCleanedTo : 0);
@@ -156,8 +171,8 @@ public final class SegmentRepair {
             refuseIfTransactionIsOpen();
         }
         while (lost.from() <= wanted && wanted < to) {
-            int epoch = log.epochs().epochAt(wanted);
-            long epochEnd = log.epochs().endOffsetFor(epoch, to).offset();
+            int epoch = epochs.epochAt(wanted);
+            long epochEnd = epochs.endOffsetFor(epoch, to).offset();
             Check.that(epochEnd > wanted, "the history has the leader epoch of a skipped offset", wanted, epochEnd);
             cleanedTo = Math.max(cleanedTo, to);
             fill(BatchBuilder.empty(wanted, Math.min(Math.min(to, epochEnd), wanted + Integer.MAX_VALUE), epoch));
@@ -181,6 +196,9 @@ public final class SegmentRepair {
         copyUpTo(current);
         coverDeleted(header.baseOffset());
         repaired.append(batch, 0);
+        if (guesses.at(wanted).isPresent()) {
+            learn(new EpochGuesses.Run(header.leaderEpoch(), header.baseOffset(), header.nextOffset()));
+        }
         filled += header.sizeInBytes();
         end = header.nextOffset();
         wanted = end;
@@ -188,6 +206,14 @@ public final class SegmentRepair {
         if (end == gapEnd() && sameBytes() && gap.end() < segment.size() && filled != gap.end() - gap.start()) {
             throw new IOException("the source has " + filled + " bytes for " + gap.words());
         }
+    }
+
+    private void learn(EpochGuesses.Run run) {
+        repaired.learns(run);
+        EpochGuesses next = new EpochGuesses(guesses.open(), List.of()).with(List.of(run));
+        epochs = next.correct(epochs);
+        guesses = next;
+        learnedTo = run.to();
     }
 
     private boolean sameBytes() {

@@ -7,6 +7,7 @@ import io.tidemark.broker.storage.directory.ReadErrors;
 import io.tidemark.broker.storage.io.DamagedLogException;
 import io.tidemark.broker.storage.scrub.Copy;
 import io.tidemark.broker.storage.scrub.SegmentRepair;
+import io.tidemark.model.EpochHistory;
 import io.tidemark.model.OffsetRange;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
@@ -154,6 +155,59 @@ class RepairTest {
         rig.start();
 
         assertThat(log(rig).damaged()).containsExactly(new OffsetRange(3, 8));
+    }
+
+    /** G3.15. The index knows the epoch of the last offset. */
+    @ParameterizedTest
+    @EnumSource(CrashRig.Crash.class)
+    void repairFindsTheEpochsOfALostFileWhoseCheckpointIsLostToo(CrashRig.Crash kind) throws IOException {
+        rig.disk.lose(FILE.resolveSibling(EpochCheckpoint.NAME));
+        loseFile();
+        log(rig).persistEpochs(log(rig).epochs().assign(4, 8));
+        rig.crash(kind);
+        rig.start();
+        assertThat(log(rig).epochGuesses().at(3)).isPresent();
+        EpochHistory beforeRepair = log(rig).epochs().assign(4, 8);
+        log(rig).announceEpochs(beforeRepair);
+
+        assertThat(repair(rig, repair -> repair.take(copy(repair.wanted())))).isTrue();
+
+        log(rig).persistEpochs(beforeRepair);
+        assertThat(log(rig).epochGuesses().open()).isEmpty();
+        assertThat(log(rig).epochs()).isEqualTo(EpochHistory.of(0, 0, 1, 3, 4, 8));
+        assertThat(keyed(rig).shape()).isEqualTo(keyed(other).shape());
+        rig.crash(kind);
+        rig.start();
+        assertThat(log(rig).epochs()).isEqualTo(log(other).epochs());
+    }
+
+    /** G3.15: a flip in any header, also in its leader epoch. */
+    @Test
+    void damagedHeaderIsRepairedWithoutTheCheckpoint() throws IOException {
+        int start = 0;
+        for (var batch : keyed(other).batches().subList(0, 4)) {
+            for (int field : new int[] {7, 12, 14, 16}) {
+                rig = filled(0);
+                rig.crash(CrashRig.Crash.PROCESS);
+                rig.disk.flip(FILE, start + field);
+                rig.disk.lose(FILE.resolveSibling(EpochCheckpoint.NAME));
+                rig.start();
+                repairFromOther(rig);
+                assertThat(rig.disk.read(FILE)).as("%d + %d", start, field).isEqualTo(other.disk.read(FILE));
+                assertThat(log(rig).epochs()).isEqualTo(log(other).epochs());
+            }
+            start += batch.sizeInBytes();
+        }
+    }
+
+    /** G3.9, G3.15: a single replica has no source. */
+    @Test
+    void guessedOffsetsCanBeGivenUp() throws IOException {
+        rig.disk.lose(FILE.resolveSibling(EpochCheckpoint.NAME));
+        loseFile();
+        repair(rig, repair -> repair.skip(new OffsetRange(0, 8)));
+        assertThat(log(rig).damaged()).isEmpty();
+        assertThat(log(rig).epochGuesses().open()).isEmpty();
     }
 
     private void loseFile() throws IOException {

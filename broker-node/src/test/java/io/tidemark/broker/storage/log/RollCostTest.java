@@ -2,6 +2,7 @@ package io.tidemark.broker.storage.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.model.EpochGuesses;
 import io.tidemark.model.EpochHistory;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -95,7 +96,7 @@ class RollCostTest {
                 LogRig.ID,
                 segments,
                 new MemoryOffsetIndex(),
-                new StoredEpochs(new EpochCheckpoint(disk, DIRECTORY), EpochHistory.EMPTY, false),
+                new StoredEpochs(new EpochCheckpoint(disk, DIRECTORY), EpochHistory.EMPTY, EpochGuesses.NONE, false),
                 (recoveryPoint, end) -> {},
                 settings,
                 new SegmentLog.Bounds(0, 0, 0),
