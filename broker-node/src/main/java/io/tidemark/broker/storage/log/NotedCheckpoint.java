@@ -16,7 +16,8 @@ import org.slf4j.LoggerFactory;
 /**
  * A checkpoint of a compacted log, with a second copy of its offsets (G1.38). The segments do not show these offsets,
  * and a log that has lost the file looks like one that never needed it. The copy is a <em>note</em>: an empty file
- * named {@code CHECKPOINT.OFFSET.OFFSET.cleaned}, whose change is one rename and shares the checkpoint's sync.
+ * named {@code OFFSET.OFFSET.CHECKPOINT.cleaned}, whose change is one rename and shares the checkpoint's sync. Kafka
+ * opens a folder only if each name with that ending begins with a number.
  *
  * <p>Releases that write the checkpoint but no note delete all files with that ending when they open a log. So they
  * never leave an outdated note behind.
@@ -29,14 +30,11 @@ final class NotedCheckpoint {
     /** A checkpoint's file name, and the names that its notes can have. */
     record Kind(String file, Pattern note) {
         Kind(String file, int offsets) {
-            this(
-                    file,
-                    Pattern.compile(Pattern.quote(file) + "(\\.\\d{1,19}){" + offsets + "}"
-                            + Pattern.quote(NewSegment.SUFFIX)));
+            this(file, Pattern.compile("(\\d{1,19}\\.){" + offsets + "}" + Pattern.quote(file + NewSegment.SUFFIX)));
         }
 
         boolean isNote(String name) {
-            return name.startsWith(file) && note.matcher(name).matches();
+            return name.contains(file) && note.matcher(name).matches();
         }
     }
 
@@ -86,7 +84,7 @@ final class NotedCheckpoint {
             return Optional.empty();
         }
         String[] parts = notes.get(0).split("\\.", -1);
-        return Optional.of(Arrays.stream(parts, 1, parts.length - 1)
+        return Optional.of(Arrays.stream(parts, 0, parts.length - 2)
                 .mapToLong(Long::parseLong)
                 .toArray());
     }
@@ -109,7 +107,7 @@ final class NotedCheckpoint {
     private boolean note(long... offsets) throws IOException {
         String name = LongStream.of(offsets)
                 .mapToObj(Long::toString)
-                .collect(Collectors.joining(".", path.getFileName() + ".", NewSegment.SUFFIX));
+                .collect(Collectors.joining(".", "", "." + path.getFileName() + NewSegment.SUFFIX));
         if (notes.equals(List.of(name))) {
             return false;
         }

@@ -76,7 +76,7 @@ class NotedCheckpointTest {
     void logThatNeverHadAFileGetsNone() throws IOException {
         TransactionalLog rig = new TransactionalLog(1).write("a=1; a; seal");
         rig.restart(Stop.KILLED, 2);
-        assertThat(smallFiles(rig)).noneMatch(name -> name.startsWith(Completeness.FILE));
+        assertThat(smallFiles(rig)).noneMatch(name -> name.contains(Completeness.FILE));
 
         rig.keyed().compact();
         openAsRelease(rig);
@@ -86,7 +86,7 @@ class NotedCheckpointTest {
 
         assertThat(rig.log.cleaned().completeFrom()).isEqualTo(2);
         assertThat(rig.log.cleaned().settlement()).isEqualTo(Settlement.NONE);
-        assertThat(smallFiles(rig)).noneMatch(name -> name.startsWith(SettlementFile.FILE));
+        assertThat(smallFiles(rig)).noneMatch(name -> name.contains(SettlementFile.FILE));
     }
 
     /** A release may change the checkpoints, so it must leave no note of them behind. */
@@ -104,7 +104,7 @@ class NotedCheckpointTest {
     void fileCorrectsItsNotes() throws IOException {
         TransactionalLog rig = purged();
         List<String> before = smallFiles(rig);
-        rig.disk.put(DIRECTORY.resolve("settled-checkpoint.1.0.cleaned"), new byte[0]);
+        rig.disk.put(DIRECTORY.resolve("1.0.settled-checkpoint.cleaned"), new byte[0]);
 
         rig.restart(Stop.KILLED, 3);
 
@@ -114,7 +114,7 @@ class NotedCheckpointTest {
     @Test
     void severalNotesWithoutTheirFileCountAsTheWorstCase() throws IOException {
         TransactionalLog rig = purged();
-        rig.disk.put(DIRECTORY.resolve("settled-checkpoint.1.0.cleaned"), new byte[0]);
+        rig.disk.put(DIRECTORY.resolve("1.0.settled-checkpoint.cleaned"), new byte[0]);
         rig.disk.lose(DIRECTORY.resolve(SettlementFile.FILE));
 
         rig.restart(Stop.KILLED, 3);
@@ -143,7 +143,7 @@ class NotedCheckpointTest {
         rig.log.copyTo(other, DIRECTORY, new MemoryOffsetIndex()).rest().run();
 
         assertThat(other.list(DIRECTORY))
-                .contains("compaction-checkpoint.3.0.0.cleaned", "settled-checkpoint.3.2.cleaned");
+                .contains("3.0.0.compaction-checkpoint.cleaned", "3.2.settled-checkpoint.cleaned");
     }
 
     /** Returns a log that has removed the tombstone at offset 1. */
