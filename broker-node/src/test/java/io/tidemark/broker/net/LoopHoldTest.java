@@ -83,7 +83,7 @@ class LoopHoldTest {
                 .untilAsserted(
                         () -> assertThat(send(latestOffsets(), 1).errorCounts()).containsOnlyKeys(Errors.NONE));
         // The first batch of a log waits for the disk (R5.24), and a marker would wait for only a second (R5.11).
-        MemoryRecords first = plain(1, 1);
+        MemoryRecords first = plain(1, RecordBatch.NO_TIMESTAMP);
         assertThat(send(WideRequests.produce(-1, WIDE, i -> first), 9).errorCounts())
                 .isEqualTo(Map.of(Errors.NONE, WIDE));
     }
