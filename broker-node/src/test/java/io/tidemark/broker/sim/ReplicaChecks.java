@@ -224,7 +224,7 @@ final class ReplicaChecks {
             history.written(process.id(), batch);
             // Records below the log start are deleted, though the batch that contains them is still complete.
             long first = Math.max(batch.base(), replica.logStart());
-            if (replica.epochs().epochAt(first) != batch.epoch() && !replica.guessesEpochAt(first)) {
+            if (replica.epochs().epochAt(first) != batch.epoch() && !mayGuess(process.machine(), host, first)) {
                 throw new Violation(
                         "I8", "broker " + process.id() + " " + host.name() + ": " + replica.epochs() + " for " + batch);
             }
@@ -234,6 +234,13 @@ final class ReplicaChecks {
                     remembered.batches().forEach(batch -> remembered(producer, batch, host, one)));
         }
         return one;
+    }
+
+    /** G3.15: a replica may guess the leader epoch of an offset only if the simulation has damaged its log. */
+    private static boolean mayGuess(Machine machine, PartitionHost host, long offset) {
+        return host.replica().guessesEpochAt(offset)
+                && (machine.segments.hasLost(host.id())
+                        || !Decay.rotten(machine, host).isEmpty());
     }
 
     /** True if logs have the batches as they were exposed, and nothing but a truncation takes a committed one away. */

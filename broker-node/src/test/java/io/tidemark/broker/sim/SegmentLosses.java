@@ -98,6 +98,11 @@ final class SegmentLosses {
         return lost.stream().anyMatch(one -> KeptFolders.isOf(one.id, folder, "-damaged"));
     }
 
+    /** True if this machine has lost a segment of that partition. */
+    boolean hasLost(PartitionId id) {
+        return lost.stream().anyMatch(one -> one.id.equals(id));
+    }
+
     static boolean lacksSegment(PartitionHost host) {
         return !host.failed() && host.replica() != null && !host.log().lost().isEmpty();
     }
