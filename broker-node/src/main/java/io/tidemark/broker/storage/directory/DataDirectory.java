@@ -185,9 +185,12 @@ public final class DataDirectory implements AutoCloseable {
         return folders.found();
     }
 
-    /** The partitions among {@link #logs} whose names have a recovery point or a high watermark. */
+    /**
+     * The partitions among {@link #logs} whose names have a recovery point or a high watermark above 0. A name with 0
+     * may be that of a new topic, which a log of an earlier one must not pass for.
+     */
     public synchronized List<PartitionId> checkpointed() {
-        Set<LogName> names = checkpoints.names();
+        Set<LogName> names = checkpoints.written();
         return logs().stream()
                 .filter(log -> names.contains(log.name()))
                 .map(FoundLog::id)
