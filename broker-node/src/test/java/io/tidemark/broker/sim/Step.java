@@ -3,6 +3,8 @@ package io.tidemark.broker.sim;
 import java.math.BigDecimal;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * One fault of a {@link Schedule}. Its text is a sentence, such as {@code at 4.210 s: broker 2 pauses for 1.500 s}. A
@@ -38,7 +40,9 @@ record Step(int atMs, boolean inTwin, Fault fault, int broker, int other, int la
                 }
             }
         }
-        throw new IllegalArgumentException("no fault has the sentence \"" + line + "\"; the class Fault lists them");
+        throw new IllegalArgumentException(Stream.of(Fault.values())
+                .map(fault -> "\n    " + fault.sentence)
+                .collect(Collectors.joining("", "no fault has the sentence \"" + line + "\"; these exist:", "")));
     }
 
     private static Pattern patternOf(Fault fault) {
