@@ -23,9 +23,8 @@ final class MirrorChecks {
     private final MirrorWork work;
     private final Map<PartitionId, MirroredRecords> partitions = new TreeMap<>();
     private final Map<Long, Simulation> producerIds = new HashMap<>();
-    /** The group's offsets at the source when the last planned switch began, and that time in microseconds. */
-    private Map<PartitionId, SourceCluster.Offset> offsetsBeforeSwitch = Map.of();
-
+    private OffsetsAtSwitch offsetsAtSwitch = new OffsetsAtSwitch(Map.of());
+    /** When the last planned switch began, in microseconds. */
     private long switchBegan;
 
     MirrorChecks(MirrorWork work) {
@@ -41,12 +40,17 @@ final class MirrorChecks {
         return partitions.get(id);
     }
 
+    /** Receives each offset that the group itself commits. */
+    void committed(PartitionId id, SourceCluster.Offset offset) {
+        offsetsAtSwitch.committed(id, offset);
+    }
+
     /** Follows the metadata log of either cluster. */
     void applied(Simulation cluster, ClusterImage before, ClusterImage after) {
         for (Mirror mirror : after.mirrors().all()) {
             if (mirror.phase() == Mirror.Phase.SWITCHING
                     && !mirror.equals(before.mirrors().named(mirror.name()))) {
-                offsetsBeforeSwitch = new HashMap<>(work.source.group());
+                offsetsAtSwitch = new OffsetsAtSwitch(work.source.group());
                 switchBegan = cluster.queue().now();
             } else if (mirror.phase() == Mirror.Phase.COPYING && !mirror.fence().isEmpty()) {
                 // An undo also lifts the fence of a topic whose copy was deleted after the switch.
@@ -114,7 +118,7 @@ final class MirrorChecks {
                 "MI5",
                 log.mayLose() || log.history.losses().since(switchBegan)
                         ? null
-                        : MirroredOffsets.lack(work.copy, log, offsetsBeforeSwitch.get(source.history.id())));
+                        : MirroredOffsets.lack(work.copy, log, offsetsAtSwitch.of(source.history.id())));
         require(
                 log,
                 "MI6",

@@ -174,16 +174,10 @@ final class MirrorWork {
             for (MirroredRecords log : all) {
                 PartitionHistory.Batch last = log.history.lastExposed();
                 if (last != null && chance.oneIn(2)) {
-                    primary()
-                            .group()
-                            .put(
-                                    log.history.id(),
-                                    new SourceCluster.Offset(
-                                            log.topic,
-                                            log.history.id().partition(),
-                                            last.next(),
-                                            last.epoch(),
-                                            output));
+                    SourceCluster.Offset offset = new SourceCluster.Offset(
+                            log.topic, log.history.id().partition(), last.next(), last.epoch(), output);
+                    primary().group().put(log.history.id(), offset);
+                    checks.committed(log.history.id(), offset);
                 }
             }
             commitLater();
