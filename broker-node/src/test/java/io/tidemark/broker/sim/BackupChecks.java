@@ -86,13 +86,48 @@ record BackupChecks(Simulation sim, BackupChecks.Run run, KeptBackups.Backup bac
         if (log.end() >= log.completeFrom() || (atCut && !history.compaction.hadIncompleteLeader())) {
             List<StoredRecord> written = history.records(log.start(), log.end());
             List<StoredRecord> copied = backup.records().get(id);
-            String difference = history.difference(written, copied, sim.compacts());
+            boolean exact = sim.plan().get(Setting.EXACT_BACKUPS) == 1 && !history.compaction.hadIncompleteLeader();
+            String difference = exact
+                    ? StoredRecord.difference(written, copied, sim.compacts())
+                    : history.difference(written, copied, sim.compacts());
             require(difference == null, "log at the cut", () -> id + " " + difference + ": " + log);
             saw(!atCut ? "log stale" : copied.size() < written.size() ? "log compacted" : "log equal");
             if (!history.losses().none() || history.isCopy()) {
                 saw(history.isCopy() ? "log of a restored topic" : "log after an unclean election");
             }
+            if (sim.compacts()) {
+                noteChangedKeys(id, log);
+            }
         }
+    }
+
+    /** Notes the situations in which a run could not have kept the previous backup's copy of a compacted log (W7). */
+    private void noteChangedKeys(PartitionId id, Contents.Log log) {
+        Map.Entry<String, KeptBackups.Backup> previous = sim.backups().kept.byId.lowerEntry(backup.id());
+        if (previous == null || !previous.getValue().records().containsKey(id)) {
+            return;
+        }
+        Contents.Log before = previous.getValue().catalog().contents().logs().get(id);
+        Map<String, StoredRecord> then = StoredRecord.lastOfEachKey(
+                StoredRecord.committed(previous.getValue().records().get(id)));
+        Map<String, StoredRecord> now = StoredRecord.lastOfEachKey(
+                StoredRecord.committed(backup.records().get(id)));
+        then.forEach((key, old) -> {
+            StoredRecord last = now.get(key);
+            if (last == null) {
+                if (old.value() != null
+                        && old.offset() >= log.start()
+                        && sim.checks().history(id).losses().none()) {
+                    saw("a tombstone comes and goes between two backups");
+                }
+            } else if (last.value() != null
+                    && last.offset() < old.offset()
+                    && last.epoch() <= old.epoch()
+                    && last.offset() >= before.start()
+                    && !previous.getValue().records().get(id).contains(last)) {
+                saw("a value returns that the previous backup had lost to compaction");
+            }
+        });
     }
 
     /** W7: a run keeps no earlier pieces of a compacted log that have more than twice its size. */

@@ -52,6 +52,9 @@ final class BackupWork {
     /** The key of the restore that the operator repeats until it succeeds; null between restores. */
     private String restoring;
 
+    /** No backup begins before this time, in microseconds. */
+    private long pausedUntil;
+
     private boolean finished;
     private String lastError = "none";
 
@@ -149,30 +152,32 @@ final class BackupWork {
 
     // ---- backups ----
 
+    /** Begins no backup for that long. The next one begins when that time is over. */
+    void pauseFor(long micros) {
+        pausedUntil = sim.queue().now() + micros;
+    }
+
     private void createLater() {
         long pause = sim.faultsGoOn() ? chance.between(50_000, (int) longestPauseMicros) : SECOND;
-        sim.queue()
-                .after(
-                        Math.min(
-                                pause,
-                                Math.max(SECOND, sim.calmFrom() - sim.queue().now())),
-                        () -> {
-                            boolean last = sim.queue().now() >= sim.calmFrom();
-                            start("create", this::create, done -> {
-                                if (last
-                                        && done
-                                        && kept.byId
-                                                .lastEntry()
-                                                .getValue()
-                                                .catalog()
-                                                .summary()
-                                                .atomic()) {
-                                    finish();
-                                } else {
-                                    createLater();
-                                }
-                            });
-                        });
+        long untilCalm = Math.max(SECOND, sim.calmFrom() - sim.queue().now());
+        sim.queue().after(Math.min(pause, untilCalm), this::createUnlessPaused);
+    }
+
+    private void createUnlessPaused() {
+        if (sim.queue().now() < pausedUntil) {
+            sim.queue().at(pausedUntil, this::createUnlessPaused);
+            return;
+        }
+        boolean last = sim.queue().now() >= sim.calmFrom();
+        start("create", this::create, done -> {
+            if (last
+                    && done
+                    && kept.byId.lastEntry().getValue().catalog().summary().atomic()) {
+                finish();
+            } else {
+                createLater();
+            }
+        });
     }
 
     private void create(ToolPorts ports, Backups backups) throws IOException {

@@ -69,7 +69,10 @@ enum Fault {
             "after {subject}, two brokers of that log go back to snapshots, and the third is down for {time}",
             5_500,
             8_000,
-            Feature.SNAPSHOTS);
+            Feature.SNAPSHOTS),
+
+    NO_BACKUPS("the operator begins no backup for {time}", 1_000, 10_000, Feature.BACKUPS),
+    SHARED_EPOCH("the operator forces a switch, and the old source reaches the leader epoch of its twin", Feature.TWIN);
 
     final String sentence;
 
@@ -117,6 +120,11 @@ enum Fault {
     /** True if the fault takes the committed end of a log, as a {@link LossPlot}. */
     boolean losesRecords() {
         return compareTo(POWER_OF_THE_ISR) >= 0 && compareTo(TWO_SNAPSHOTS) <= 0;
+    }
+
+    /** True if no seed draws the fault, so that only a schedule written by hand has it. */
+    boolean isOnlyByHand() {
+        return this == NO_BACKUPS || this == SHARED_EPOCH;
     }
 
     /** True if the fault outlasts the final repair, until the other brokers have shown their {@link Progress}. */

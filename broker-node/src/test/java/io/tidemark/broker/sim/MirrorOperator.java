@@ -43,6 +43,9 @@ final class MirrorOperator {
     /** True once the tool has warned of a topic that stays sealed at the source. */
     private boolean toldToUnseal;
 
+    /** True from the step {@link Fault#SHARED_EPOCH} until the old source's epochs are raised. */
+    private boolean sharedEpochPlanned;
+
     private boolean hasSwitched;
     private String unfinished = "the mirror has not started";
     private String lastError = "none";
@@ -60,6 +63,11 @@ final class MirrorOperator {
     /** Returns why the mirror is not at rest; null if it is. */
     String unfinished() {
         return unfinished == null ? null : unfinished + "; last error: " + lastError;
+    }
+
+    /** Forces the next switch as soon as the copy has records, and lets the epochs overlap before the rejoin. */
+    void planSharedEpoch() {
+        sharedEpochPlanned = true;
     }
 
     private void later() {
@@ -108,6 +116,14 @@ final class MirrorOperator {
                     .filter(topic -> topic.mode() == CopyState.Mode.SEALED)
                     .forEach(topic -> unseal(twin, topic));
         }
+        if (sharedEpochPlanned && mayForce()) {
+            if (lastPlainEpoch(work.copy) < 0) {
+                later();
+            } else {
+                force();
+            }
+            return;
+        }
         boolean due = sim.faultsGoOn()
                 && sim.queue().now() >= switchesFrom
                 && !work.partitions(work.copy).isEmpty();
@@ -122,6 +138,16 @@ final class MirrorOperator {
         } else {
             rest();
         }
+    }
+
+    /** Returns the leader epoch of the last exposed record in the first partition of m-log; -1 if there is none. */
+    private int lastPlainEpoch(Side side) {
+        return work.partitions(side).stream()
+                .filter(log -> log.topic.equals(MirrorWork.PLAIN))
+                .findFirst()
+                .map(log -> log.history.lastExposed())
+                .map(PartitionHistory.Batch::epoch)
+                .orElse(-1);
     }
 
     /** Deletes a topic that only the old source has, because its twin may create that name (M5). It may be sealed. */
@@ -213,11 +239,19 @@ final class MirrorOperator {
         TopicState plain = work.copy.image().topic(MirrorWork.PLAIN);
         boolean first = !rejoining;
         rejoining = true;
-        if (first && plain != null && work.mirror().phase() == Mirror.Phase.FORCED && chance.oneIn(3)) {
+        if (first
+                && plain != null
+                && work.mirror().phase() == Mirror.Phase.FORCED
+                && (sharedEpochPlanned || chance.oneIn(3))) {
+            sharedEpochPlanned = false;
             work.saw("epochs overlap");
             work.source.raiseEpochs(MirrorWork.PLAIN, plain.partition(0).copy().firstOwnEpoch());
             sim.queue().after(SECOND, this::next);
             return;
+        }
+        int ownEpoch = plain == null ? 0 : plain.partition(0).copy().firstOwnEpoch();
+        if (ownEpoch > 0 && lastPlainEpoch(work.source) == ownEpoch && lastPlainEpoch(work.copy) == ownEpoch) {
+            work.seen.add("both twins have written in one epoch");
         }
         String back = work.copy.clusterId();
         run("rejoin", (local, source, patience) -> {

@@ -95,6 +95,10 @@ final class MirrorWork {
         disturbLater();
     }
 
+    MirrorOperator operator() {
+        return operator;
+    }
+
     /** Returns why the mirrors are not at rest; null if they are. */
     String unfinished() {
         return operator.unfinished();

@@ -83,7 +83,7 @@ record Schedule(
             } else if ((step.fault().needs != null && !features.contains(step.fault().needs))
                     || (step.inTwin() && !features.contains(Feature.TWIN))) {
                 return "the cluster lacks a feature for the step " + step;
-            } else if (step.fault().losesRecords() && mode != Mode.LOSS) {
+            } else if ((step.fault().losesRecords() || step.fault() == Fault.SHARED_EPOCH) && mode != Mode.LOSS) {
                 return "only the mode loss has the step " + step;
             } else if (step.fault().losesRecords() && TellingMoment.of(step.subject()) == null) {
                 return "\"" + step.subject() + "\" is unknown; the class TellingMoment lists the moments";

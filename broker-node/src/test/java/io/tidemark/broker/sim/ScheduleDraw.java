@@ -73,7 +73,10 @@ final class ScheduleDraw {
     }
 
     private boolean fits(Fault fault, boolean twin) {
-        if (fault.staysForGood() || fault.losesRecords() || (fault.needs != null && !has(fault.needs))) {
+        if (fault.isOnlyByHand()
+                || fault.staysForGood()
+                || fault.losesRecords()
+                || (fault.needs != null && !has(fault.needs))) {
             return false;
         }
         return switch (fault) {

@@ -7,6 +7,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,10 +26,12 @@ class ScheduleTest {
     @Test
     void textOfEachDrawnScheduleMeansTheSameSchedule() {
         Set<Fault> faults = EnumSet.of(Fault.MIN_ISR);
+        Stream.of(Fault.values()).filter(Fault::isOnlyByHand).forEach(faults::add);
         Set<Feature> features = EnumSet.noneOf(Feature.class);
         for (Schedule.Mode mode : Schedule.Mode.values()) {
             for (Schedule schedule : drawn(mode)) {
                 assertThat(Schedule.parse(schedule.toString())).isEqualTo(schedule);
+                assertThat(schedule.steps()).noneMatch(step -> step.fault().isOnlyByHand());
                 schedule.steps().forEach(step -> faults.add(step.fault()));
                 features.addAll(schedule.features());
             }
@@ -67,6 +70,7 @@ class ScheduleTest {
             at 4 s: a disk of broker 1 dies              | lacks a feature
             at 4 s in the twin: all brokers lose power   | lacks a feature
             at 4 s: broker 1 stops, and after a nap the others go down and the operator elects it | only the mode loss
+            at 4 s: the operator begins no backup for 2 s | lacks a feature
             feature: disks                               | do not go together
             feature: wings                               | the class Feature lists the names
             wheels: 4                                    | the class Setting lists the names

@@ -45,7 +45,12 @@ enum Setting {
     /** A third of all markers arrive after their coordinator has given up waiting. */
     LATE_MARKERS(0, 1),
     /** The time within which a record is synced in the background; 0 for never. */
-    UNSYNCED_MAX_MS(5_000, chance -> chance.of(List.of(5_000, 5_000, 500, 0)));
+    UNSYNCED_MAX_MS(5_000, chance -> chance.of(List.of(5_000, 5_000, 500, 0))),
+    /**
+     * A loss excuses no last value that a backup lacks. No seed draws this switch: it suits only a schedule in which
+     * each loss leaves a whole log behind, as the election of a laggard does.
+     */
+    EXACT_BACKUPS(0, chance -> 0);
 
     final int usual;
 

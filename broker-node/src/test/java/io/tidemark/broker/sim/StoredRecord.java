@@ -124,10 +124,16 @@ record StoredRecord(
                 : lacksAndHas(lastValues(expected), lastValues(found)) + " as last values";
     }
 
-    private static List<StoredRecord> lastValues(List<StoredRecord> committed) {
+    static Map<String, StoredRecord> lastOfEachKey(List<StoredRecord> committed) {
         Map<String, StoredRecord> last = new TreeMap<>();
         committed.forEach(record -> last.put(record.key, record));
-        return last.values().stream().filter(record -> record.value != null).toList();
+        return last;
+    }
+
+    private static List<StoredRecord> lastValues(List<StoredRecord> committed) {
+        return lastOfEachKey(committed).values().stream()
+                .filter(record -> record.value != null)
+                .toList();
     }
 
     private static String lacksAndHas(List<StoredRecord> expected, List<StoredRecord> found) {

@@ -41,6 +41,8 @@ record Strike(Simulation sim, Step step, Chance chance) {
                 () -> new DiskFaults(sim, chance, false).hit(step.fault(), machine(), chance.of(machine().volumes));
             case STORE_OUTAGE -> () -> undo(sim.tier().outage(chance));
             case MIRROR_CUT -> () -> sim.mirrors().cutFor(micros());
+            case SHARED_EPOCH -> () -> sim.mirrors().operator().planSharedEpoch();
+            case NO_BACKUPS -> () -> sim.backups().pauseFor(micros());
             case TRANSACTION_PLOT -> () -> sim.transactions().plots().start(Plot.valueOf(step.subject()));
             case TROUBLED_QUEUE_STATES -> () -> sim.queues().states.troubleFor(micros());
             case WORKERS_AWAY -> () -> chance.of(sim.queues().groups).leaveFor(micros());
