@@ -253,6 +253,9 @@ final class Checks implements Controllers.Observer {
                 && !old.isr().contains(state.leader())
                 && old.elr().contains(state.leader())) {
             care.seen.add("an election from the ELR");
+            if (old.elr().size() > 1 && !state.underMinIsr()) {
+                care.seen.add("one of several members of the ELR is elected, and reaches the min ISR");
+            }
         }
     }
 

@@ -61,7 +61,7 @@ record Profile(
         return new Profile(
                 schedule.get(Setting.BROKERS),
                 schedule.get(Setting.PARTITIONS),
-                2,
+                schedule.get(Setting.MIN_ISR),
                 schedule.get(Setting.LAG_LIMIT_MS),
                 log(
                         schedule.get(Setting.SEGMENT_BYTES),

@@ -314,6 +314,7 @@ final class ReplicaChecks {
         if (one.ledIn != state.leaderEpoch()) {
             assumed(process, host, replica, one, history);
         }
+        noteSituations(replica, before);
         boolean sameEpoch = before != null && before.leads() && before.state().leaderEpoch() == state.leaderEpoch();
         if (state.leaderEpoch() == history.leaderEpoch() && LeaderProbe.storedLogStart(replica) < history.deletedTo()) {
             throw new Violation(
@@ -340,6 +341,18 @@ final class ReplicaChecks {
                 }
             }
             epochStored(process, host, replica);
+        }
+    }
+
+    /** Notes the situations in which a leader could raise its high watermark past a member of the ISR (B20, R2.5). */
+    private void noteSituations(Replica leader, Before before) {
+        if (before != null
+                && before.leads()
+                && leader.state().leaderEpoch() > before.state().leaderEpoch() + 1) {
+            checks.care.seen.add("a leader skips a leader epoch");
+        }
+        if (LeaderProbe.hasLaggingJoiner(leader, sim.queue().mono().ms())) {
+            checks.care.seen.add("a replica lags while the ISR change that adds it is pending");
         }
     }
 

@@ -50,7 +50,9 @@ enum Setting {
      * A loss excuses no last value that a backup lacks. No seed draws this switch: it suits only a schedule in which
      * each loss leaves a whole log behind, as the election of a laggard does.
      */
-    EXACT_BACKUPS(0, chance -> 0);
+    EXACT_BACKUPS(0, chance -> 0),
+    /** The min ISR of the clients' topics. No seed draws another, because a min ISR of 1 can lose records. */
+    MIN_ISR(2, chance -> 2);
 
     final int usual;
 

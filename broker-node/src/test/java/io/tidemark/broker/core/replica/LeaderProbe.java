@@ -38,6 +38,16 @@ public final class LeaderProbe {
         replica.leading().state().foundSlow(slow, SlowReplicas.Kind.OFTEN, "by order", nowMs);
     }
 
+    /** True if a pending expansion of the ISR adds a replica that has not caught up within the lag limit. */
+    public static boolean hasLaggingJoiner(Replica replica, long nowMs) {
+        if (!(replica.isr() instanceof IsrState.PendingExpand expand)) {
+            return false;
+        }
+        LeaderState leader = replica.leading().state();
+        return expand.joiners().stream()
+                .anyMatch(joiner -> !leader.caughtUp(leader.followers().get(joiner), nowMs));
+    }
+
     /** The durable log start. */
     public static long storedLogStart(Replica replica) {
         return replica.storedLogStart();
