@@ -228,6 +228,10 @@ final class Checks implements Controllers.Observer {
                 boolean requested = entry.cause().kind().equals("ElectLeaders");
                 changed.forEach(id -> elections.changed(imageBefore.partition(id), after, requested));
                 changed.forEach(id -> committed(after.partition(id)));
+                if (entry.cause().kind().equals("AlterPartition")
+                        && entry.cause().reason().contains(" is at epoch ")) {
+                    care.seen.add("an ISR change names an earlier incarnation");
+                }
                 if (entry.cause().reason().contains(" is slow: ")) {
                     changed.forEach(id -> slow(
                             imageBefore.partition(id),

@@ -71,6 +71,7 @@ enum Fault {
             8_000,
             Feature.SNAPSHOTS),
 
+    LATE_ISR_CHANGES("the next ISR changes of broker {broker} arrive {time} late", 1_000, 6_000),
     NO_BACKUPS("the operator begins no backup for {time}", 1_000, 10_000, Feature.BACKUPS),
     SHARED_EPOCH("the operator forces a switch, and the old source reaches the leader epoch of its twin", Feature.TWIN);
 
@@ -124,7 +125,7 @@ enum Fault {
 
     /** True if no seed draws the fault, so that only a schedule written by hand has it. */
     boolean isOnlyByHand() {
-        return this == NO_BACKUPS || this == SHARED_EPOCH;
+        return this == LATE_ISR_CHANGES || this == NO_BACKUPS || this == SHARED_EPOCH;
     }
 
     /** True if the fault outlasts the final repair, until the other brokers have shown their {@link Progress}. */

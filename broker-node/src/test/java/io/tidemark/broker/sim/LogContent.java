@@ -183,6 +183,11 @@ final class LogContent {
                 header.hasProducerId() ? header.lastSequence() : -1);
     }
 
+    /** True if a segment has that base offset. */
+    boolean hasSegmentAt(long offset) {
+        return segmentOf(offset).endsWith(fileName(offset));
+    }
+
     private Path segmentOf(long offset) {
         Path directory = machine.folder(host);
         Path exact = directory.resolve(fileName(offset));

@@ -58,6 +58,9 @@ final class ReplicaChecks {
         /** When the controllers started the epoch in which the replica leads. */
         long ledSince;
 
+        /** The offset inside a segment at which the log was truncated, until a batch follows; otherwise -1. */
+        long truncatedAt = -1;
+
         Known(Process process, LogContent content) {
             this.process = process;
             this.content = content;
@@ -220,6 +223,7 @@ final class ReplicaChecks {
         }
         Known one = goesOn ? earlier : anew(process, host, replica, earlier);
         known.put(place, one);
+        noteRollAfterTruncation(earlier, one, replica.logEnd());
         for (PartitionHistory.Batch batch : one.content.readTo(replica.logEnd())) {
             history.written(process.id(), batch);
             // Records below the log start are deleted, though the batch that contains them is still complete.
@@ -234,6 +238,18 @@ final class ReplicaChecks {
                     remembered.batches().forEach(batch -> remembered(producer, batch, host, one)));
         }
         return one;
+    }
+
+    /** Notes the situation in which no later flush covers a truncated segment, because it gets no further batch. */
+    private void noteRollAfterTruncation(Known earlier, Known one, long logEnd) {
+        if (earlier != null && earlier.process == one.process && logEnd < earlier.content.end()) {
+            one.truncatedAt = one.content.hasSegmentAt(logEnd) ? -1 : logEnd;
+        } else if (one.truncatedAt >= 0 && logEnd > one.truncatedAt) {
+            if (one.content.hasSegmentAt(one.truncatedAt)) {
+                checks.care.seen.add("a log rolls where it was truncated");
+            }
+            one.truncatedAt = -1;
+        }
     }
 
     /** G3.15: a replica may guess the leader epoch of an offset only if the simulation has damaged its log. */

@@ -21,6 +21,9 @@ record Strike(Simulation sim, Step step, Chance chance) {
             .boxed()
             .toList();
 
+    /** How many ISR changes are held up, so that no retry overtakes the first one. */
+    private static final int LATE_CHANGES = 12;
+
     void make() {
         sim.trace().note("fault", step.fault().name(), step.broker());
         Runnable fault = switch (step.fault()) {
@@ -35,6 +38,7 @@ record Strike(Simulation sim, Step step, Chance chance) {
             case LATE_JOIN -> () -> inAnyPartition(operator().plots()::lateJoin);
             case JOIN_OF_THE_GONE -> () -> inAnyPartition(operator().plots()::joinOfTheGone);
             case LOST_TAIL -> () -> inAnyPartition(operator().plots()::lostTail);
+            case LATE_ISR_CHANGES -> () -> sim.network().lateChanges(step.broker(), LATE_CHANGES, micros());
             case TOPIC_CHANGE -> operator()::changeTopic;
             case SNAPSHOT -> () -> new Snapshots(sim, chance, atlas()).take(machine(), () -> {});
             case DISK_HANGS, DISK_DIES, BROKEN_MOVE ->
