@@ -36,6 +36,30 @@ record BackupPlots(Simulation sim, Chance chance, QuorumClient quorum) {
                 List.of(new QuorumCommand.Reassignment(state.id(), replicas)), false, "operator"));
     }
 
+    /** W5: takes from a broker all partitions that it leads. It stays unfenced, and learns nothing for that long. */
+    void deposeUnaware(Machine machine, long micros) {
+        if (!machine.up() || sim.topic() == null) {
+            return;
+        }
+        machine.process().holdFeed(micros);
+        for (PartitionState state : sim.topic().partitions()) {
+            if (state.leader() == machine.id()) {
+                resize(
+                        state,
+                        state.replicas().stream()
+                                .filter(broker -> broker != machine.id())
+                                .toList());
+                sim.queue().after(micros, () -> resize(state, state.replicas()));
+            }
+        }
+    }
+
+    /** Reassigns a partition, and allows its replication factor to change. */
+    private void resize(PartitionState state, List<Integer> replicas) {
+        quorum.submit(new QuorumCommand.AlterReassignments(
+                List.of(new QuorumCommand.Reassignment(state.id(), replicas)), true, "operator"));
+    }
+
     /** W6, W7: a broker is down while records are compacted and backed up. It then wins unclean elections. */
     void electLaggardLater() {
         Machine laggard = sim.machine(chance.between(1, 3));

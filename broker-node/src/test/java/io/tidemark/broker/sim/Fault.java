@@ -73,6 +73,12 @@ enum Fault {
 
     LATE_ISR_CHANGES("the next ISR changes of broker {broker} arrive {time} late", 1_000, 6_000),
     NO_BACKUPS("the operator begins no backup for {time}", 1_000, 10_000, Feature.BACKUPS),
+    UNAWARE_LEADER(
+            "broker {broker} loses the partitions that it leads, and gets no metadata for {time}",
+            1_000,
+            10_000,
+            Feature.BACKUPS),
+    LATE_COMPLETION("the operator switches, and the order that completes the switch arrives late", Feature.MIRROR),
     SHARED_EPOCH("the operator forces a switch, and the old source reaches the leader epoch of its twin", Feature.TWIN);
 
     final String sentence;
@@ -125,7 +131,10 @@ enum Fault {
 
     /** True if no seed draws the fault, so that only a schedule written by hand has it. */
     boolean isOnlyByHand() {
-        return this == LATE_ISR_CHANGES || this == NO_BACKUPS || this == SHARED_EPOCH;
+        return switch (this) {
+            case LATE_ISR_CHANGES, NO_BACKUPS, UNAWARE_LEADER, LATE_COMPLETION, SHARED_EPOCH -> true;
+            default -> false;
+        };
     }
 
     /** True if the fault outlasts the final repair, until the other brokers have shown their {@link Progress}. */

@@ -46,6 +46,9 @@ final class MirrorOperator {
     /** True from the step {@link Fault#SHARED_EPOCH} until the old source's epochs are raised. */
     private boolean sharedEpochPlanned;
 
+    /** True from the step {@link Fault#LATE_COMPLETION} until a late order has completed a switch. */
+    private boolean lateCompletionPlanned;
+
     private boolean hasSwitched;
     private String unfinished = "the mirror has not started";
     private String lastError = "none";
@@ -68,6 +71,20 @@ final class MirrorOperator {
     /** Forces the next switch as soon as the copy has records, and lets the epochs overlap before the rejoin. */
     void planSharedEpoch() {
         sharedEpochPlanned = true;
+    }
+
+    /** Switches as soon as the copy has records, and holds up the order that completes the switch. */
+    void planLateCompletion() {
+        lateCompletionPlanned = true;
+    }
+
+    boolean wantsLateCompletion() {
+        return lateCompletionPlanned && sim.faultsGoOn();
+    }
+
+    void completedLate() {
+        lateCompletionPlanned = false;
+        work.seen.add("a late order completes a switch");
     }
 
     private void later() {
@@ -122,6 +139,10 @@ final class MirrorOperator {
             } else {
                 force();
             }
+            return;
+        }
+        if (wantsLateCompletion() && lastPlainEpoch(work.copy) >= 0) {
+            switchOver();
             return;
         }
         boolean due = sim.faultsGoOn()
@@ -280,7 +301,7 @@ final class MirrorOperator {
                     }
                     later();
                 });
-        if (chance.oneIn(3)) {
+        if (!wantsLateCompletion() && chance.oneIn(3)) {
             sim.faultAfter(chance.delay(30_000, 3 * SECOND), started::kill);
         }
     }

@@ -123,6 +123,8 @@ public final class Process {
     private boolean closing;
     private boolean beating;
     private long feedLagMicros;
+    /** No metadata arrives before this time, in microseconds. */
+    private long feedHeldUntil;
 
     Process(Simulation sim, Machine machine, int run, Chance chance) {
         this.sim = sim;
@@ -231,6 +233,11 @@ public final class Process {
 
     void feedLag(long micros) {
         feedLagMicros = micros;
+    }
+
+    /** Holds back all metadata for that long. Heartbeats go on, so the broker is not fenced. */
+    void holdFeed(long micros) {
+        feedHeldUntil = sim.queue().now() + micros;
     }
 
     // ---- time ----
@@ -548,7 +555,8 @@ public final class Process {
                                     long delay = sim.network().delay(from, id())
                                             + chance.delay(0, 20_000)
                                             + chance.delay(0, 1 + feedLagMicros);
-                                    later(delay, () -> news(mine, count, feed));
+                                    long held = feedHeldUntil - sim.queue().now();
+                                    later(Math.max(delay, held), () -> news(mine, count, feed));
                                 }
                             }));
         }

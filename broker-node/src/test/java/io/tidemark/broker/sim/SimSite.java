@@ -51,7 +51,7 @@ final class SimSite implements Site, Brokers {
         this.side = side;
         this.process = process;
         this.chance = chance;
-        this.holdsCompletion = work.first.faultsGoOn() && chance.oneIn(8);
+        this.holdsCompletion = work.operator().wantsLateCompletion() || (work.first.faultsGoOn() && chance.oneIn(8));
     }
 
     private TidemarkSide tidemark() {
@@ -164,7 +164,11 @@ final class SimSite implements Site, Brokers {
             throw Errors.REQUEST_TIMED_OUT.exception();
         } else if (held != null) {
             work.saw("late completion");
-            quorum.submit(held);
+            quorum.submit(held).thenAccept(late -> {
+                if (!(late.reply() instanceof QuorumReply.Refused)) {
+                    work.operator().completedLate();
+                }
+            });
             held = null;
         } else if (work.first.faultsGoOn() && chance.oneIn(10)) {
             work.first.queue().after(chance.delay(0, 3_000_000), () -> {

@@ -46,6 +46,8 @@ record Strike(Simulation sim, Step step, Chance chance) {
             case STORE_OUTAGE -> () -> undo(sim.tier().outage(chance));
             case MIRROR_CUT -> () -> sim.mirrors().cutFor(micros());
             case SHARED_EPOCH -> () -> sim.mirrors().operator().planSharedEpoch();
+            case LATE_COMPLETION -> () -> sim.mirrors().operator().planLateCompletion();
+            case UNAWARE_LEADER -> () -> sim.backups().plots.deposeUnaware(machine(), micros());
             case NO_BACKUPS -> () -> sim.backups().pauseFor(micros());
             case TRANSACTION_PLOT -> () -> sim.transactions().plots().start(Plot.valueOf(step.subject()));
             case TROUBLED_QUEUE_STATES -> () -> sim.queues().states.troubleFor(micros());

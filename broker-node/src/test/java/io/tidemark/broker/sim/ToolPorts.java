@@ -11,6 +11,7 @@ import io.tidemark.model.Cut;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.BackupOrder;
 import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumReply;
 import java.io.IOException;
@@ -181,7 +182,11 @@ final class ToolPorts implements Host, Brokers, Source, Destination.Orders {
         }
         Process broker = anyBroker();
         sim.checks().histories().forEach((id, history) -> run.exposedBeforeCut.put(id, history.end()));
+        boolean outdated = hasOutdatedLeader();
         run.cut = await(broker.cuts().driver.take(), broker, CUT_MICROS).orElseThrow(() -> new IOException("no cut"));
+        if (outdated && hasOutdatedLeader() && run.cut.problems().isEmpty()) {
+            sim.backups().seen.add("a deposed leader lacks exposed records during a cut");
+        }
         sim.backups()
                 .saw(
                         run.cut.attempts() == 1 ? "cut at once" : "cut after attempts",
@@ -192,6 +197,22 @@ final class ToolPorts implements Host, Brokers, Source, Destination.Orders {
             process.sleep(chance.between(300_000, 2_500_000));
         }
         return run.cut;
+    }
+
+    /** True if a broker acts as a leader, although a successor has exposed records beyond its high watermark. */
+    private boolean hasOutdatedLeader() {
+        return brokers().stream()
+                .flatMap(broker -> broker.hosts().stream())
+                .filter(host -> !host.failed()
+                        && host.replica() != null
+                        && host.replica().leads())
+                .anyMatch(host ->
+                        host.highWatermark() < run.exposedBeforeCut.getOrDefault(host.id(), 0L) && isDeposed(host));
+    }
+
+    private boolean isDeposed(PartitionHost leader) {
+        PartitionState state = sim.controllers().newest().partition(leader.id());
+        return state != null && state.leader() != leader.state().leader();
     }
 
     // ---- restores ----
