@@ -73,13 +73,17 @@ final class CompactionChecks {
         Settlement settlement = host.log().cleaned().settlement();
         highestSettled.merge(broker, settlement.settledTo(), Math::max);
         for (int replica : history.replicasThroughout()) {
-            if (settlement.purgedTo() > highestSettled.getOrDefault(replica, 0L)) {
+            if (settlement.purgedTo() > highestSettled(replica)) {
                 throw new Violation(
                         "G1.32",
                         "broker " + broker + " " + host.name() + " has " + settlement + ", all have had "
                                 + highestSettled);
             }
         }
+    }
+
+    long highestSettled(int broker) {
+        return highestSettled.getOrDefault(broker, 0L);
     }
 
     boolean hadIncompleteLeader() {

@@ -361,7 +361,7 @@ public final class Process {
         PartitionPorts ports = drives != null
                 ? new PartitionPorts(drives.directories, pool(2_000), alter, failures, new ReplicationQuotas())
                 : new PartitionPorts(
-                        pool(sim.profile().slowestSyncMicros()),
+                        new SwapChecks(sim, this).after(pool(sim.profile().slowestSyncMicros())),
                         pool(2_000),
                         alter,
                         new LogStore(directory, Machine.ROOT, new DiskRoom(0), (log, problem) -> directoryFailed()),

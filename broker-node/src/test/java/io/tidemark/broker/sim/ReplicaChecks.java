@@ -149,6 +149,9 @@ final class ReplicaChecks {
         if (incomplete && host.replica().leads()) {
             history.compaction.incompleteLeader(host.replica().logEnd());
         }
+        if (host.replica().logEnd() < host.log().cleaned().settlement().purgedTo()) {
+            checks.care.seen.add("a new log takes over the purged offset of its leader");
+        }
         if (state == null || incomplete || host.paused()) {
             return;
         }
@@ -217,6 +220,9 @@ final class ReplicaChecks {
         }
         if (earlier != null && replica.logEnd() < earlier.content.end()) {
             checks.restores().truncated(process.id(), host);
+            if (earlier.process == process && replica.logEnd() < history.compaction.highestSettled(process.id())) {
+                checks.care.seen.add("a log is cut below its settled offset");
+            }
             if (earlier.process == process && hasPlainLogs()) {
                 keptAside(process, host, earlier, history);
             }

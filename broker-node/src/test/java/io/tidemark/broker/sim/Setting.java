@@ -52,7 +52,9 @@ enum Setting {
      */
     EXACT_BACKUPS(0, chance -> 0),
     /** The min ISR of the clients' topics. No seed draws another, because a min ISR of 1 can lose records. */
-    MIN_ISR(2, chance -> 2);
+    MIN_ISR(2, chance -> 2),
+    /** Turns the {@link SwapChecks} on. No seed draws this switch: it suits only brokers with one sound disk. */
+    READS_IN_SWAPS(0, chance -> 0);
 
     final int usual;
 
