@@ -22,6 +22,12 @@ final class FlushProgress {
      */
     private boolean directoryDirty = true;
 
+    /**
+     * The base offset of the segment that was active at the opening, until a flush has synced it; then {@link
+     * Long#MAX_VALUE}. The run before this one may have cut that file, and died before its sync.
+     */
+    private long inherited;
+
     private long unsyncedBytes;
     private long unindexedBytes;
     /** Offset of the newest producer snapshot inside the active segment, or the segment's base offset. */
@@ -33,6 +39,7 @@ final class FlushProgress {
         this.index = index;
         this.recoveryPoint = recoveryPoint;
         this.lastSnapshot = segments.active().base();
+        this.inherited = lastSnapshot;
     }
 
     /**
@@ -40,6 +47,11 @@ final class FlushProgress {
      */
     long recoveryPoint() {
         return recoveryPoint;
+    }
+
+    /** Returns an offset in the first segment that the next sync must include. */
+    long syncsFrom() {
+        return Math.min(recoveryPoint, inherited);
     }
 
     /** True from {@link #take} to {@link #completed}. */
@@ -64,11 +76,12 @@ final class FlushProgress {
     FlushTask take(long end, long logStart, LogTransactions transactions, LogSettings settings) {
         Check.that(!underWay, "one flush of a log at a time");
         underWay = true;
-        coveredFrom = segments.holding(recoveryPoint).base();
+        long from = syncsFrom();
+        coveredFrom = segments.holding(from).base();
         List<Segment> dirty = new ArrayList<>();
         if (recoveryPoint < end) {
-            segments.retainExpired(recoveryPoint, dirty);
-            for (Segment segment : segments.from(recoveryPoint)) {
+            segments.retainExpired(from, dirty);
+            for (Segment segment : segments.from(from)) {
                 segment.retain();
                 dirty.add(segment);
             }
@@ -131,7 +144,10 @@ final class FlushProgress {
 
     /** Called when everything below {@code end} is durable. */
     void synced(long end) {
-        recoveryPoint = Math.max(recoveryPoint, end);
+        if (end > recoveryPoint) {
+            recoveryPoint = end;
+            inherited = Long.MAX_VALUE;
+        }
     }
 
     /** Called before the log is cut at {@code end}. */

@@ -500,7 +500,7 @@ public final class SegmentLog {
             persistEpochs(epochs.history());
         }
         if (flushes.recoveryPoint() < tail.end()) {
-            for (Segment segment : segments.from(flushes.recoveryPoint())) {
+            for (Segment segment : segments.from(flushes.syncsFrom())) {
                 segment.sync();
             }
         }
