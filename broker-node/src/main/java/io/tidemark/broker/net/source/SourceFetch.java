@@ -12,6 +12,7 @@ import io.tidemark.model.metadata.MirrorProgress.Cause;
 import io.tidemark.node.StoreWaits;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -52,6 +53,9 @@ final class SourceFetch {
     /** The partitions whose question may differ from the one sent last. */
     private final Set<SourcePartition> moved = new LinkedHashSet<>();
 
+    /** The partitions that have entered the session, and have had no row since. Earlier responses say nothing of them. */
+    private final Set<SourcePartition> unheard = new HashSet<>();
+
     /** The partitions whose last row had no records, although they are below the high watermark. */
     private final Map<SourcePartition, SourceQuestion.Records> unserved = new LinkedHashMap<>();
     /** The bytes of records in the last response. */
@@ -88,6 +92,7 @@ final class SourceFetch {
     void remove(SourcePartition partition) {
         partitions.remove(partition);
         moved.remove(partition);
+        unheard.remove(partition);
         session.leave(partition);
         unserved.remove(partition);
         questions.remove(partition);
@@ -95,7 +100,9 @@ final class SourceFetch {
 
     /** Returns when the broker last had the chance to send news of the partition, or {@link Long#MIN_VALUE}. */
     long contactMs(SourcePartition partition) {
-        return session.has(partition) && !partition.isFailing() ? contactMs : Long.MIN_VALUE;
+        return session.has(partition) && !unheard.contains(partition) && !partition.isFailing()
+                ? contactMs
+                : Long.MIN_VALUE;
     }
 
     /** True if the broker takes so long that another may have replaced it. */
@@ -164,7 +171,10 @@ final class SourceFetch {
         for (SourcePartition partition : due) {
             SourceQuestion question = partition.copy.next();
             if (question instanceof SourceQuestion.Records position) {
-                entered |= !session.has(partition);
+                if (!session.has(partition)) {
+                    entered = true;
+                    unheard.add(partition);
+                }
                 if (!session.ask(partition, position)) {
                     moved.add(partition);
                 }
@@ -273,6 +283,7 @@ final class SourceFetch {
             return;
         }
         unserved.remove(partition);
+        unheard.remove(partition);
         PartitionData data = row.data();
         Errors error = Errors.forCode(data.errorCode());
         if (error != Errors.NONE && error != Errors.OFFSET_OUT_OF_RANGE) {

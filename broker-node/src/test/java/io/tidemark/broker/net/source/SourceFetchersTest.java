@@ -150,6 +150,26 @@ class SourceFetchersTest {
         copiesNewRecordsWithin(600);
     }
 
+    /** A copy that took such a response for its own would believe a log start offset that was too high (M13). */
+    @Test
+    void responseFromBeforeAPartitionEnteredTheSessionIsNoContact() {
+        copiesNewRecordsWithin(200);
+        SourcePartition partition =
+                Iterables.getOnlyElement(Iterables.filter(Reachable.from(loop), SourcePartition.class));
+        SourceFetch fetch = partition.fetch;
+        source.fetchTakesMs = 300;
+        source.fetches.clear();
+        fetch.remove(partition);
+        fetch.moved(partition);
+
+        for (int ms = 0; ms < 2_000 && fetch.contactMs(partition) == Long.MIN_VALUE; ms++) {
+            run(1);
+        }
+
+        assertThat(fetch.contactMs(partition))
+                .isGreaterThan(source.fetches.get(0).atMs());
+    }
+
     @Test
     void sessionForgetsATopicThatHasLeft() {
         copiesNewRecordsWithin(200);
