@@ -6,9 +6,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The group offsets that a planned switch must bring at least (MI5). They are those of the source when the switch began,
- * unless the group has gone back there since, as it does after a loss of records. The driver reads the offsets at some
- * time during the switch, and follows a group that goes back (M24, M25).
+ * The group offsets that a planned switch must bring at least (MI5). They are those of the source when the switch
+ * began, unless the group has gone back there since, as it does after a loss of records. The driver reads the offsets
+ * at some time during the switch, and follows a group that goes back (M24, M25).
  */
 final class OffsetsAtSwitch {
     private final Map<PartitionId, Offset> lowest;

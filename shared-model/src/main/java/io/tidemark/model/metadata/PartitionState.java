@@ -285,8 +285,9 @@ public record PartitionState(
     }
 
     /**
-     * Returns the first state of a partition with its ELR. Below the min ISR nothing is committed, so the replicas whose
-     * brokers are away have all committed records, and need no unclean election if the leader loses its log (R7.46).
+     * Returns the first state of a partition with its ELR. Below the min ISR nothing is committed, so the replicas
+     * whose brokers are away have all committed records, and need no unclean election if the leader loses its log
+     * (R7.46).
      *
      * @param configuredMinIsr the value of the topic or the cluster; null if neither has one
      */

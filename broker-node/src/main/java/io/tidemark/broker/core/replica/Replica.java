@@ -763,7 +763,8 @@ public final class Replica {
     }
 
     /**
-     * G3.15: true if the source is known to have this log's records below that offset, although no leader epoch proves it.
+     * G3.15: true if the source is known to have this log's records below that offset, although no leader epoch proves
+     * it.
      *
      * @param to 0 if the epochs of all its batches were checked
      */

@@ -53,7 +53,9 @@ final class SourceFetch {
     /** The partitions whose question may differ from the one sent last. */
     private final Set<SourcePartition> moved = new LinkedHashSet<>();
 
-    /** The partitions that have entered the session, and have had no row since. Earlier responses say nothing of them. */
+    /**
+     * The partitions that have entered the session, and have had no row since. Earlier responses say nothing of them.
+     */
     private final Set<SourcePartition> unheard = new HashSet<>();
 
     /** The partitions whose last row had no records, although they are below the high watermark. */

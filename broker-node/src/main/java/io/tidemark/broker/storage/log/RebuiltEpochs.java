@@ -10,8 +10,8 @@ import java.util.BitSet;
 import java.util.List;
 
 /**
- * Derives the epoch history of a log from its readable batches (B10). Unreadable offsets between two epochs count to the
- * later one, as a guess (G3.15): a follower that must drop that epoch then drops them too.
+ * Derives the epoch history of a log from its readable batches (B10). Unreadable offsets between two epochs count to
+ * the later one, as a guess (G3.15): a follower that must drop that epoch then drops them too.
  */
 final class RebuiltEpochs {
     private final EpochHistory stored;

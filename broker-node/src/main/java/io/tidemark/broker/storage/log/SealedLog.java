@@ -235,7 +235,9 @@ public final class SealedLog {
         return epochs;
     }
 
-    /** Takes over the leader epochs that the repair of a segment has found. Called on the loop, between two segments. */
+    /**
+     * Takes over the leader epochs that the repair of a segment has found. Called on the loop, between two segments.
+     */
     public void learnsFrom(SegmentLog log) {
         guesses = log.epochGuesses();
         epochs = guesses.correct(epochs);

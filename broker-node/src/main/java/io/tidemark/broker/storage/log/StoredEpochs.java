@@ -12,8 +12,8 @@ import java.util.List;
  * <p>A new log has no such file. Its name is durable before the first batch is written, and it is never deleted. So an
  * empty log without the file has never had a record, even after a loss of power (R5.24).
  *
- * <p>The file has only the epochs behind the last guess. So each start rebuilds the history, and finds the guesses again,
- * until a repair has replaced them (G3.15).
+ * <p>The file has only the epochs behind the last guess. So each start rebuilds the history, and finds the guesses
+ * again, until a repair has replaced them (G3.15).
  */
 final class StoredEpochs {
     private final EpochCheckpoint checkpoint;
