@@ -50,6 +50,8 @@ final class MirroredRecords {
     private final Set<Place> exposed = new HashSet<>();
     /** The mode of each leader epoch of this partition. */
     private final Map<Integer, CopyState> modes = new HashMap<>();
+    /** The places at which a replica has had a filler for an offset that the source had deleted. */
+    private final Set<Place> skipped = new HashSet<>();
     /** The end of the last filler for offsets that the source had deleted. */
     private long skippedTo;
 
@@ -130,11 +132,17 @@ final class MirroredRecords {
         boolean known = known(place) != null;
         if (source != null && place.offset < source.floor()) {
             skippedTo = Math.max(skippedTo, place.offset + 1);
+            skipped.add(place);
         } else if (place.offset >= floor() && !(known && compacted())) {
             throw breach(
                     "MI1",
                     known ? "lacks the record at " + place : "has a filler at " + place + ", where no record was");
         }
+    }
+
+    /** True if a filler has stood for this batch because the source had deleted its offset. Its epoch is a guess. */
+    boolean wasSkipped(PartitionHistory.Batch batch) {
+        return skipped.contains(new Place(batch.base(), batch.epoch()));
     }
 
     private StoredRecord known(Place place) {

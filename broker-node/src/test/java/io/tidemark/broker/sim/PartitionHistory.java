@@ -441,7 +441,8 @@ final class PartitionHistory {
             return;
         }
         Batch known = exposed.get(batch.base());
-        if (!leads && known == null && batch.next() <= skippedTo) {
+        if (!leads && batch.next() <= skippedTo && (known == null || mirrored.wasSkipped(known))) {
+            // A follower that was ahead keeps what it has (M10) where its leader has skipped and deleted (M13).
             return;
         }
         if (batch.base() < end) {

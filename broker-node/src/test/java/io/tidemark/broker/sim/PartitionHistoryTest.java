@@ -1,10 +1,12 @@
 package io.tidemark.broker.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.PartitionState;
+import java.nio.ByteBuffer;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -12,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** R3.26: which deletions a new leader must know if it has an older copy of the log, and which it may skip. */
+/** Which deletions a new leader must know if it has an older copy of the log (R3.26), and what a leader may skip. */
 @Tag("core")
 class PartitionHistoryTest {
     private static final PartitionId ID = new PartitionId(new TopicId(1, 2), 0);
@@ -103,5 +105,26 @@ class PartitionHistoryTest {
 
     private void expose(int epoch, long base, long next) {
         history.exposes(1, true, epoch, new PartitionHistory.Batch(base, next, epoch, 7, -1, -1, -1, -1));
+    }
+
+    @Test
+    void aFollowerMayDifferOnlyFromFillersThatItsLeaderHasSkippedAndDeleted() {
+        PartitionHistory copy = new PartitionHistory(ID);
+        MirroredRecords records = new MirroredRecords(null, "t", copy);
+        records.source = new MirroredRecords(null, "t", new PartitionHistory(ID));
+        records.source.highestStart = 3;
+        copy.exposes(1, true, 9, MirroredRecords.batchAt(0, 0));
+        PartitionHistory.Batch filler = new PartitionHistory.Batch(1, 3, 2, 0, -1, -1, -1, -1);
+        records.originals(filler, ByteBuffer.allocate(0), 1).forEach(batch -> copy.exposes(1, true, 9, batch));
+        copy.skippedTo = 2;
+
+        copy.exposes(2, false, 9, MirroredRecords.batchAt(1, 1));
+
+        assertThatThrownBy(() -> copy.exposes(2, false, 9, MirroredRecords.batchAt(0, 1)), "no filler")
+                .hasMessageContaining("I13");
+        assertThatThrownBy(() -> copy.exposes(2, false, 9, MirroredRecords.batchAt(2, 1)), "not deleted")
+                .hasMessageContaining("I13");
+        assertThatThrownBy(() -> copy.exposes(2, true, 9, MirroredRecords.batchAt(1, 1)), "a leader")
+                .hasMessageContaining("I13");
     }
 }
