@@ -11,14 +11,17 @@ import java.util.Map;
 
 /**
  * Decides when the active controller holds the elections of {@link LeaderBalance}. This is soft state: in each term,
- * the first pass comes one interval after the term has begun. If a pass finds as many elections as it may hold, the
- * next one follows after {@link #AGAIN_MS}.
+ * the first pass comes one interval after the term has begun. If a pass may have left elections undone, the next one
+ * follows soon: at once for partitions without a leader, and after a pause for those that only change their leader.
  *
  * <p>Not thread-safe; its owner serializes the calls. Times are monotonic.
  */
 public final class BalanceSchedule {
-    /** Delay after a pass that reached its limit, milliseconds. */
+    /** Delay after a pass of unclean elections that reached its limit, milliseconds. */
     public static final long AGAIN_MS = 10;
+
+    /** The time that a broker has for the partitions that it has taken over in one pass, milliseconds. */
+    static final long TAKEOVER_MS = 1_000;
 
     private final Map<Balance, Long> intervals = new EnumMap<>(Balance.class);
     private final Map<Balance, MonoTime> next = new EnumMap<>(Balance.class);
@@ -50,13 +53,19 @@ public final class BalanceSchedule {
         for (Map.Entry<Balance, MonoTime> pass : next.entrySet()) {
             if (now.compareTo(pass.getValue()) >= 0) {
                 int found = LeaderBalance.wanting(applied, outOfService, pass.getKey());
-                boolean maybeMore = found == LeaderBalance.MAX_ELECTIONS;
-                pass.setValue(now.plus(maybeMore ? AGAIN_MS : intervals.get(pass.getKey())));
+                pass.setValue(now.plus(delayMs(pass.getKey(), found)));
                 if (found > 0) {
                     commands.add(new BalanceLeaders(pass.getKey()));
                 }
             }
         }
         return commands;
+    }
+
+    private long delayMs(Balance kind, int found) {
+        if (kind == Balance.PREFERRED) {
+            return found >= LeaderBalance.MAX_TAKEOVERS ? TAKEOVER_MS : intervals.get(kind);
+        }
+        return found == LeaderBalance.MAX_ELECTIONS ? AGAIN_MS : intervals.get(kind);
     }
 }

@@ -11,7 +11,9 @@ import io.tidemark.model.metadata.QuorumReply;
 import io.tidemark.model.metadata.TopicState;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Holds periodic elections: returns leadership to the first replica where that one may lead (R7.71), and elects leaders
@@ -22,6 +24,12 @@ import java.util.List;
 public final class LeaderBalance {
     /** Most elections in one pass. */
     public static final int MAX_ELECTIONS = 1_000;
+
+    /**
+     * Most partitions that one broker takes over from other leaders in one pass. Hundreds at once hold up its loops, so
+     * that it leaves the ISRs of the partitions that it follows. A broker that has just started suffers most.
+     */
+    static final int MAX_TAKEOVERS = 25;
 
     private LeaderBalance() {}
 
@@ -47,8 +55,8 @@ public final class LeaderBalance {
     }
 
     /**
-     * Returns how many partitions a periodic command of that kind would change now. {@link #MAX_ELECTIONS} is the most,
-     * and means that another pass may find more. Goes through the whole cluster.
+     * Returns how many partitions a periodic command of that kind would change now. If that reaches a limit, another
+     * pass may find more. Goes through the whole cluster.
      */
     public static int wanting(ClusterImage image, OutOfService outOfService, Balance kind) {
         return changes(image, outOfService, kind).size();
@@ -66,10 +74,14 @@ public final class LeaderBalance {
         } else {
             List<TopicState> topics = new ArrayList<>(image.topics().values());
             topics.sort(Comparator.comparing(TopicState::name));
+            Map<Integer, Integer> takeovers = new HashMap<>();
             for (TopicState topic : topics) {
                 for (PartitionState state : topic.partitions()) {
-                    if (mayGetAnotherLeader(image, state)) {
-                        elect(image, outOfService, state, LeaderElection.Mode.PREFERRED, changes);
+                    Integer preferred = state.replicas().get(0);
+                    if (mayGetAnotherLeader(image, state)
+                            && (!state.hasLeader() || takeovers.getOrDefault(preferred, 0) < MAX_TAKEOVERS)
+                            && elect(image, outOfService, state, LeaderElection.Mode.PREFERRED, changes)) {
+                        takeovers.merge(preferred, 1, Integer::sum);
                     }
                 }
             }
@@ -86,17 +98,18 @@ public final class LeaderBalance {
         return state.leader() != preferred && state.isr().contains(preferred);
     }
 
-    private static void elect(
+    /** Returns true if it has added a change. */
+    private static boolean elect(
             ClusterImage image,
             OutOfService outOfService,
             PartitionState state,
             LeaderElection.Mode mode,
             List<PartitionChanged> changes) {
-        if (changes.size() < MAX_ELECTIONS) {
-            new PartitionChange(state, image.level(), PartitionMoves.acceptable(image, outOfService, state))
-                    .mode(mode)
-                    .build()
-                    .ifPresent(changes::add);
-        }
+        return changes.size() < MAX_ELECTIONS
+                && new PartitionChange(state, image.level(), PartitionMoves.acceptable(image, outOfService, state))
+                        .mode(mode)
+                        .build()
+                        .map(changes::add)
+                        .isPresent();
     }
 }

@@ -3,9 +3,13 @@ package io.tidemark.quorum.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.model.metadata.ErrorCode;
+import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumCommand.BalanceLeaders;
 import io.tidemark.model.metadata.QuorumCommand.BalanceLeaders.Balance;
 import io.tidemark.quorum.core.TestCluster.Return;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -39,11 +43,16 @@ class LeaderBalanceTest {
     }
 
     @Test
-    void aPassIsBoundedAndTheNextFindsTheRest() {
-        c.manyLedByTheSecond(2_500);
-        assertThat(LeaderBalance.wanting(c.image, OutOfService.NONE, Balance.PREFERRED))
-                .isEqualTo(LeaderBalance.MAX_ELECTIONS);
-        for (int changes : new int[] {1_000, 1_000, 500, 0}) {
+    void eachBrokerTakesOverAFewPartitionsInEachPass() {
+        c.manyLedByTheSecond(60);
+        c.createTopic("more", Collections.nCopies(30, List.of(2, 3, 1)), Map.of());
+        c.run(new QuorumCommand.AlterReassignments(
+                c.image.topic("more").partitions().stream()
+                        .map(state -> new QuorumCommand.Reassignment(state.id(), List.of(3, 2, 1)))
+                        .toList(),
+                true,
+                ""));
+        for (int changes : new int[] {25 + 25, 25 + 5, 10, 0}) {
             balance(Balance.PREFERRED);
             assertThat(c.lastRecords).hasSize(changes);
         }
