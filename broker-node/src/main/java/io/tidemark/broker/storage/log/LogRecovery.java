@@ -380,13 +380,13 @@ public final class LogRecovery {
 
     /**
      * Rebuilds the summaries of segments that were rolled shortly before the last run ended: the newest writes to the
-     * index are lost with the process. In a compacted log, any segment may be that new.
+     * index are lost with the process. Compaction replaces only synced segments, whose summaries
+     * {@link LostSegments#markAll} has rebuilt.
      */
     private void repairSealed() throws IOException {
-        boolean compacted = names.stream().anyMatch(name -> name.startsWith(Completeness.FILE));
         for (Segment segment : segments.newestFirst()) {
             if (segment != segments.active()) {
-                if (!compacted && LogScan.storedSummary(id, segment, index).isPresent()) {
+                if (LogScan.storedSummary(id, segment, index).isPresent()) {
                     break;
                 }
                 LogScan.summaryOf(id, segment, index, segments.endOf(segment, end), settings);

@@ -71,6 +71,19 @@ class NotedCheckpointTest {
         assertThat(rig.log.cleaned().completeEnd(2)).isEqualTo(1);
     }
 
+    /** Compaction can have replaced any segment just before the process ended, not only the newest. */
+    @Test
+    void logWithoutItsCheckpointRebuildsTheSummariesOfAllSegments() throws IOException {
+        TransactionalLog rig = purged().write("c=1; seal");
+        rig.index.deleteSegment(LogRig.ID, 0);
+        rig.index.flush();
+        rig.disk.lose(DIRECTORY.resolve(Completeness.FILE));
+
+        rig.restart(Stop.KILLED, 4);
+
+        assertThat(rig.index.summary(LogRig.ID, 0)).isPresent();
+    }
+
     /** Below metadata level 4 a log is compacted, but not settled. */
     @Test
     void logThatNeverHadAFileGetsNone() throws IOException {
