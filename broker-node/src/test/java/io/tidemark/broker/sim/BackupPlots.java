@@ -9,10 +9,13 @@ import java.util.stream.IntStream;
 record BackupPlots(Simulation sim, Chance chance, QuorumClient quorum) {
     private static final long SECOND = 1_000_000;
 
-    /** W5: takes a partition from its leader for a moment, while that broker hears nothing from the controllers. */
+    /**
+     * W5: takes a partition from its leader for a moment, while that broker hears nothing from the controllers. Strict
+     * seeds are left out, because their partitions must keep three replicas.
+     */
     void deposeUnnoticed() {
         PartitionState state = chance.of(sim.topic().partitions());
-        if (state.isr().size() < 3 || state.reassigning() || sim.restoresSnapshots()) {
+        if (state.isr().size() < 3 || state.reassigning() || sim.restoresSnapshots() || sim.strict()) {
             return;
         }
         if (sim.backups() != null) {
@@ -23,17 +26,12 @@ record BackupPlots(Simulation sim, Chance chance, QuorumClient quorum) {
                     sim.network().cut(controller, state.leader());
                     sim.faultAfter(SECOND, () -> sim.network().mend(controller, state.leader()));
                 });
-        reassign(
+        resize(
                 state,
                 state.replicas().stream()
                         .filter(broker -> broker != state.leader())
                         .toList());
-        sim.queue().after(2 * SECOND, () -> reassign(state, state.replicas()));
-    }
-
-    private void reassign(PartitionState state, List<Integer> replicas) {
-        quorum.submit(new QuorumCommand.AlterReassignments(
-                List.of(new QuorumCommand.Reassignment(state.id(), replicas)), false, "operator"));
+        sim.queue().after(2 * SECOND, () -> resize(state, state.replicas()));
     }
 
     /** W5: takes from a broker all partitions that it leads. It stays unfenced, and learns nothing for that long. */

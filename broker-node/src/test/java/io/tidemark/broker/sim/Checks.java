@@ -156,7 +156,7 @@ final class Checks implements Controllers.Observer {
             if (sim.transactions() != null && !(changed.isEmpty() && before.isEmpty())) {
                 TransactionChecks transactions = sim.transactions().checks();
                 transactions.afterTurn(before.keySet(), changed);
-                changed.forEach(host -> transactions.checkStableOffset(process.id(), host));
+                changed.forEach(host -> transactions.checkStableOffset(sim.machine(process.id()), host));
             }
         } catch (RuntimeException e) {
             breached(e);

@@ -116,7 +116,7 @@ final class CompactionChecks {
                 MemoryRecords.readableRecords(machine.file(file)).batches().forEach(log::add);
             }
         }
-        for (OffsetRange lost : host.log().lost()) {
+        for (OffsetRange lost : machine.segments.hasLost(host.id()) ? host.log().lost() : List.<OffsetRange>of()) {
             for (long offset = lost.from(); offset < lost.to(); offset++) {
                 log.awaitsRepair(new Place(offset, host.log().epochs().epochAt(offset)));
             }

@@ -46,6 +46,7 @@ record Decay(Simulation sim, Machine machine, Chance chance, Scrubber scrubber) 
                 sim.trace().note("a bit flips in " + file, machine.id(), position);
                 segment.cool();
                 machine.disk().rot(file, position);
+                machine.decayed.add(host.id());
                 sim.flips++;
             }
         }

@@ -14,9 +14,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** The parts of a broker that outlive its process: disk, index, and boot of the operating system. */
 public final class Machine {
@@ -62,6 +64,9 @@ public final class Machine {
     private int lostDisks;
 
     final SegmentLosses segments = new SegmentLosses(this);
+
+    /** The partitions in whose logs a bit has flipped on this machine. */
+    final Set<PartitionId> decayed = new HashSet<>();
 
     Machine(Simulation sim, int id, Chance chance) {
         this.sim = sim;

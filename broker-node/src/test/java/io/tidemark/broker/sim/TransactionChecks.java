@@ -349,7 +349,7 @@ final class TransactionChecks {
      * T3.9: a replica's last stable offset is that of a scan. After a restart it may count a replicated marker above
      * its high watermark, which comes from an older checkpoint.
      */
-    void checkStableOffset(int broker, PartitionHost host) {
+    void checkStableOffset(Machine machine, PartitionHost host) {
         if (host.failed() || host.replica() == null || !judges(host)) {
             return;
         }
@@ -361,7 +361,9 @@ final class TransactionChecks {
         long least = 0;
         if (scan.followed() && scan.history.isReconciled(host.replica())) {
             // G3.12: damage may hide the start or the marker of a transaction. No reader gets those offsets meanwhile.
-            LongPredicate refused = offset -> host.log().transactions().damageAffecting(offset, offset + 1) >= 0;
+            boolean damaged = machine.decayed.contains(host.id()) || machine.segments.hasLost(host.id());
+            LongPredicate refused =
+                    offset -> damaged && host.log().transactions().damageAffecting(offset, offset + 1) >= 0;
             // H10: a base may come from a log whose committed records had lost their transactional flag (G1.13).
             long compactedInBase =
                     Math.min(host.log().base().map(LogBase::offset).orElse(0L), scan.history.compactedLocallyTo);
@@ -383,7 +385,7 @@ final class TransactionChecks {
         if (now.stableOffset() > most || now.stableOffset() < least) {
             throw new Violation(
                     "stable offset",
-                    "broker " + broker + " " + host.name() + " has " + now + ", a scan " + least + " to " + most);
+                    "broker " + machine.id() + " " + host.name() + " has " + now + ", a scan " + least + " to " + most);
         }
     }
 }
