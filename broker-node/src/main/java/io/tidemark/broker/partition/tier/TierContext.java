@@ -37,6 +37,7 @@ final class TierContext {
     final CommitSender commits = new CommitSender(this);
     volatile ClusterImage image = ClusterImage.EMPTY;
 
+    private final SlowStart slowStart;
     private final Permits deletions;
     private long copyRequests;
     private long copyErrors;
@@ -49,6 +50,7 @@ final class TierContext {
         this.limits = limits;
         this.sizes = sizes;
         this.turns = new Permits(ports.home(), limits.rounds());
+        this.slowStart = new SlowStart(turns, limits.rounds());
         this.compactions = new Permits(ports.home(), 1);
         this.memory = new Permits(ports.home(), limits.memoryBytes());
         this.deletions = new Permits(ports.home(), limits.deletions());
@@ -56,7 +58,7 @@ final class TierContext {
 
     /** Applies the limits that requests can change. */
     void configure(ClusterImage newer) {
-        turns.limit(BrokerKeys.number(newer, ports.brokerId(), TierConfig.COPIERS, limits.rounds()));
+        slowStart.configure(BrokerKeys.number(newer, ports.brokerId(), TierConfig.COPIERS, limits.rounds()));
         deletions.limit(BrokerKeys.number(newer, ports.brokerId(), TierConfig.DELETERS, limits.deletions()));
     }
 
@@ -80,7 +82,10 @@ final class TierContext {
         int bytes = content.remaining();
         copyRequests++;
         return atHome(ports.store().put(path, content)).whenComplete((done, failure) -> {
-            copyBytes += failure == null ? bytes : 0;
+            if (failure == null) {
+                copyBytes += bytes;
+                slowStart.callSucceeded();
+            }
         });
     }
 
@@ -100,7 +105,10 @@ final class TierContext {
     CompletableFuture<List<Store.Entry>> list(String folder) {
         return identity.check()
                 .thenCompose(right -> atHome(ports.store().list(RemoteStore.Lane.UPLOAD, folder)))
-                .thenCompose(identity::confirm);
+                .thenCompose(entries -> {
+                    slowStart.callSucceeded();
+                    return identity.confirm(entries);
+                });
     }
 
     /** Runs a task for one item after the other, up to the first failure. */
