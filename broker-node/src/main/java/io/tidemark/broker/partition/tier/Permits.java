@@ -32,6 +32,14 @@ final class Permits {
         return granted;
     }
 
+    /** Takes one permit ahead of all callers that wait. */
+    CompletableFuture<Void> takeNext() {
+        CompletableFuture<Void> granted = new CompletableFuture<>();
+        waiters.addFirst(new Waiter(1, granted));
+        grant();
+        return granted;
+    }
+
     void release(long count) {
         taken -= count;
         grant();

@@ -61,6 +61,12 @@ final class TierLeader {
     private boolean looksAgain;
     private long lookAtMs = Long.MIN_VALUE;
     private Turn turn = Turn.NONE;
+    /**
+     * True from the epoch's first sweep until the next step that calls the store, which does not queue again.
+     * Otherwise a broker that takes over many partitions would upload nothing until it has swept them all.
+     */
+    private boolean keepsPlace;
+
     private CompletableFuture<?> running = CompletableFuture.completedFuture(null);
     /** The commit that the last round aimed at; 0 once that has taken effect. */
     private long aimedAt;
@@ -206,16 +212,22 @@ final class TierLeader {
     }
 
     private void begin(Step step, LogTier.Look look) {
+        boolean first = keepsPlace;
+        keepsPlace &= step == Step.COMMIT;
         if (step == Step.COMMIT) {
             propose(new Proposal(look.view().withSameManifest(), Map.of(), oldest));
         } else if (step != Step.NONE && turn == Turn.NONE) {
             turn = Turn.ASKED;
-            tier.turns.take(1).thenRun(() -> {
+            (first ? tier.turns.takeNext() : tier.turns.take(1)).thenRun(() -> {
                 turn = Turn.GRANTED;
                 look();
             });
         } else if (step == Step.SWEEP && turn == Turn.GRANTED) {
-            run(step, Sweep.run(tier, led.id, pointer, schedule::listed, end -> missingTo = end, garbage), this::swept);
+            boolean untrusted = !schedule.trusted();
+            run(step, Sweep.run(tier, led.id, pointer, schedule::listed, end -> missingTo = end, garbage), sweep -> {
+                keepsPlace = untrusted;
+                swept(sweep);
+            });
         } else if (step == Step.ROUND && turn == Turn.GRANTED) {
             aimedAt = pointer.number() + 1;
             run(step, new UploadRound(tier, led, look).run(), this::propose);

@@ -25,6 +25,17 @@ class PermitsTest {
     }
 
     @Test
+    void callerThatKeepsItsPlaceComesFirst() {
+        assertThat(permits.take(10)).isDone();
+        CompletableFuture<Void> waiting = permits.take(1);
+        CompletableFuture<Void> next = permits.takeNext();
+        assertThat(next).isNotDone();
+        permits.release(1);
+        assertThat(next).isDone();
+        assertThat(waiting).isNotDone();
+    }
+
+    @Test
     void failedTaskReturnsItsPermits() {
         assertThat(permits.with(10, () -> CompletableFuture.failedFuture(new IOException())))
                 .isCompletedExceptionally();
