@@ -70,7 +70,8 @@ class SlowDisk(fuse.Operations):
         return os.pread(fh, size, offset)
 
     def open(self, path, flags):
-        return os.open(self._real(path), flags)
+        # A direct read needs an aligned buffer, which Python does not have. It still passes the cache of the mount.
+        return os.open(self._real(path), flags & ~os.O_DIRECT)
 
     def create(self, path, mode, fi=None):
         return os.open(self._real(path), os.O_RDWR | os.O_CREAT, mode)

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.tidemark.broker.TestSoftware;
 import io.tidemark.broker.storage.disk.RealDisk;
+import io.tidemark.broker.storage.io.Disk;
 import io.tidemark.drill.run.Network.Cable;
 import io.tidemark.drill.run.Network.Quality;
 import java.io.BufferedReader;
@@ -259,6 +260,21 @@ class DisturbancesTest {
             disk.delete(mount.resolve("another"));
             assertThat(mount).isEmptyDirectory();
         });
+    }
+
+    @Test
+    void aBrokerReadsPastTheCacheOfFuse() throws Exception {
+        TestSoftware.require(TestSoftware.SLOW_DISKS);
+        Path mount = directory.resolve("node");
+        new SlowDisks(PROGRAMS, Files.createDirectory(directory.resolve("place"))).mount(1, mount);
+        opened.add(() -> Tool.output(List.of("umount", mount.toString())));
+        ByteBuffer read = ByteBuffer.allocate(10);
+
+        try (Disk.File file = new RealDisk().openPastCache(Files.writeString(mount.resolve("log"), "records"))) {
+            file.read(read, 2);
+        }
+
+        assertThat(StandardCharsets.UTF_8.decode(read.flip()).toString()).isEqualTo("cords");
     }
 
     /** Returns a disk that can lose power, at the directory {@code name}. */

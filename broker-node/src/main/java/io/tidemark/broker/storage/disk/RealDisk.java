@@ -40,6 +40,8 @@ public final class RealDisk implements Disk {
     private final Deletions deletions = new Deletions();
     /** The block size of the file system, 0 until it is needed. Java reads the table of all mounts to find it. */
     private volatile int blockBytes;
+    /** True once the file system has not refused a direct read of a file with content. */
+    private volatile boolean readsDirectly;
 
     public RealDisk() {
         this(OpenFiles.UNLIMITED);
@@ -78,7 +80,13 @@ public final class RealDisk implements Disk {
                 blockBytes = Math.toIntExact(
                         patiently(() -> Files.getFileStore(path)).getBlockSize());
             }
-            return patiently(() -> DirectFile.open(path, blockBytes));
+            File direct = patiently(() -> DirectFile.open(path, blockBytes));
+            if (!readsDirectly && DirectFile.refusesReads(direct)) {
+                direct.close();
+                return open(path);
+            }
+            readsDirectly = readsDirectly || path.toFile().length() > 0;
+            return direct;
         } catch (UnsupportedOperationException | FileSystemException e) {
             // Not every file system can do this. A missing file is reported by the next line.
             return open(path);
