@@ -331,6 +331,9 @@ public final class RecordCodec {
         if (state.history().earlierLoss() != -1) {
             builder.setEarlierLoss(state.history().earlierLoss());
         }
+        if (state.history().earlierUnclean() != -1) {
+            builder.setEarlierUnclean(state.history().earlierUnclean());
+        }
         return builder.build();
     }
 
@@ -355,7 +358,8 @@ public final class RecordCodec {
                 new LeaderHistory(
                         state.getElectionsList().stream().map(Protos::election).toList(),
                         state.hasUncommittedFrom() ? state.getUncommittedFrom() : -1,
-                        state.hasEarlierLoss() ? state.getEarlierLoss() : -1),
+                        state.hasEarlierLoss() ? state.getEarlierLoss() : -1,
+                        state.hasEarlierUnclean() ? state.getEarlierUnclean() : -1),
                 state.hasPlacing() ? BalanceCodec.placing(state.getPlacing()) : Placing.FREE,
                 state.hasCopy() ? MirrorCodec.copy(state.getCopy()) : CopyState.NONE);
     }

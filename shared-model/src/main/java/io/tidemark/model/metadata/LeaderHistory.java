@@ -12,8 +12,9 @@ import java.util.List;
  *     below the min ISR: no record of that epoch or a later one is committed. Otherwise -1
  * @param earlierLoss the epoch of the last election from outside the ISR that has dropped out of {@code elections}; -1
  *     if none has done so at {@link MetadataLevel#LASTING_LOSS} or above
+ * @param earlierUnclean the same for the last unclean election
  */
-public record LeaderHistory(List<Election> elections, int uncommittedFrom, int earlierLoss) {
+public record LeaderHistory(List<Election> elections, int uncommittedFrom, int earlierLoss, int earlierUnclean) {
     public static final LeaderHistory NONE = new LeaderHistory(List.of(), -1);
 
     /**
@@ -53,7 +54,7 @@ public record LeaderHistory(List<Election> elections, int uncommittedFrom, int e
 
     /** Creates a history from which no election has dropped out. */
     public LeaderHistory(List<Election> elections, int uncommittedFrom) {
-        this(elections, uncommittedFrom, -1);
+        this(elections, uncommittedFrom, -1, -1);
     }
 
     /** Returns the elections after a change that led from one state to the other, at that metadata level. */
@@ -76,15 +77,14 @@ public record LeaderHistory(List<Election> elections, int uncommittedFrom, int e
             }
         }
         int dropped = Math.max(0, more.size() - (isShort ? KEPT_IF_SHORT : KEPT));
+        List<Election> noted = more.subList(0, level >= MetadataLevel.LASTING_LOSS ? dropped : 0);
         return new LeaderHistory(
-                more.subList(dropped, more.size()),
-                uncommitted,
-                level >= MetadataLevel.LASTING_LOSS ? lastLossAmong(more.subList(0, dropped)) : earlierLoss);
+                more.subList(dropped, more.size()), uncommitted, lastLossAmong(noted), lastUncleanAmong(noted));
     }
 
     /** Returns the history of a partition whose ISR reaches the min ISR. */
     LeaderHistory committing() {
-        return uncommittedFrom < 0 ? this : new LeaderHistory(elections, -1, earlierLoss);
+        return uncommittedFrom < 0 ? this : new LeaderHistory(elections, -1, earlierLoss, earlierUnclean);
     }
 
     private static Basis basis(PartitionState before, PartitionState after, boolean longerLog) {
@@ -112,7 +112,16 @@ public record LeaderHistory(List<Election> elections, int uncommittedFrom, int e
 
     /** True if no election after this leader epoch is known to be unclean. */
     public boolean cleanSince(int epoch) {
-        return elections.stream().noneMatch(election -> election.epoch() > epoch && election.basis() == Basis.UNCLEAN);
+        int unclean = lastUncleanAmong(elections);
+        return unclean < 0 || unclean <= epoch;
+    }
+
+    private int lastUncleanAmong(List<Election> some) {
+        return some.stream()
+                .filter(election -> election.basis() == Basis.UNCLEAN)
+                .mapToInt(Election::epoch)
+                .max()
+                .orElse(earlierUnclean);
     }
 
     /** True if an election between these two leader epochs, both excluded, was unclean or may have been. */

@@ -106,7 +106,8 @@ final class StateDigest {
             hasher.putInt(partition.history().uncommittedFrom());
         }
         if (partition.history().earlierLoss() >= 0) {
-            hasher.putInt(~partition.history().earlierLoss());
+            hasher.putInt(~partition.history().earlierLoss())
+                    .putInt(partition.history().earlierUnclean());
         }
         for (LeaderHistory.Election election : partition.history().elections()) {
             hasher.putInt(election.epoch())

@@ -159,7 +159,10 @@ class LeaderHistoryTest {
         change(3, List.of(3), unclean, false);
         change(null, List.of(1, 2, 3), false, false);
         for (int election = 0; election < 20; election++) {
-            assertThat(history().lastLoss()).isEqualTo(election < 8 ? 3 : lastLoss);
+            int known = election < 8 ? 3 : lastLoss;
+            assertThat(history().lastLoss()).isEqualTo(known);
+            assertThat(history().cleanSince(2)).isEqualTo(!unclean || known < 0);
+            assertThat(history().cleanSince(3)).isTrue();
             elect(1 + election % 2, 1, 2, 3);
         }
 

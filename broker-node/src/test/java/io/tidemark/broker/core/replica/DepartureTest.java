@@ -94,7 +94,7 @@ class DepartureTest {
 
     @Test
     void lossThatHasDroppedOutOfTheElectionsStillCounts() {
-        LeaderHistory history = new LeaderHistory(List.of(), -1, 5);
+        LeaderHistory history = new LeaderHistory(List.of(), -1, 5, -1);
         assertThat(departure(-1).next(state(2, history), false)).isEqualTo(new Departure.Ask(2, 6, 4));
         assertThat(departure(-1).next(state(PartitionState.NO_LEADER, history), false))
                 .isEqualTo(new Departure.Wait());
