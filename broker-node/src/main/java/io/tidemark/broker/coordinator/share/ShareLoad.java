@@ -54,7 +54,8 @@ final class ShareLoad {
         }
         place.askCoordinator(place.key().read(place.currentEpoch()), outcome -> {
             if (outcome.succeeded()) {
-                read(StateKey.stateIn(outcome));
+                // An elected replica may still cut or replace its log, which says nothing about the state until then.
+                ifLeading(() -> read(StateKey.stateIn(outcome)));
             } else if (outcome.error() == Errors.INVALID_REQUEST) {
                 receiver.notLoaded(
                         outcome.error(),
@@ -168,12 +169,20 @@ final class ShareLoad {
     }
 
     private void found(ErrorCode error, long offset, LongConsumer then) {
-        if (!place.partition().coordinator().leadsSince(place.epoch())) {
-            receiver.notLoaded(Errors.FENCED_LEADER_EPOCH, "the partition has had another leader");
-        } else if (error == ErrorCode.NONE) {
-            then.accept(offset);
+        ifLeading(() -> {
+            if (error == ErrorCode.NONE) {
+                then.accept(offset);
+            } else {
+                receiver.notLoaded(Errors.NONE, "the log cannot say yet where it begins to read (" + error + ")");
+            }
+        });
+    }
+
+    private void ifLeading(Runnable then) {
+        if (place.partition().coordinator().leadsSince(place.epoch())) {
+            then.run();
         } else {
-            receiver.notLoaded(Errors.NONE, "the log cannot say yet where it begins to read (" + error + ")");
+            receiver.notLoaded(Errors.FENCED_LEADER_EPOCH, "this broker does not lead the partition in that epoch");
         }
     }
 }
