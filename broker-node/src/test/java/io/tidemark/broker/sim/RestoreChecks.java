@@ -28,7 +28,7 @@ import java.util.stream.Stream;
  * until its ISR is full again.
  */
 final class RestoreChecks {
-    private static final Pattern WRITER = Pattern.compile("^\\[(?<log>(?<topic>\\S+)-(?<partition>\\d+))] .*"
+    private static final Pattern WRITER = Pattern.compile("^\\[(?<topic>\\S+)-(?<partition>\\d+)] .*"
             + " broker (?<writer>\\d+) wrote them itself in leader epoch (?<epoch>\\d+)");
 
     /** The known facts about a partition in doubt. */
@@ -72,8 +72,8 @@ final class RestoreChecks {
     private final Simulation sim;
     private final Map<PartitionId, Doubt> doubts = new TreeMap<>();
 
-    /** The name of the log and the id of the broker, for each replica that has ever truncated. */
-    private final Set<String> truncations = new HashSet<>();
+    /** The partitions that each broker has ever truncated. Their names would not do, because a restore can change them. */
+    private final Map<Integer, Set<PartitionId>> truncations = new TreeMap<>();
 
     RestoreChecks(Simulation sim) {
         this.sim = sim;
@@ -186,7 +186,7 @@ final class RestoreChecks {
 
     /** Records that a replica has truncated its log. */
     void truncated(int broker, PartitionHost host) {
-        truncations.add(host.name() + " " + broker);
+        truncations.computeIfAbsent(broker, first -> new HashSet<>()).add(host.id());
         if (mayBeTooLate(host.id())) {
             // Its copy of the missing records is in a file now, which checkSetAside verifies.
             doubts.get(host.id()).behind.add(broker);
@@ -214,7 +214,7 @@ final class RestoreChecks {
                 && !(message.contains("an unclean election has given them up")
                         && sim.checks().uncleanElections() > 0)
                 && !wasGivenUp(message, named)
-                && !(writer.find() && (writerDiscards(writer) || writerLacksADisk(writer)))
+                && !(writer.find() && (writerDiscards(writer, named) || writerLacksADisk(writer)))
                 && IntStream.rangeClosed(1, sim.profile().brokers())
                         .allMatch(id -> sim.machine(id).powerLostAt() < 0)) {
             sim.checks().breached(new Violation("set aside", "no broker has lost data, but " + message));
@@ -252,9 +252,9 @@ final class RestoreChecks {
     }
 
     /** A follower may be quicker than a writer that has given way, and truncate first. */
-    private boolean writerDiscards(Matcher message) {
+    private boolean writerDiscards(Matcher message, Predicate<PartitionId> named) {
         int writer = Integer.parseInt(message.group("writer"));
-        if (truncations.contains(message.group("log") + " " + writer)) {
+        if (truncations.getOrDefault(writer, Set.of()).stream().anyMatch(named)) {
             return true;
         }
         TopicState topic = sim.checks().newest().anyTopic(message.group("topic"));
