@@ -87,6 +87,7 @@ final class SoakRun {
                     + storms.witnessController() + " never restart");
             workload.start(latencyUs::recordValue, troubles::wasFullSince);
             site.backups().start();
+            workload.awaitFirstRecords();
             startMs = journal.loadRuns();
             together(List.of(
                     () -> storm(troubles),

@@ -112,6 +112,11 @@ public final class Lane {
         return sent() - slowest < MOST_AHEAD;
     }
 
+    /** True if each reader has got a record. */
+    public boolean hasReachedAllReaders() {
+        return readers.values().stream().allMatch(next -> next.getAsLong() > 0);
+    }
+
     /** Describes the readers that lack acknowledged records which cannot have expired. */
     public List<String> readersBehind(long nowMs) {
         return readers.keySet().stream()

@@ -124,6 +124,14 @@ public final class Workload {
         writers.start("rereader", this::reread);
     }
 
+    /**
+     * Waits until records have reached every reader, so that the first faults meet clients that work. A reader that gets
+     * none is left to {@link #checkProgress}.
+     */
+    public void awaitFirstRecords() {
+        Waiting.atMost(Breach.PATIENCE_S, () -> lanes().stream().allMatch(Lane::hasReachedAllReaders));
+    }
+
     /** Reads the tiered and the compacted topics from their start, once in a stint. */
     private void reread(Stint stint) {
         reread.add(Reader.reread(stint, together(history, invoices, accounts, profiles), Lane::partition, breaches));
