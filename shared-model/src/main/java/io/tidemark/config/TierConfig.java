@@ -55,7 +55,7 @@ public record TierConfig(
                         .says("Milliseconds between two searches for garbage in the store."),
                 integer(COPIERS, 10, 1, MAX_INT)
                         .dynamic()
-                        .says("Most uploads at a time. A broker begins with two, and doubles that after every 64"
+                        .says("Most uploads at a time; a broker begins with two, and doubles that after every 64"
                                 + " uploads and listings."),
                 integer(DELETERS, 10, 1, MAX_INT).dynamic().says("Most deletions in the store at a time."),
                 integer(READERS, 10, 1, MAX_INT).dynamic().says("Most reads from the store at a time."),
