@@ -7,6 +7,7 @@ import io.tidemark.model.metadata.LeaderHistory;
 import io.tidemark.model.metadata.PartitionState;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -177,11 +178,35 @@ final class MirroredRecords {
             Long first = StoredRecord.open(records(floor(), place.offset)).get(record.producer());
             if (first != null && at(first).epoch() < mode.firstOwnEpoch()) {
                 work.saw("transaction from before the fork ends");
-                if (record.marker() == ControlRecordType.COMMIT && first >= doubtedBelow) {
+                if (record.marker() == ControlRecordType.COMMIT
+                        && first >= doubtedBelow
+                        && !wasUploadedAsCommitted(at(first), mode)) {
                     throw breach("MI6", "commits " + at(first) + " from before the fork, by " + record);
                 }
             }
         }
+    }
+
+    /**
+     * True if the cold tier has this record, and the copy had exposed a commit as its marker. An uploaded transaction
+     * keeps its outcome when that marker is lost (H8).
+     */
+    private boolean wasUploadedAsCommitted(StoredRecord first, CopyState mode) {
+        return work.first.clusters().stream()
+                        .anyMatch(cluster -> cluster.checks()
+                                        .newest()
+                                        .tier()
+                                        .pointer(history.id())
+                                        .remoteEnd()
+                                > first.offset())
+                && exposed.stream()
+                        .filter(place -> place.offset > first.offset() && place.epoch < mode.firstOwnEpoch())
+                        .map(records::get)
+                        .filter(later ->
+                                later != null && later.marker() != null && later.producer() == first.producer())
+                        .min(Comparator.comparingLong(StoredRecord::offset))
+                        .filter(marker -> marker.marker() == ControlRecordType.COMMIT)
+                        .isPresent();
     }
 
     /**
