@@ -49,6 +49,9 @@ final class TierWiring implements Part {
     private final StoreProbe probe =
             new StoreProbe(this::readStoreId, () -> MonoClock.SYSTEM.now().ms());
 
+    /** True once {@link #prepareClient} has called the store. Only the thread {@link #home} uses it. */
+    private boolean prepared;
+
     TierWiring(BrokerContext broker, String url, Partitions partitions, QuorumPort quorum, ClockWatch clocks) {
         this.broker = broker;
         TierConfig config = broker.config().tier();
@@ -113,17 +116,38 @@ final class TierWiring implements Part {
             probe.check();
         }
         probe.tick();
+        prepareClient();
+    }
+
+    /**
+     * Calls the store once when this broker has caught up, and so may be elected. Loading the client of S3 takes seconds
+     * of a core, which would otherwise be missing just when the broker takes partitions over.
+     */
+    private void prepareClient() {
+        ClusterImage image = broker.image().get();
+        if (!prepared
+                && needsStore(image)
+                && image.partitionsOf(broker.id()).stream()
+                        .allMatch(id -> image.partition(id).isr().contains(broker.id()))) {
+            prepared = true;
+            readStoreId();
+        }
+    }
+
+    private static boolean needsStore(ClusterImage image) {
+        return !image.tier().storeId().isEmpty()
+                && image.topics().values().stream().anyMatch(topic -> Tiering.covers(image, topic.name()));
     }
 
     /** Reads the file that identifies the cluster's store (H5). A cluster that needs no store gets no call. */
     private CompletableFuture<?> readStoreId() {
         ClusterImage image = broker.image().get();
-        String id = image.tier().storeId();
-        if (id.isEmpty() || image.topics().values().stream().noneMatch(topic -> Tiering.covers(image, topic.name()))) {
+        if (!needsStore(image)) {
             return CompletableFuture.completedFuture(null);
         }
-        return store.get(
-                Lane.PROBE, RemoteFolder.storeIdPath(broker.node().clusterId(), id), 0, 1, ByteBuffer::allocate);
+        String path =
+                RemoteFolder.storeIdPath(broker.node().clusterId(), image.tier().storeId());
+        return store.get(Lane.PROBE, path, 0, 1, ByteBuffer::allocate);
     }
 
     StoreProbe probe() {
