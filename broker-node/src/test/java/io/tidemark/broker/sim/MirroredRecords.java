@@ -192,13 +192,10 @@ final class MirroredRecords {
      * keeps its outcome when that marker is lost (H8).
      */
     private boolean wasUploadedAsCommitted(StoredRecord first, CopyState mode) {
-        return work.first.clusters().stream()
-                        .anyMatch(cluster -> cluster.checks()
-                                        .newest()
-                                        .tier()
-                                        .pointer(history.id())
-                                        .remoteEnd()
-                                > first.offset())
+        boolean uploaded = work.first.clusters().stream()
+                .map(cluster -> cluster.checks().newest().tier().pointer(history.id()))
+                .anyMatch(pointer -> pointer.remoteEnd() > first.offset());
+        return uploaded
                 && exposed.stream()
                         .filter(place -> place.offset > first.offset() && place.epoch < mode.firstOwnEpoch())
                         .map(records::get)

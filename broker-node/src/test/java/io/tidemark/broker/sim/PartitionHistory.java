@@ -69,6 +69,9 @@ final class PartitionHistory {
     /** The last exposed batch of each producer. */
     private final Map<Producer, Batch> sequences = new HashMap<>();
 
+    /** The batches of which a loss has taken all records that were not deleted. */
+    private final Set<Batch> cutAtLogStart = new HashSet<>();
+
     /** Records below this offset may have been deleted by request. */
     private long deletedBelow;
     /** Records below this offset were deleted and the client has received the answer: no leader may bring them back. */
@@ -469,7 +472,9 @@ final class PartitionHistory {
     /** I17. */
     private void sequence(Batch batch) {
         Batch last = sequences.put(new Producer(batch.producer(), batch.producerEpoch()), batch);
-        if (last == null ? !lossless.contains(batch.producer()) : last.next() <= deletedBelow) {
+        if (last == null
+                ? !lossless.contains(batch.producer())
+                : last.next() <= deletedBelow || cutAtLogStart.contains(last)) {
             // R5.31: any first sequence of an unknown producer is accepted. A replica whose log starts after the
             // deleted records does not know the producers that wrote them.
             return;
@@ -526,6 +531,9 @@ final class PartitionHistory {
                 new Losses.Loss(byEpoch, end, unreconciled, now),
                 exposed.tailMap(end, true).values());
         exposed.tailMap(end, true).clear();
+        exposed.values().stream()
+                .filter(batch -> batch.next() > end && end <= deletedBelow)
+                .forEach(cutAtLogStart::add);
         sequences.clear();
         exposed.values().stream()
                 .filter(batch -> batch.producer() >= 0 && batch.firstSequence() >= 0)

@@ -2,6 +2,7 @@ package io.tidemark.broker.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
@@ -101,6 +102,19 @@ class PartitionHistoryTest {
     @Test
     void brokerOutsideIsrAndElrNeedNotKnowDeletions() {
         assertThat(history.deletedAt(3)).isZero();
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({"the log is empty at its start, 3, true", "the log has the batch, 4, false"})
+    void producerIsUnknownIfALossLeavesOnlyDeletedRecordsOfItsBatch(String what, long end, boolean accepted) {
+        history.exposes(1, true, 0, new PartitionHistory.Batch(0, 4, 0, 7, 203, 0, 0, 3));
+        history.mayDelete(3);
+        history.givenUp(1, end, 0);
+
+        Throwable refusal = catchThrowable(
+                () -> history.exposes(1, true, 1, new PartitionHistory.Batch(end, end + 1, 1, 7, 203, 0, 17, 17)));
+
+        assertThat(refusal == null).as("%s: %s", what, refusal).isEqualTo(accepted);
     }
 
     private void expose(int epoch, long base, long next) {
