@@ -119,7 +119,7 @@ final class LostSegments {
                 .orElse(next);
     }
 
-    /** Returns the offset at which the file ends; {@code next} if damage hides that. */
+    /** Returns the offset at which the file ends; {@code next} if damage hides that and no summary says it. */
     private long endOfBatches(Segment segment, Optional<SegmentSummary> stored, long next) throws IOException {
         Optional<SegmentSummary> summary = stored.filter(found -> found.size() == segment.size);
         // A segment that is known to be damaged may be the beginning of a lost one, whose rest no replica had.
@@ -130,7 +130,11 @@ final class LostSegments {
         }
         long to;
         try {
-            to = Math.min(next, readToEnd(segment).orElse(next));
+            to = Math.min(
+                    next,
+                    readToEnd(segment)
+                            .or(() -> summary.map(SegmentSummary::endOffset))
+                            .orElse(next));
         } catch (UnreadableException e) {
             // The first read of those bytes reports the damage.
             return next;

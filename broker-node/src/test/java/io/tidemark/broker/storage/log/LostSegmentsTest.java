@@ -110,6 +110,19 @@ class LostSegmentsTest {
     }
 
     @Test
+    void damageAtTheEndOfTheSegmentBeforeDoesNotHideTheLoss() throws IOException {
+        create(Stop.ORDERLY);
+        int size = log().segments().first().size;
+        stop(Stop.ORDERLY);
+        rig.disk.rot(FOLDER.resolve(Segment.fileName(0)), size - 1);
+        rig.disk.lose(FOLDER.resolve(Segment.fileName(8)));
+
+        rig.start();
+
+        assertThat(log().lost()).extracting(OffsetRange::from).containsExactly(8L);
+    }
+
+    @Test
     void neighboursStayApartIfTheIndexKnowsThem() throws IOException {
         create(Stop.ORDERLY);
         restartWithout(Stop.ORDERLY, 0, 8);
