@@ -1,15 +1,12 @@
 package io.tidemark.drill;
 
-import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.admin.OffsetSpec;
-import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 
@@ -18,21 +15,23 @@ public final class PartitionWatch implements AutoCloseable {
     private static final int REQUEST_TIMEOUT_MS = 2_000;
     private static final int ANSWER_S = 10 * REQUEST_TIMEOUT_MS / 1_000;
 
-    private final Admin admin;
+    private final TimedAdmin admin;
     private final TopicPartition partition;
 
     /** @param bootstrap host:port,host:port */
     public PartitionWatch(String bootstrap, TopicPartition partition) {
         this.partition = partition;
-        this.admin = Admin.create(Map.of(
-                AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG,
-                bootstrap,
-                AdminClientConfig.CLIENT_ID_CONFIG,
-                "quickstart-view",
-                AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG,
-                REQUEST_TIMEOUT_MS,
-                AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG,
-                5 * REQUEST_TIMEOUT_MS));
+        this.admin = new TimedAdmin(
+                Map.of(
+                        AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG,
+                        bootstrap,
+                        AdminClientConfig.CLIENT_ID_CONFIG,
+                        "quickstart-view",
+                        AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG,
+                        REQUEST_TIMEOUT_MS,
+                        AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG,
+                        5 * REQUEST_TIMEOUT_MS),
+                ANSWER_S);
     }
 
     /** Returns the current state; throws DrillException if no broker answers. */
@@ -73,25 +72,18 @@ public final class PartitionWatch implements AutoCloseable {
     }
 
     private TopicPartitionInfo describe() {
-        return get(admin.describeTopics(List.of(partition.topic()))
-                        .topicNameValues()
-                        .get(partition.topic()))
-                .partitions()
-                .get(partition.partition());
+        return admin.describe(partition.topic()).partitions().get(partition.partition());
     }
 
     private OptionalInt epoch() {
         try {
-            return get(admin.listOffsets(Map.of(partition, OffsetSpec.latest())).partitionResult(partition))
+            return admin.ask(kafka -> kafka.listOffsets(Map.of(partition, OffsetSpec.latest()))
+                            .partitionResult(partition))
                     .leaderEpoch()
                     .map(OptionalInt::of)
                     .orElse(OptionalInt.empty());
         } catch (DrillException e) {
             return OptionalInt.empty();
         }
-    }
-
-    private static <T> T get(KafkaFuture<T> future) {
-        return Answers.within(ANSWER_S, future);
     }
 }

@@ -17,6 +17,18 @@ public final class Waiting {
         }
     }
 
+    /** Like {@link #until} for a condition that asks a cluster: a DrillException counts as "not yet". */
+    public static void untilAnswered(String what, double seconds, BooleanSupplier condition) {
+        until(what, seconds, () -> {
+            try {
+                return condition.getAsBoolean();
+            } catch (DrillException e) {
+                // The broker may be starting or shutting down, and the next request may reach another one.
+                return false;
+            }
+        });
+    }
+
     /** Returns false if the condition does not hold within {@code seconds}. */
     public static boolean atMost(double seconds, BooleanSupplier condition) {
         long deadline = System.nanoTime() + (long) (seconds * 1e9);

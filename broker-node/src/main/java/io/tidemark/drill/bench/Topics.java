@@ -1,24 +1,17 @@
 package io.tidemark.drill.bench;
 
-import io.tidemark.drill.Answers;
 import io.tidemark.drill.DrillException;
+import io.tidemark.drill.TimedAdmin;
 import io.tidemark.drill.Waiting;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AdminClientConfig;
-import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.ConfigEntry;
-import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.ReplicaInfo;
-import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
@@ -26,11 +19,11 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.TopicExistsException;
 
-/** Creates topics and reads their state with Kafka's admin client. */
+/** Prepares the topics of a benchmark, and waits for their states. */
 final class Topics implements AutoCloseable {
     private static final int BROKERS = 3;
 
-    private final Admin admin;
+    private final TimedAdmin admin;
 
     /** Creates a client with short timeouts, for clusters with a failed broker. */
     Topics(String bootstrap) {
@@ -38,21 +31,7 @@ final class Topics implements AutoCloseable {
     }
 
     Topics(String bootstrap, Login login) {
-        admin = Admin.create(login.with(Map.of(
-                AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG,
-                bootstrap,
-                AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG,
-                1_000,
-                AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG,
-                60_000,
-                AdminClientConfig.RETRY_BACKOFF_MS_CONFIG,
-                20L,
-                AdminClientConfig.RETRY_BACKOFF_MAX_MS_CONFIG,
-                100L,
-                AdminClientConfig.RECONNECT_BACKOFF_MS_CONFIG,
-                20L,
-                AdminClientConfig.RECONNECT_BACKOFF_MAX_MS_CONFIG,
-                100L)));
+        admin = new TimedAdmin(login.with(TimedAdmin.impatient(bootstrap, 60_000)), 10);
     }
 
     /**
@@ -74,7 +53,7 @@ final class Topics implements AutoCloseable {
 
     private boolean isCreated(NewTopic topic) {
         try {
-            admin.createTopics(List.of(topic)).all().get(60, TimeUnit.SECONDS);
+            admin.kafka().createTopics(List.of(topic)).all().get(60, TimeUnit.SECONDS);
             return true;
         } catch (ExecutionException e) {
             if (e.getCause() instanceof TopicExistsException) {
@@ -121,20 +100,17 @@ final class Topics implements AutoCloseable {
     }
 
     void configure(ConfigResource resource, String key, String value) {
-        get(admin.incrementalAlterConfigs(Map.of(
-                        resource, List.of(new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET))))
-                .all());
+        admin.configure(resource, Map.of(key, value));
     }
 
     /** Reassigns the partitions, and waits until all moves have ended. It asks seldom, to disturb no measurement. */
     void reassign(String topic, Map<Integer, List<Integer>> replicas, int seconds) {
-        Map<TopicPartition, Optional<NewPartitionReassignment>> moves = new HashMap<>();
-        replicas.forEach((n, brokers) ->
-                moves.put(new TopicPartition(topic, n), Optional.of(new NewPartitionReassignment(brokers))));
-        get(admin.alterPartitionReassignments(moves).all());
+        Map<TopicPartition, List<Integer>> moves = new HashMap<>();
+        replicas.forEach((n, brokers) -> moves.put(new TopicPartition(topic, n), brokers));
+        admin.reassign(moves);
         Waiting.until("the reassignment of topic " + topic, seconds, () -> {
             Waiting.seconds(0.5);
-            return get(admin.describeTopics(List.of(topic)).allTopicNames()).get(topic).partitions().stream()
+            return admin.describe(topic).partitions().stream()
                     .allMatch(info ->
                             info.replicas().stream().map(Node::id).toList().equals(replicas.get(info.partition())));
         });
@@ -142,7 +118,11 @@ final class Topics implements AutoCloseable {
 
     /** Returns the size of all replicas on the broker. */
     long bytesOn(int broker) {
-        return get(admin.describeLogDirs(List.of(broker)).allDescriptions()).get(broker).values().stream()
+        return admin
+                .ask(kafka -> kafka.describeLogDirs(List.of(broker)).allDescriptions())
+                .get(broker)
+                .values()
+                .stream()
                 .flatMap(directory -> directory.replicaInfos().values().stream())
                 .mapToLong(ReplicaInfo::size)
                 .sum();
@@ -150,43 +130,24 @@ final class Topics implements AutoCloseable {
 
     /** Returns the broker that coordinates the transactional id. */
     int coordinatorOf(String id) {
-        return get(admin.describeTransactions(List.of(id)).description(id)).coordinatorId();
+        return admin.transaction(id).coordinatorId();
     }
 
     /** Waits for three brokers: with fewer, a topic with three replicas is refused. */
     void awaitBrokers() {
-        Waiting.until("three brokers", 90, () -> {
-            try {
-                return get(admin.describeCluster().nodes()).size() == BROKERS;
-            } catch (DrillException e) {
-                return false;
-            }
-        });
+        Waiting.untilAnswered("three brokers", 90, () -> admin.hasBrokers(BROKERS));
     }
 
     /** Waits until all partitions of the topic satisfy {@code wanted}. */
     void await(String topic, String what, int seconds, Predicate<TopicPartitionInfo> wanted) {
-        Waiting.until(what + " in topic " + topic, seconds, () -> {
-            try {
-                return get(admin.describeTopics(List.of(topic))
-                                .topicNameValues()
-                                .get(topic))
-                        .partitions()
-                        .stream()
-                        .allMatch(wanted);
-            } catch (DrillException e) {
-                // The broker is probably shutting down; try again.
-                return false;
-            }
-        });
+        Waiting.untilAnswered(
+                what + " in topic " + topic,
+                seconds,
+                () -> admin.describe(topic).partitions().stream().allMatch(wanted));
     }
 
     @Override
     public void close() {
         admin.close();
-    }
-
-    private static <T> T get(KafkaFuture<T> future) {
-        return Answers.within(10, future);
     }
 }

@@ -1,9 +1,11 @@
 package io.tidemark.drill.run;
 
+import static io.tidemark.drill.TimedAdmin.failure;
+
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.tidemark.drill.Answers;
 import io.tidemark.drill.DrillException;
 import io.tidemark.drill.PartitionView;
+import io.tidemark.drill.TimedAdmin;
 import io.tidemark.drill.Waiting;
 import io.tidemark.drill.plan.ClusterPlan.TopicPlan;
 import io.tidemark.model.LatencySummary;
@@ -21,17 +23,13 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
-import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.DescribeTopicsOptions;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
-import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.ProducerState;
@@ -54,33 +52,19 @@ import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /**
- * Sends a drill's requests to the cluster through Kafka's admin client. Methods throw DrillException if the cluster
- * does not answer.
+ * Sends a drill's requests to the cluster, and retries those that must get through while a fault lasts. Methods throw
+ * DrillException if the cluster does not answer.
  */
 final class Admins implements AutoCloseable {
     private static final int LIMIT_S = 60;
 
-    private final Admin admin;
+    private final TimedAdmin admin;
     private volatile Runnable check = () -> {};
 
     Admins(String bootstrap) {
-        admin = Admin.create(ClientSettings.withLogin(Map.of(
-                AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG,
-                bootstrap,
-                AdminClientConfig.CLIENT_ID_CONFIG,
-                "drill",
-                AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG,
-                1_000,
-                AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG,
-                4_000,
-                AdminClientConfig.RETRY_BACKOFF_MS_CONFIG,
-                20L,
-                AdminClientConfig.RETRY_BACKOFF_MAX_MS_CONFIG,
-                100L,
-                AdminClientConfig.RECONNECT_BACKOFF_MS_CONFIG,
-                20L,
-                AdminClientConfig.RECONNECT_BACKOFF_MAX_MS_CONFIG,
-                100L)));
+        Map<String, Object> settings = TimedAdmin.impatient(bootstrap, 4_000);
+        settings.put(AdminClientConfig.CLIENT_ID_CONFIG, "drill");
+        admin = new TimedAdmin(ClientSettings.withLogin(settings), 10);
     }
 
     /**
@@ -99,7 +83,7 @@ final class Admins implements AutoCloseable {
     /** Returns the first line of {@code tidemark latency}, or the reason why there is none. */
     String latency(long sinceS) {
         try {
-            String json = get(new OwnAdmin(admin)
+            String json = ask(kafka -> new OwnAdmin(kafka)
                     .describe(
                             OwnResource.LATENCY + "?since=" + Math.min(sinceS, LatencySummary.KEPT_MS / 1_000) + "s"));
             return new ObjectMapper().readTree(json).path("verdict").asText();
@@ -109,25 +93,15 @@ final class Admins implements AutoCloseable {
     }
 
     void awaitBrokers(int count) {
-        Waiting.until(count + " brokers", LIMIT_S, () -> {
-            try {
-                return get(admin.describeCluster().nodes()).size() == count;
-            } catch (DrillException e) {
-                return false;
-            }
-        });
+        Waiting.untilAnswered(count + " brokers", LIMIT_S, () -> admin.hasBrokers(count));
     }
 
     /** Makes a new cluster create __consumer_offsets, and waits until its coordinators have loaded it. */
     void awaitGroupCoordinators() {
-        Waiting.until("the group coordinators", LIMIT_S, () -> {
-            try {
-                get(admin.listConsumerGroupOffsets("drill").all());
-                get(admin.listGroups().all());
-                return true;
-            } catch (DrillException e) {
-                return false;
-            }
+        Waiting.untilAnswered("the group coordinators", LIMIT_S, () -> {
+            ask(kafka -> kafka.listConsumerGroupOffsets("drill").all());
+            ask(kafka -> kafka.listGroups().all());
+            return true;
         });
     }
 
@@ -135,9 +109,9 @@ final class Admins implements AutoCloseable {
     boolean setAcl(AclBinding acl, boolean present) {
         try {
             if (present) {
-                get(admin.createAcls(List.of(acl)).all());
+                ask(kafka -> kafka.createAcls(List.of(acl)).all());
             } else {
-                get(admin.deleteAcls(List.of(acl.toFilter())).all());
+                ask(kafka -> kafka.deleteAcls(List.of(acl.toFilter())).all());
             }
             return true;
         } catch (DrillException e) {
@@ -146,13 +120,12 @@ final class Admins implements AutoCloseable {
     }
 
     String clusterId() {
-        return get(admin.describeCluster().clusterId());
+        return ask(kafka -> kafka.describeCluster().clusterId());
     }
 
     /** Throws DrillException if a topic with one of these names exists. */
     void refuseExisting(Collection<String> topics) {
-        Set<String> there = new TreeSet<>(
-                get(admin.listTopics(new ListTopicsOptions().listInternal(true)).names()));
+        Set<String> there = new TreeSet<>(allTopics());
         there.retainAll(topics);
         if (!there.isEmpty()) {
             throw new DrillException(
@@ -177,8 +150,7 @@ final class Admins implements AutoCloseable {
         Waiting.until("the creation of topic " + topic.name(), LIMIT_S, () -> {
             check();
             try {
-                get(admin.createTopics(List.of(new NewTopic(topic.name(), assignment).configs(topic.configs())))
-                        .all());
+                admin.create(new NewTopic(topic.name(), assignment).configs(topic.configs()));
                 return true;
             } catch (DrillException e) {
                 if (failure(e) instanceof TopicExistsException) {
@@ -206,7 +178,7 @@ final class Admins implements AutoCloseable {
 
     /** Deletes the topics so that they take no room afterwards. */
     void erase(Collection<String> topics) {
-        topics.forEach(topic -> new OwnAdmin(admin).forgoUndo(topic).join());
+        topics.forEach(topic -> new OwnAdmin(admin.kafka()).forgoUndo(topic).join());
         delete(topics);
     }
 
@@ -215,7 +187,7 @@ final class Admins implements AutoCloseable {
         for (String topic : topics) {
             insist("delete topic " + topic, () -> {
                 try {
-                    get(admin.deleteTopics(List.of(topic)).all());
+                    ask(kafka -> kafka.deleteTopics(List.of(topic)).all());
                 } catch (DrillException e) {
                     if (!(failure(e) instanceof UnknownTopicOrPartitionException)) {
                         throw e;
@@ -230,7 +202,7 @@ final class Admins implements AutoCloseable {
         for (String group : groups) {
             Waiting.until("delete group " + group, LIMIT_S, () -> {
                 try {
-                    get(admin.deleteConsumerGroups(List.of(group)).all());
+                    ask(kafka -> kafka.deleteConsumerGroups(List.of(group)).all());
                     return true;
                 } catch (DrillException e) {
                     if (failure(e) instanceof RetriableException || failure(e) instanceof GroupNotEmptyException) {
@@ -245,22 +217,17 @@ final class Admins implements AutoCloseable {
         }
     }
 
-    /** Returns the error that ended the request; null if there was no answer in time. */
-    private static Throwable failure(DrillException e) {
-        return e.getCause() instanceof ExecutionException failed ? failed.getCause() : null;
-    }
-
     /**
      * Returns the partitions of these topics. Without topics, returns all partitions of the cluster, internal ones
      * included.
      */
     Map<TopicPartition, PartitionView> look(Collection<String> topics) {
-        Collection<String> names = topics;
-        if (topics.isEmpty()) {
-            names = get(
-                    admin.listTopics(new ListTopicsOptions().listInternal(true)).names());
-        }
-        return describe(names, new DescribeTopicsOptions());
+        return describe(topics.isEmpty() ? allTopics() : topics, new DescribeTopicsOptions());
+    }
+
+    private Set<String> allTopics() {
+        return ask(kafka ->
+                kafka.listTopics(new ListTopicsOptions().listInternal(true)).names());
     }
 
     /** Like {@link #look}, but retries for half a minute, because the first broker asked may be paused. */
@@ -288,7 +255,7 @@ final class Admins implements AutoCloseable {
                 new TreeMap<>((a, b) -> a.topic().equals(b.topic())
                         ? a.partition() - b.partition()
                         : a.topic().compareTo(b.topic()));
-        get(admin.describeTopics(names, options).allTopicNames()).forEach((name, description) -> {
+        ask(kafka -> kafka.describeTopics(names, options).allTopicNames()).forEach((name, description) -> {
             for (TopicPartitionInfo info : description.partitions()) {
                 views.put(new TopicPartition(name, info.partition()), PartitionView.of(info, OptionalInt.empty()));
             }
@@ -302,21 +269,20 @@ final class Admins implements AutoCloseable {
 
     /** Asks the leader for the high watermark, without waiting. The answer fails after a second. */
     KafkaFuture<Long> highWatermark(TopicPartition partition) {
-        return admin.listOffsets(Map.of(partition, OffsetSpec.latest()), new ListOffsetsOptions().timeoutMs(1_000))
+        return admin.kafka()
+                .listOffsets(Map.of(partition, OffsetSpec.latest()), new ListOffsetsOptions().timeoutMs(1_000))
                 .partitionResult(partition)
                 .thenApply(info -> info.offset());
     }
 
     int actingController() {
-        return get(admin.describeMetadataQuorum().quorumInfo()).leaderId();
+        return ask(kafka -> kafka.describeMetadataQuorum().quorumInfo()).leaderId();
     }
 
     /** Returns the state of a transactional id at its coordinator. */
     TransactionDescription transaction(String id) {
         TransactionDescription[] found = {null};
-        insist(
-                "the coordinator of " + id,
-                () -> found[0] = get(admin.describeTransactions(List.of(id)).description(id)));
+        insist("the coordinator of " + id, () -> found[0] = admin.transaction(id));
         return found[0];
     }
 
@@ -326,28 +292,19 @@ final class Admins implements AutoCloseable {
         insist(
                 "the producers of " + partition,
                 () -> found.addAll(
-                        get(admin.describeProducers(List.of(partition)).partitionResult(partition))
+                        ask(kafka -> kafka.describeProducers(List.of(partition)).partitionResult(partition))
                                 .activeProducers()));
         return found;
     }
 
     void configure(String topic, Map<String, String> settings) {
-        List<AlterConfigOp> changes = new ArrayList<>();
-        settings.forEach(
-                (key, value) -> changes.add(new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET)));
         insist(
                 "configure " + topic,
-                () -> get(admin.incrementalAlterConfigs(
-                                Map.of(new ConfigResource(ConfigResource.Type.TOPIC, topic), changes))
-                        .all()));
+                () -> admin.configure(new ConfigResource(ConfigResource.Type.TOPIC, topic), settings));
     }
 
     void reassign(TopicPartition partition, List<Integer> replicas) {
-        insist(
-                "reassign " + partition,
-                () -> get(admin.alterPartitionReassignments(
-                                Map.of(partition, Optional.of(new NewPartitionReassignment(replicas))))
-                        .all()));
+        insist("reassign " + partition, () -> admin.reassign(Map.of(partition, replicas)));
     }
 
     /** Cancels the reassignment of a partition, unless it has ended. */
@@ -355,7 +312,7 @@ final class Admins implements AutoCloseable {
         try {
             insist(
                     "cancel the move of " + partition,
-                    () -> get(admin.alterPartitionReassignments(Map.of(partition, Optional.empty()))
+                    () -> ask(kafka -> kafka.alterPartitionReassignments(Map.of(partition, Optional.empty()))
                             .all()));
         } catch (DrillException e) {
             if (!(failure(e) instanceof NoReassignmentInProgressException)) {
@@ -366,18 +323,18 @@ final class Admins implements AutoCloseable {
 
     /** Sends any other request, once. */
     <T> T ask(Function<Admin, KafkaFuture<T>> request) {
-        return get(request.apply(admin));
+        return admin.ask(request);
     }
 
     boolean moves(TopicPartition partition) {
-        return get(admin.listPartitionReassignments(Set.of(partition)).reassignments())
+        return ask(kafka -> kafka.listPartitionReassignments(Set.of(partition)).reassignments())
                 .containsKey(partition);
     }
 
     void elect(TopicPartition partition, ElectionType type) {
         insist("elect " + partition, () -> {
             Map<TopicPartition, Optional<Throwable>> answer =
-                    get(admin.electLeaders(type, Set.of(partition)).partitions());
+                    ask(kafka -> kafka.electLeaders(type, Set.of(partition)).partitions());
             answer.getOrDefault(partition, Optional.empty())
                     .filter(failure -> !(failure instanceof ElectionNotNeededException))
                     .ifPresent(failure -> {
@@ -410,9 +367,5 @@ final class Admins implements AutoCloseable {
     @Override
     public void close() {
         admin.close();
-    }
-
-    private static <T> T get(KafkaFuture<T> future) {
-        return Answers.within(10, future);
     }
 }

@@ -3,8 +3,8 @@ package io.tidemark.drill.run;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.Streams;
 import com.google.common.util.concurrent.RateLimiter;
-import io.tidemark.drill.Answers;
 import io.tidemark.drill.DrillException;
+import io.tidemark.drill.TimedAdmin;
 import io.tidemark.drill.Waiting;
 import io.tidemark.drill.plan.Action;
 import io.tidemark.drill.plan.Step;
@@ -18,7 +18,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -73,23 +72,19 @@ record Tending(DrillCluster cluster, Admins admins) {
     /** Creates groups without members, each with the offset 0 in the topic's first partition. */
     static void idleGroups(String bootstrap, int count, String topic) {
         Map<TopicPartition, OffsetAndMetadata> start = Map.of(new TopicPartition(topic, 0), new OffsetAndMetadata(0));
-        try (Admin admin = Admin.create(ClientSettings.withLogin(Map.of("bootstrap.servers", bootstrap)))) {
+        try (TimedAdmin admin =
+                new TimedAdmin(ClientSettings.withLogin(Map.of("bootstrap.servers", bootstrap)), LIMIT_S)) {
             for (int number = 0; number < count; number++) {
-                Answers.within(
-                        LIMIT_S,
-                        admin.alterConsumerGroupOffsets("drill.idle-" + number, start)
-                                .all());
+                String group = "drill.idle-" + number;
+                admin.ask(kafka -> kafka.alterConsumerGroupOffsets(group, start).all());
             }
         }
     }
 
     static void ballast(String bootstrap, long megabytes, int partitions) {
         Map<String, Object> settings = ClientSettings.withLogin(Map.of("bootstrap.servers", bootstrap));
-        try (Admin admin = Admin.create(settings)) {
-            Answers.within(
-                    LIMIT_S,
-                    admin.createTopics(List.of(new NewTopic(BALLAST, Optional.of(partitions), Optional.empty())))
-                            .all());
+        try (TimedAdmin admin = new TimedAdmin(settings, LIMIT_S)) {
+            admin.create(new NewTopic(BALLAST, Optional.of(partitions), Optional.empty()));
         }
         settings.put("batch.size", 10 * RECORD_BYTES);
         // A Kafka that is still creating a partition may refuse its first batch, take the second, and never take the

@@ -1,19 +1,17 @@
 package io.tidemark.drill.run;
 
 import com.google.common.collect.Maps;
-import io.tidemark.drill.Answers;
 import io.tidemark.drill.DrillException;
+import io.tidemark.drill.TimedAdmin;
 import io.tidemark.drill.Waiting;
 import io.tidemark.node.ClientSettings;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
@@ -31,26 +29,24 @@ final class TieredTopics {
     private static final int ATTEMPTS = 10;
 
     private final Map<String, Object> settings;
-    private Admin admin;
+    private TimedAdmin admin;
 
     TieredTopics(String bootstrap) {
         settings = ClientSettings.withLogin(Map.of("bootstrap.servers", bootstrap, "request.timeout.ms", REQUEST_MS));
-        admin = Admin.create(settings);
+        admin = new TimedAdmin(settings, LIMIT_S);
     }
 
     void create(NewTopic topic) {
         // Many partitions take longer than the usual request, and a repeated one would find the topic.
-        try (Admin patient = Admin.create(Maps.filterKeys(settings, key -> !key.equals("request.timeout.ms")))) {
-            Answers.within(LIMIT_S, patient.createTopics(List.of(topic)).all());
+        try (TimedAdmin patient =
+                new TimedAdmin(Maps.filterKeys(settings, key -> !key.equals("request.timeout.ms")), LIMIT_S)) {
+            patient.create(topic);
         }
     }
 
     /** Returns the topic's id, which the paths of its files contain. */
     String id(String topic) {
-        return Answers.within(LIMIT_S, admin.describeTopics(List.of(topic)).allTopicNames())
-                .get(topic)
-                .topicId()
-                .toString();
+        return admin.describe(topic).topicId().toString();
     }
 
     /** Waits until the store has all records that the partitions have now. */
@@ -106,10 +102,8 @@ final class TieredTopics {
         Map<TopicPartition, Long> offsets = new HashMap<>();
         for (int attempt = 1; ; attempt++) {
             try {
-                Answers.within(
-                                LIMIT_S,
-                                admin.listOffsets(Maps.toMap(partitions, partition -> which), options)
-                                        .all())
+                admin.ask(kafka -> kafka.listOffsets(Maps.toMap(partitions, partition -> which), options)
+                                .all())
                         .forEach((partition, found) -> offsets.put(partition, found.offset()));
                 return offsets;
             } catch (DrillException e) {
@@ -118,12 +112,12 @@ final class TieredTopics {
                 }
                 // A client remembers the leaders, also one that is paused and so cannot name its successor.
                 close();
-                admin = Admin.create(settings);
+                admin = new TimedAdmin(settings, LIMIT_S);
             }
         }
     }
 
     void close() {
-        admin.close(Duration.ZERO);
+        admin.kafka().close(Duration.ZERO);
     }
 }
