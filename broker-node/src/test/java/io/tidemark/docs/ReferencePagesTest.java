@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Checks that the generated parts of docs/reference agree with the code, or rewrites them. */
+/** Checks the index of docs/reference, and that its generated parts agree with the code, or rewrites them. */
 @Tag("core")
 class ReferencePagesTest {
     private static final String REWRITE = "tidemark.docs.rewrite";
@@ -79,6 +79,17 @@ class ReferencePagesTest {
                         .flatMap(page -> PART.matcher(Tree.read(page)).results())
                         .map(part -> part.group(1)))
                 .containsExactlyInAnyOrderElementsOf(PARTS.keySet());
+    }
+
+    @Test
+    void indexListsEveryPageOnce() {
+        Path index = REFERENCE.root().resolve("README.md");
+        assertThat(Page.read(index).links())
+                .filteredOn(link -> !link.startsWith("../"))
+                .containsExactlyInAnyOrderElementsOf(REFERENCE.filesEndingIn(".md").stream()
+                        .filter(page -> !page.equals(index))
+                        .map(REFERENCE::name)
+                        .toList());
     }
 
     /** CustomaryMetricsTest checks the other direction with a running node. */

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs the commands of docs/start.md and of the README's first screen, and compares their output with the pages. Words,
+ * Runs the commands of docs/start.md and of the README's first record, and compares their output with the pages. Words,
  * records and the lengths of lists must agree. Numbers need not, because ports, times and the leader differ in each run.
  */
 @Tag("long")
@@ -45,7 +45,7 @@ class TutorialTest {
     @Test
     void readmeLeadsToAFirstRecord() throws Exception {
         Page readme = Page.read(ScratchTree.ROOT.resolve("README.md"));
-        assertThat(readme.commandsUnder("Install, run and test")).startsWith(STANDALONE);
+        assertThat(readme.commandsUnder("Your first record")).startsWith(STANDALONE);
         assertThat(readme.examples()).isNotEmpty();
         int port = firstOfTwoFreePorts();
         shell.export("TIDEMARK_BOOTSTRAP", "127.0.0.1:" + port);

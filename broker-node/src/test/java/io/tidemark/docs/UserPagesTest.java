@@ -82,7 +82,7 @@ class UserPagesTest {
                 .containsAll(AT_THE_ROOT.stream().map(TREE.root()::resolve).toList());
     }
 
-    /** TutorialTest and QuickstartScriptTest run the other commands of that section. */
+    /** QuickstartScriptTest runs the other command of that section. */
     @Test
     void ciRunsTheTestCommandOfTheReadme() {
         List<String> commands = Page.read(README).commandsUnder("Install, run and test").stream()
