@@ -60,7 +60,7 @@ public record SetAsideReport(Supplier<List<SetAsideRecords>> directories) {
     private static String words(SetAsideRecords.Range range) {
         return "the records of " + range.log() + " at the " + range.offsets()
                 + " may have been acknowledged, but the leader lacks them. They were set aside in " + range.directory()
-                + "; produce them again if they are needed, then delete that directory. See docs/operating/backup.md";
+                + "; produce them again if they are needed, then delete that directory. See docs/operating/recovery.md";
     }
 
     private static Map<String, Object> json(SetAsideRecords.Range range) {
