@@ -17,17 +17,20 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Checks that RULES.md defines every rule, requirement, invariant and scenario that this module's code and scenarios
- * cite.
+ * Checks that the files of rules define every rule, requirement, invariant and scenario that this module's code and
+ * scenarios cite.
  */
 @Tag("core")
 class CitedRulesTest {
+    private static final List<String> FILES =
+            List.of("RULES.md", "RULES-MIRRORS.md", "RULES-TIER.md", "RULES-BACKUPS.md");
+
     /** S256 is a method of PKCE, and no scenario. */
     private static final Pattern NUMBER =
             Pattern.compile("\\b(?!S256)([RGTQ]\\d+\\.\\d+|TX\\d+|[BHMW]\\d+|I\\d+|S\\d+)\\b");
     /** Test names may begin with their scenario or rule: "s6a_...", "r4_12_...", "b14_...". */
     private static final Pattern TEST_NAME = Pattern.compile("void ((?:[srbthmw]|tx)\\d+(_\\d+)?)[a-z]?_");
-    /** RULES.md defines a number where it is in bold. */
+    /** A file of rules defines a number where it is in bold. */
     private static final Pattern DEFINED =
             Pattern.compile("\\*\\*([RGTQ]\\d+\\.\\d+|TX\\d+|[BHMW]\\d+|I\\d+|S\\d+)\\*\\*");
 
@@ -63,11 +66,19 @@ class CitedRulesTest {
         return found(DEFINED, Files.readString(Path.of(page)));
     }
 
+    private static Set<String> definedForBrokers() throws IOException {
+        Set<String> numbers = new TreeSet<>();
+        for (String file : FILES) {
+            numbers.addAll(defined(file));
+        }
+        return numbers;
+    }
+
     @Test
     void citedRulesOfTheCodeAreDefined() throws IOException {
         Set<String> cited = cited(".java", text -> text);
-        assertThat(cited).contains("R4.12", "B19", "I9", "S36", "S6");
-        assertThat(defined("RULES.md")).containsAll(cited);
+        assertThat(cited).contains("R4.12", "B19", "I9", "S36", "S6", "M9", "H6", "W4");
+        assertThat(definedForBrokers()).containsAll(cited);
     }
 
     /** The rules of security are on one page for all modules. */
@@ -93,7 +104,7 @@ class CitedRulesTest {
     void citedRulesOfScenariosAreDefined() throws IOException {
         Set<String> cited = cited(".scenario", CitedRulesTest::comments);
         assertThat(cited).contains("R4.12", "B19", "S36", "R7.41");
-        Set<String> defined = defined("RULES.md");
+        Set<String> defined = definedForBrokers();
         defined.addAll(defined("../metadata-quorum/RULES.md"));
         assertThat(defined).containsAll(cited);
     }
