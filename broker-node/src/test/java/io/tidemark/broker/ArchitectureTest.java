@@ -238,7 +238,7 @@ class ArchitectureTest {
 
     @Test
     void driverOfMirrorsIsPure() {
-        isPure("core.driver");
+        isPure("core.mirror.driver");
     }
 
     @Test
@@ -316,7 +316,7 @@ class ArchitectureTest {
                 .check(brokerClasses);
         uses("net", "latency", "security.access", "security.login", "partition.loop", "storage.log", "storage.io")
                 .check(brokerClasses);
-        uses("net.source", with(PARTITIONS, "net", "net.peer", "core.mirror")).check(brokerClasses);
+        uses("net.mirror", with(PARTITIONS, "net", "net.peer", "core.mirror")).check(brokerClasses);
         uses("net.quota", "net").check(brokerClasses);
         uses("net.relay", "net", "net.peer", "security.login").check(brokerClasses);
         uses("health.charts", with(PARTITIONS, "net", "net.relay")).check(brokerClasses);
@@ -331,7 +331,7 @@ class ArchitectureTest {
                 .check(brokerClasses);
         uses("coordinator.state", with(PARTITIONS)).check(brokerClasses);
         // The only adapter to Kafka's group coordinator.
-        uses("coordinator.group", with(PARTITIONS, "core.driver", "coordinator.state"))
+        uses("coordinator.group", with(PARTITIONS, "core.mirror.driver", "coordinator.state"))
                 .check(brokerClasses);
         uses("coordinator.transaction", with(PARTITIONS, "coordinator.state", "net.peer"))
                 .check(brokerClasses);

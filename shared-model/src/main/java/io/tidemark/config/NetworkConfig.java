@@ -47,7 +47,7 @@ public record NetworkConfig(
                 reader.value("max.connections.per.ip.overrides", Map.<InetAddress, Integer>of(), NetworkConfig::perIp);
         // As in Kafka, 0 refuses every address without an override, so it is allowed only if there are overrides.
         int least = overrides.isEmpty() ? 1 : 0;
-        int loops = Processors.loops();
+        int loops = ProcessorCount.loops();
         reader.computed("num.network.threads", loops);
         return new NetworkConfig(
                 reader.integer("num.network.threads", loops),

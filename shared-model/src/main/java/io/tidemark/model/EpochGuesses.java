@@ -79,7 +79,7 @@ public record EpochGuesses(List<OffsetRange> open, List<Run> learned) {
         return new EpochGuesses(left, List.copyOf(all));
     }
 
-    /** Returns these guesses for a log that was cut at this offset. */
+    /** Returns these guesses for a log that was truncated at this offset. */
     public EpochGuesses below(long end) {
         return new EpochGuesses(
                 without(open, end, Long.MAX_VALUE),

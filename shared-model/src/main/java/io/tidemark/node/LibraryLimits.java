@@ -1,6 +1,6 @@
 package io.tidemark.node;
 
-import io.tidemark.config.Processors;
+import io.tidemark.config.ProcessorCount;
 
 /**
  * Limits the threads and caches that Java, Netty and gRPC would size by the processors of the machine. They read system
@@ -18,7 +18,7 @@ public final class LibraryLimits {
     static void setForProcess() {
         int available = Runtime.getRuntime().availableProcessors();
         set("org.apache.ratis.thirdparty.io.netty.availableProcessors", Math.min(available, GRPC_PROCESSORS));
-        set("io.netty.availableProcessors", Processors.usable());
+        set("io.netty.availableProcessors", ProcessorCount.usable());
         // Netty keeps free chunks for each size of buffer: by default two for each processor, and megabytes for each
         // loop.
         set("io.netty.allocator.chunkReuseQueueCapacity", 4);
@@ -30,7 +30,7 @@ public final class LibraryLimits {
 
     /** Makes the event loops share Netty's chunks if they are too many to have their own. */
     public static void setForLoops(int loops) {
-        if (loops > Processors.loopsThatFit(Runtime.getRuntime().maxMemory())) {
+        if (loops > ProcessorCount.loopsThatFit(Runtime.getRuntime().maxMemory())) {
             set("io.netty.allocator.lowMemory", true);
         }
     }

@@ -6,14 +6,14 @@ import io.tidemark.broker.storage.log.EndMarker;
 import io.tidemark.broker.storage.remote.Footer;
 import io.tidemark.broker.storage.remote.Manifest;
 import io.tidemark.broker.storage.remote.ManifestEdit;
+import io.tidemark.broker.storage.remote.ManifestPage;
 import io.tidemark.broker.storage.remote.ObjectWriter;
-import io.tidemark.broker.storage.remote.Page;
 import io.tidemark.broker.storage.remote.RemoteFiles;
 import io.tidemark.broker.storage.remote.RemoteFolder;
 import io.tidemark.broker.storage.remote.RemoteName;
 import io.tidemark.broker.storage.remote.RemoteObject;
 import io.tidemark.broker.storage.remote.RemoteSizes;
-import io.tidemark.broker.storage.remote.Span;
+import io.tidemark.broker.storage.remote.TierSpan;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.TierPointer;
 import io.tidemark.store.Store;
@@ -33,7 +33,7 @@ public final class LostRecords {
     public record Offsets(long first, long last) {}
 
     /** @param patches by block; by the object itself if its footer is lost */
-    private record Damage(RemoteObject object, List<AbortedTransaction> aborted, Map<Span, Patch> patches) {}
+    private record Damage(RemoteObject object, List<AbortedTransaction> aborted, Map<TierSpan, Patch> patches) {}
 
     private interface Get<T> {
         T run() throws IOException;
@@ -53,7 +53,7 @@ public final class LostRecords {
         LostRecords lost = new LostRecords(new RemoteFiles(store, new RemoteFolder(clusterId, id)));
         if (!pointer.isEmpty()) {
             List<RemoteObject> all = lost.load(pointer).objects();
-            lost.search(all.subList(0, Span.indexFrom(all, to)), bytesRead);
+            lost.search(all.subList(0, TierSpan.indexFrom(all, to)), bytesRead);
         }
         return lost;
     }
@@ -65,7 +65,7 @@ public final class LostRecords {
             Footer footer = unlessLost(() -> files.footer(object));
             lastSound = footer == null ? lastSound : footer;
             Damage damage = new Damage(object, lastSound.aborted(object.first(), object.end()), new LinkedHashMap<>());
-            for (Span part : parts(object, footer)) {
+            for (TierSpan part : parts(object, footer)) {
                 ByteBuffer batches = read(object, part);
                 if (batches == null) {
                     damage.patches.put(part, Patch.of(part, open, damage.aborted));
@@ -114,7 +114,7 @@ public final class LostRecords {
         }
         ManifestEdit.Result result =
                 edit.finish(commit, before.leaderEpoch(), random, before.topic(), wallMs, RemoteSizes.DEFAULT);
-        for (Page page : result.pages()) {
+        for (ManifestPage page : result.pages()) {
             put(page.name(), page.write());
         }
         put(result.manifest().name(), result.manifest().write());
@@ -128,7 +128,7 @@ public final class LostRecords {
         requireUnchanged((footer == null) == damage.patches.containsKey(object));
         ObjectWriter writer =
                 new ObjectWriter(RemoteSizes.DEFAULT, object.first(), footer == null ? 0 : object.bytes());
-        for (Span part : parts(object, footer)) {
+        for (TierSpan part : parts(object, footer)) {
             ByteBuffer batches = read(object, part);
             requireUnchanged((batches == null) == damage.patches.containsKey(part));
             if (batches == null) {
@@ -155,11 +155,11 @@ public final class LostRecords {
         return stored.load(RemoteName.parse(pointer.manifest()).orElseThrow());
     }
 
-    private static List<? extends Span> parts(RemoteObject object, Footer footer) {
+    private static List<? extends TierSpan> parts(RemoteObject object, Footer footer) {
         return footer == null ? List.of(object) : footer.blocks();
     }
 
-    private ByteBuffer read(RemoteObject object, Span part) throws IOException {
+    private ByteBuffer read(RemoteObject object, TierSpan part) throws IOException {
         return part instanceof Footer.Block block ? unlessLost(() -> files.block(object, block)) : null;
     }
 

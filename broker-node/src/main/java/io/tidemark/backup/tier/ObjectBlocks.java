@@ -8,7 +8,7 @@ import io.tidemark.broker.storage.remote.DamagedFileException;
 import io.tidemark.broker.storage.remote.Footer;
 import io.tidemark.broker.storage.remote.RemoteFiles;
 import io.tidemark.broker.storage.remote.RemoteObject;
-import io.tidemark.broker.storage.remote.Span;
+import io.tidemark.broker.storage.remote.TierSpan;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -31,13 +31,13 @@ final class ObjectBlocks implements Archive.Reader {
     public Block next() throws IOException {
         try {
             if (object == null || offset >= object.end()) {
-                object = Span.holding(objects, offset);
+                object = TierSpan.holding(objects, offset);
                 if (object == null) {
                     return null;
                 }
                 footer = files.footer(object);
             }
-            return read(Span.holding(footer.blocks(), offset));
+            return read(TierSpan.holding(footer.blocks(), offset));
         } catch (DamagedFileException e) {
             throw new BackupException(files.folder().path() + ": " + e.getMessage()
                     + "; to restore the records behind that file, move it away and add --start-over");

@@ -4,7 +4,7 @@ import io.tidemark.broker.storage.compaction.BatchBuilder;
 import io.tidemark.broker.storage.io.AbortedTransaction;
 import io.tidemark.broker.storage.log.BatchHeader;
 import io.tidemark.broker.storage.remote.ObjectWriter;
-import io.tidemark.broker.storage.remote.Span;
+import io.tidemark.broker.storage.remote.TierSpan;
 import io.tidemark.model.EpochAndOffset;
 import io.tidemark.model.EpochHistory;
 import java.io.IOException;
@@ -24,7 +24,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
  * The empty batches and markers that take the place of a lost block or object. Without its marker, a transaction would share the
  * outcome of its producer's next one.
  */
-record Patch(Span lost, NavigableMap<Long, Marker> markers) {
+record Patch(TierSpan lost, NavigableMap<Long, Marker> markers) {
     record Marker(long producerId, short epoch, ControlRecordType type) {}
 
     /**
@@ -33,7 +33,8 @@ record Patch(Span lost, NavigableMap<Long, Marker> markers) {
      * @param open the last batch of each transaction that is open before the loss, by producer; those that end here are removed
      * @param aborted includes the open transactions that were aborted
      */
-    static Patch of(Span lost, Map<Long, BatchHeader> open, Collection<AbortedTransaction> aborted) throws IOException {
+    static Patch of(TierSpan lost, Map<Long, BatchHeader> open, Collection<AbortedTransaction> aborted)
+            throws IOException {
         NavigableMap<Long, Marker> markers = new TreeMap<>();
         Map<Long, BatchHeader> committed = new TreeMap<>(open);
         for (AbortedTransaction one : aborted) {

@@ -4,7 +4,7 @@ import io.tidemark.broker.api.admin.TopicConfigs;
 import io.tidemark.broker.controllers.QuorumPort;
 import io.tidemark.broker.coordinator.group.CommitReceiver;
 import io.tidemark.broker.coordinator.group.Groups;
-import io.tidemark.broker.core.driver.Driver;
+import io.tidemark.broker.core.mirror.driver.Driver;
 import io.tidemark.broker.health.mirror.MirrorStatusHandler;
 import io.tidemark.broker.health.mirror.MirrorWatch;
 import io.tidemark.broker.mirror.driver.Drivers;

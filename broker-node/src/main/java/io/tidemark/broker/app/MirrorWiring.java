@@ -8,7 +8,7 @@ import io.tidemark.broker.mirror.SourceFiles;
 import io.tidemark.broker.mirror.SourceLogins;
 import io.tidemark.broker.mirror.SourceProbe;
 import io.tidemark.broker.net.LoopHost;
-import io.tidemark.broker.net.source.SourceFetchers;
+import io.tidemark.broker.net.mirror.SourceFetchers;
 import io.tidemark.broker.partition.loop.PartitionLoop;
 import io.tidemark.broker.partition.loop.Partitions;
 import io.tidemark.broker.storage.directory.Removal;

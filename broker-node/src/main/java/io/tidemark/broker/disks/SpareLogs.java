@@ -1,6 +1,6 @@
 package io.tidemark.broker.disks;
 
-import io.tidemark.broker.core.replica.Departure;
+import io.tidemark.broker.core.replica.DepartingLog;
 import io.tidemark.broker.partition.LeavingLog;
 import io.tidemark.broker.partition.loop.PartitionLoop;
 import io.tidemark.broker.partition.loop.Partitions;
@@ -81,7 +81,7 @@ final class SpareLogs {
         SpareFolder.Committed committed = folder.committed();
         long last = Math.max(committed.logStart(), committed.end() - 1);
         EpochHistory epochs = EpochHistory.of(Math.max(0, committed.epoch()), last);
-        Departure departure = new Departure(brokerId, last, committed.end(), committed.end(), epochs);
+        DepartingLog departure = new DepartingLog(brokerId, last, committed.end(), committed.end(), epochs);
         PartitionLoop loop = partitions.loopOf(folder.id());
         loop.post(() -> loop.fetchers().compare(folder.id(), departure, keep -> {
             if (keep == null) {

@@ -84,18 +84,18 @@ public final class LoopCounts {
     }
 
     private void count(RequestStamps request, RequestCounts counts, long delay) {
-        counts.of(Measure.QUEUE).recordValue(micros(RECEIVED, STARTED));
-        counts.of(Measure.LOCAL).recordValue(micros(STARTED, WORKED));
-        counts.of(Measure.REMOTE).recordValue(micros(WORKED, ANSWERED));
-        counts.of(Measure.ORDER).recordValue(micros(ANSWERED, RELEASED));
-        counts.of(Measure.SEND).recordValue(micros(RELEASED, SENT));
-        counts.of(Measure.TOTAL).recordValue(micros(RECEIVED, SENT));
-        counts.of(Measure.BYTES).recordValue(request.bytes);
+        counts.of(RequestMeasure.QUEUE).recordValue(micros(RECEIVED, STARTED));
+        counts.of(RequestMeasure.LOCAL).recordValue(micros(STARTED, WORKED));
+        counts.of(RequestMeasure.REMOTE).recordValue(micros(WORKED, ANSWERED));
+        counts.of(RequestMeasure.ORDER).recordValue(micros(ANSWERED, RELEASED));
+        counts.of(RequestMeasure.SEND).recordValue(micros(RELEASED, SENT));
+        counts.of(RequestMeasure.TOTAL).recordValue(micros(RECEIVED, SENT));
+        counts.of(RequestMeasure.BYTES).recordValue(request.bytes);
         if (counts.explained != null) {
-            counts.of(Measure.DELAY).recordValue(delay / 1_000);
+            counts.of(RequestMeasure.DELAY).recordValue(delay / 1_000);
         }
         if (request.throttleMs > 0) {
-            counts.of(Measure.THROTTLE).recordValue(request.throttleMs * 1_000L);
+            counts.of(RequestMeasure.THROTTLE).recordValue(request.throttleMs * 1_000L);
         }
         counts.byVersion[request.version]++;
         if (request.errors == null) {
@@ -119,10 +119,12 @@ public final class LoopCounts {
             spare = filled;
             phaser.flipPhase();
             for (RequestCounts counts : filled) {
-                long requests = counts == null ? 0 : counts.of(Measure.TOTAL).getTotalCount();
+                long requests =
+                        counts == null ? 0 : counts.of(RequestMeasure.TOTAL).getTotalCount();
                 if (requests > 0) {
-                    long unthrottled = requests - counts.of(Measure.THROTTLE).getTotalCount();
-                    counts.of(Measure.THROTTLE).recordValueWithCount(0, unthrottled);
+                    long unthrottled =
+                            requests - counts.of(RequestMeasure.THROTTLE).getTotalCount();
+                    counts.of(RequestMeasure.THROTTLE).recordValueWithCount(0, unthrottled);
                     receiver.accept(counts);
                     counts.reset();
                 }

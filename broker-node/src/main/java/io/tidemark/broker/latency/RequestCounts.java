@@ -8,7 +8,7 @@ import org.apache.kafka.common.protocol.Errors;
 
 /** The histograms and counters of one kind of request, in a loop or summed over all loops. Not thread-safe. */
 final class RequestCounts {
-    final Histogram[] histograms = new Histogram[Measure.values().length];
+    final Histogram[] histograms = new Histogram[RequestMeasure.values().length];
     final long[] byVersion;
 
     /** By the ordinal of the error. */
@@ -26,7 +26,7 @@ final class RequestCounts {
         Arrays.setAll(histograms, i -> Histograms.empty());
     }
 
-    Histogram of(Measure measure) {
+    Histogram of(RequestMeasure measure) {
         return histograms[measure.ordinal()];
     }
 

@@ -26,7 +26,7 @@ public final class RequestTimes {
     static final long KEPT_NANOS = LatencySummary.KEPT_MS * 1_000_000;
     static final long SLICE_NANOS = 5_000_000_000L;
 
-    /** The median and the 99th percentile of {@link Measure#DELAY}. */
+    /** The median and the 99th percentile of {@link RequestMeasure#DELAY}. */
     public record Percentiles(double medianMs, double p99Ms) {
         public static Percentiles of(Histogram micros) {
             return new Percentiles(micros.getValueAtPercentile(50) / 1e3, micros.getValueAtPercentile(99) / 1e3);
@@ -40,11 +40,11 @@ public final class RequestTimes {
         /** The histograms of the open slice, and the counters since the start. */
         private final RequestCounts open;
 
-        private final Map<Measure, ArrayDeque<Slice>> slices = new EnumMap<>(Measure.class);
+        private final Map<RequestMeasure, ArrayDeque<Slice>> slices = new EnumMap<>(RequestMeasure.class);
 
         private Series(ApiKeys api) {
             open = new RequestCounts(api, null);
-            Stream.of(Measure.values()).forEach(measure -> slices.put(measure, new ArrayDeque<>()));
+            Stream.of(RequestMeasure.values()).forEach(measure -> slices.put(measure, new ArrayDeque<>()));
         }
 
         public long[] byVersion() {
@@ -56,7 +56,7 @@ public final class RequestTimes {
         }
 
         /** Returns the values of the slices that have ended after that moment, and of the open one. */
-        public Histogram since(Measure measure, long from) {
+        public Histogram since(RequestMeasure measure, long from) {
             Histogram sum = Histograms.sum(slices.get(measure).stream()
                     .filter(slice -> slice.end > from)
                     .map(Slice::packed));
@@ -71,7 +71,7 @@ public final class RequestTimes {
                     open.of(measure).reset();
                 }
                 while (!kept.isEmpty()
-                        && now - kept.peek().end > (measure == Measure.DELAY ? KEPT_NANOS : MINUTE_NANOS)) {
+                        && now - kept.peek().end > (measure == RequestMeasure.DELAY ? KEPT_NANOS : MINUTE_NANOS)) {
                     kept.poll();
                 }
             });
@@ -138,7 +138,7 @@ public final class RequestTimes {
 
     private Histogram delays(Explained kind, long from) {
         Series one = series.get(kind.api.name);
-        return one == null ? Histograms.empty() : one.since(Measure.DELAY, from);
+        return one == null ? Histograms.empty() : one.since(RequestMeasure.DELAY, from);
     }
 
     private void drainLoops() {
@@ -147,7 +147,7 @@ public final class RequestTimes {
             if (counts.api == ApiKeys.FETCH) {
                 // As in Kafka, a fetch counts under two names, and its errors only under the first.
                 Arrays.fill(counts.byError, 0);
-                counts.of(Measure.DELAY).reset();
+                counts.of(RequestMeasure.DELAY).reset();
                 add(counts.explained == null ? "FetchFollower" : "FetchConsumer", counts);
             }
         }));

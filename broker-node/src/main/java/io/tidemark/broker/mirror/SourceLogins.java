@@ -2,9 +2,9 @@ package io.tidemark.broker.mirror;
 
 import com.google.common.util.concurrent.RateLimiter;
 import io.tidemark.broker.net.LoopHost;
+import io.tidemark.broker.net.mirror.SourceLinks;
 import io.tidemark.broker.net.peer.PeerConnection;
 import io.tidemark.broker.net.peer.PeerLink;
-import io.tidemark.broker.net.source.SourceLinks;
 import io.tidemark.broker.partition.traffic.ReplicationQuota;
 import io.tidemark.model.metadata.Endpoint;
 import java.io.IOException;

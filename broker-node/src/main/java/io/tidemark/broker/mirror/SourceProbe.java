@@ -1,11 +1,11 @@
 package io.tidemark.broker.mirror;
 
 import io.tidemark.broker.net.LoopHost;
+import io.tidemark.broker.net.mirror.SourceLink;
 import io.tidemark.broker.net.peer.PeerConnection;
 import io.tidemark.broker.net.relay.Question;
 import io.tidemark.broker.net.relay.Relay;
 import io.tidemark.broker.net.relay.Reply;
-import io.tidemark.broker.net.source.SourceLink;
 import io.tidemark.broker.partition.LoopServices;
 import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ClusterImage;

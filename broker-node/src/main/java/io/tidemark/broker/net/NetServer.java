@@ -66,7 +66,7 @@ public final class NetServer implements AutoCloseable {
 
     private final NetSettings settings;
     private final EventLoopGroup group;
-    private final Entrance entrance;
+    private final ConnectionAcceptor acceptor;
     private final Map<EventExecutor, LoopHost> hosts = new IdentityHashMap<>();
     private final List<LoopHost> loops = new ArrayList<>();
     private final Complaints complaints = new Complaints();
@@ -103,7 +103,7 @@ public final class NetServer implements AutoCloseable {
         this.admission = new Admission(limits, complaints, this::closeSilentOne, this::closeIdleOnes);
         this.strangers = new Strangers(admission::most);
         SocketShutdown sockets = new SocketShutdown();
-        this.entrance = new Entrance(transport(), sockets);
+        this.acceptor = new ConnectionAcceptor(transport(), sockets);
         this.group = new MultiThreadIoEventLoopGroup(
                 settings.loops(), new DefaultThreadFactory("loop"), sockets.guarding(transport()));
         for (EventExecutor executor : group) {
@@ -155,7 +155,7 @@ public final class NetServer implements AutoCloseable {
     public void turnClientsAway(boolean away) {
         admission.refuseAll(away);
         if (away) {
-            entrance.endAll();
+            acceptor.endAll();
         }
     }
 
@@ -225,7 +225,7 @@ public final class NetServer implements AutoCloseable {
             throw new IOException("cannot listen on " + name + ": the host name is unknown");
         }
         ChannelFuture bound = new ServerBootstrap()
-                .group(entrance.thread(), group)
+                .group(acceptor.thread(), group)
                 .channel(serverChannel())
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .option(ChannelOption.SO_BACKLOG, 512)
@@ -234,7 +234,7 @@ public final class NetServer implements AutoCloseable {
                 .handler(new ChannelInitializer<Channel>() {
                     @Override
                     protected void initChannel(Channel channel) {
-                        channel.pipeline().addLast(admission.door(listener.name()), new Numbering(), entrance);
+                        channel.pipeline().addLast(admission.door(listener.name()), new Numbering(), acceptor);
                     }
                 })
                 .childOption(ChannelOption.TCP_NODELAY, true)
@@ -343,7 +343,7 @@ public final class NetServer implements AutoCloseable {
         workers.close();
         loops.forEach(host -> host.eventLoop().execute(host.frames()::close));
         group.shutdownGracefully(0, 3, TimeUnit.SECONDS).awaitUninterruptibly(5, TimeUnit.SECONDS);
-        entrance.close();
+        acceptor.close();
         memory.free().close();
     }
 

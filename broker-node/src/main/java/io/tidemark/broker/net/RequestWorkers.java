@@ -4,7 +4,7 @@ import com.google.common.cache.CacheBuilder;
 import com.google.common.cache.CacheLoader;
 import com.google.common.cache.LoadingCache;
 import com.google.common.util.concurrent.MoreExecutors;
-import io.tidemark.config.Processors;
+import io.tidemark.config.ProcessorCount;
 import io.tidemark.node.Threads;
 import java.util.EnumSet;
 import java.util.List;
@@ -67,7 +67,7 @@ final class RequestWorkers implements AutoCloseable {
             .build(CacheLoader.from(() -> MoreExecutors.newSequentialExecutor(large)));
 
     RequestWorkers(int loops) {
-        this.batches = pool(Math.min(loops, Processors.usable()), "validation");
+        this.batches = pool(Math.min(loops, ProcessorCount.usable()), "validation");
     }
 
     /** True if a request that {@link RequestParser#parseIfQuick} has parsed is handled on its event loop. */

@@ -11,7 +11,7 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import io.netty.handler.ssl.SslProvider;
 import io.netty.util.ReferenceCountUtil;
-import io.tidemark.config.Processors;
+import io.tidemark.config.ProcessorCount;
 import io.tidemark.node.Threads;
 import io.tidemark.tls.Certificates;
 import io.tidemark.tls.KeyMaterial;
@@ -39,7 +39,7 @@ public final class TlsEngines implements AutoCloseable {
 
     /** Signs and verifies certificates, which would delay the partitions of an event loop (U1.7). */
     private static final Executor HANDSHAKES =
-            Executors.newFixedThreadPool(Processors.loops(), Threads.numberedDaemons("handshake"));
+            Executors.newFixedThreadPool(ProcessorCount.loops(), Threads.numberedDaemons("handshake"));
 
     /**
      * The contexts of one reading of the stores. Each is null if no connection uses it, and all are if a plug-in creates

@@ -1,6 +1,6 @@
 package io.tidemark.broker.partition;
 
-import io.tidemark.broker.core.replica.Departure;
+import io.tidemark.broker.core.replica.DepartingLog;
 import io.tidemark.broker.core.replica.Effect;
 import io.tidemark.broker.storage.scrub.Copy;
 import io.tidemark.model.PartitionId;
@@ -28,7 +28,7 @@ public interface Fetchers {
      * Compares a log that has left this broker with the leader's, if {@code departure} asks for that (B27).
      * {@code then} is called on this loop, perhaps at once, with the records to keep; with null if there are none.
      */
-    void compare(PartitionId partition, Departure departure, Consumer<Effect.SetAside> then);
+    void compare(PartitionId partition, DepartingLog departure, Consumer<Effect.SetAside> then);
 
     /** Called when {@code partition} may fetch from another position, or may fetch again. */
     void positionMoved(FollowingPartition partition);

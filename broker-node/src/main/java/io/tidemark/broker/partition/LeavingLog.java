@@ -1,6 +1,6 @@
 package io.tidemark.broker.partition;
 
-import io.tidemark.broker.core.replica.Departure;
+import io.tidemark.broker.core.replica.DepartingLog;
 import io.tidemark.broker.core.replica.Effect;
 import io.tidemark.broker.partition.work.WorkOrder;
 import io.tidemark.broker.storage.directory.Claim;
@@ -57,10 +57,11 @@ public final class LeavingLog {
         new LeavingLog(directory, name, claim, log, directory.workers().blocking(), directory::failIfAny)
                 .delete(
                         fetchers,
-                        new Departure(brokerId, log.localStartOffset(), log.logEndOffset(), committed, log.epochs()));
+                        new DepartingLog(
+                                brokerId, log.localStartOffset(), log.logEndOffset(), committed, log.epochs()));
     }
 
-    void delete(Fetchers fetchers, Departure departure) {
+    void delete(Fetchers fetchers, DepartingLog departure) {
         fetchers.compare(log.id(), departure, keep -> {
             if (directory.failed()) {
                 done.accept(directory.failure());

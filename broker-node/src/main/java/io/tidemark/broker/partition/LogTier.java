@@ -1,9 +1,9 @@
 package io.tidemark.broker.partition;
 
 import io.tidemark.broker.core.replica.ReplicaEvent;
-import io.tidemark.broker.core.tier.Horizon;
 import io.tidemark.broker.core.tier.LeaderView;
-import io.tidemark.broker.core.tier.Stretch;
+import io.tidemark.broker.core.tier.RetentionLimit;
+import io.tidemark.broker.core.tier.RetentionUnit;
 import io.tidemark.broker.core.tier.TierStatus;
 import io.tidemark.broker.partition.work.Work;
 import io.tidemark.broker.storage.log.Gap;
@@ -83,9 +83,9 @@ public final class LogTier {
         TransactionRebuild.ifIndexLacksAny(partition, damage);
         LogCompaction.Cold cold = compaction.cold(wallClockMs);
         read(result, () -> {
-            List<Stretch> segments = new ArrayList<>();
+            List<RetentionUnit> segments = new ArrayList<>();
             for (SealedSegment one : sealed.segments()) {
-                segments.add(new Stretch(one.base(), one.end(), one.size(), one.agesFromMs()));
+                segments.add(new RetentionUnit(one.base(), one.end(), one.size(), one.agesFromMs()));
             }
             return new Look(
                     this,
@@ -104,9 +104,11 @@ public final class LogTier {
         boolean keepsAll = partition.pointer().remoteEnd() < completeFrom;
         return new LeaderView.Policy(
                 tier.enabled() && !tier.copyDisabled(),
-                new Horizon(tier.copyLagMs(), tier.copyLagBytes()),
-                keepsAll ? new Horizon(-1, -1) : new Horizon(tier.localRetentionMs(), tier.localRetentionBytes()),
-                new Horizon(retention.ms(), retention.bytes()));
+                new RetentionLimit(tier.copyLagMs(), tier.copyLagBytes()),
+                keepsAll
+                        ? new RetentionLimit(-1, -1)
+                        : new RetentionLimit(tier.localRetentionMs(), tier.localRetentionBytes()),
+                new RetentionLimit(retention.ms(), retention.bytes()));
     }
 
     private LeaderView.Offsets offsets(SealedLog sealed, long wallClockMs) {

@@ -79,7 +79,7 @@ public interface LoopServices {
     Fetchers fetchers();
 
     /** Returns null if this loop cannot copy from other clusters. */
-    Sources sources();
+    MirrorSources sources();
 
     /** Returns the cache for cold reads; null if this broker has no store. */
     RemoteCache cache();

@@ -1,8 +1,8 @@
 package io.tidemark.broker.partition;
 
 import io.tidemark.broker.core.mirror.CopyTerms;
+import io.tidemark.broker.core.mirror.FetchedRange;
 import io.tidemark.broker.core.mirror.MirrorCopy;
-import io.tidemark.broker.core.mirror.Piece;
 import io.tidemark.broker.core.mirror.SourceQuestion;
 import io.tidemark.broker.core.replica.Replica;
 import io.tidemark.broker.core.replica.ReplicaEvent;
@@ -25,7 +25,7 @@ import java.util.Objects;
 import java.util.function.UnaryOperator;
 
 /**
- * Connects a partition with the {@link Sources} while this broker leads it for a mirror. It runs a {@link MirrorCopy}: it hands
+ * Connects a partition with the {@link MirrorSources} while this broker leads it for a mirror. It runs a {@link MirrorCopy}: it hands
  * out its questions, passes the source's answers to it, and has the replica append the result. Called on the partition loop only.
  */
 public final class MirroredPartition {
@@ -71,7 +71,7 @@ public final class MirroredPartition {
         return copy == null ? -1 : copy.lastEpoch();
     }
 
-    /** Returns the next question; null during a pause, whose end {@link Sources#moved} reports. */
+    /** Returns the next question; null during a pause, whose end {@link MirrorSources#moved} reports. */
     public SourceQuestion next() {
         announced = copy == null || queued > 0 || lacksRoom() ? null : copy.next(nowMs());
         return announced;
@@ -112,9 +112,12 @@ public final class MirroredPartition {
                 none -> copy.foundNothing(asked, leaderEpoch, nowMs(), sources().wallClockMs()));
     }
 
-    /** @param admit receives the sound batches among the records, and returns the pieces to append */
+    /** @param admit receives the sound batches among the records, and returns the ranges to append */
     private void append(
-            SourceQuestion.Records asked, ByteBuffer records, Runnable release, UnaryOperator<List<Piece>> admit) {
+            SourceQuestion.Records asked,
+            ByteBuffer records,
+            Runnable release,
+            UnaryOperator<List<FetchedRange>> admit) {
         queued++;
         partition.work().add(new Work() {
             /** The source's batches if they are to be compared with the log, else null. */
@@ -172,7 +175,8 @@ public final class MirroredPartition {
         });
     }
 
-    private ReplicaEvent take(SourceQuestion.Records asked, SourceBatches batches, UnaryOperator<List<Piece>> admit) {
+    private ReplicaEvent take(
+            SourceQuestion.Records asked, SourceBatches batches, UnaryOperator<List<FetchedRange>> admit) {
         long lostBefore = copy.lostOffsets();
         try {
             runs = batches.runs(admit.apply(batches.sound()));
@@ -371,7 +375,7 @@ public final class MirroredPartition {
         return partition.directory().room().low();
     }
 
-    private Sources sources() {
+    private MirrorSources sources() {
         return partition.loop().sources();
     }
 

@@ -1,6 +1,6 @@
 package io.tidemark.broker.partition;
 
-import io.tidemark.broker.core.mirror.Piece;
+import io.tidemark.broker.core.mirror.FetchedRange;
 import io.tidemark.broker.core.replica.ReplicaEvent;
 import io.tidemark.broker.storage.compaction.BatchBuilder;
 import io.tidemark.broker.storage.log.BatchHeader;
@@ -16,7 +16,7 @@ import java.util.List;
  */
 final class SourceBatches {
     private final ByteBuffer bytes;
-    private final List<Piece> sound = new ArrayList<>();
+    private final List<FetchedRange> sound = new ArrayList<>();
     private int soundEnd;
     private String fault;
 
@@ -40,7 +40,7 @@ final class SourceBatches {
             }
             epoch = header.leaderEpoch();
             int size = header.count() == 0 ? 0 : header.sizeInBytes();
-            sound.add(new Piece(header.baseOffset(), header.nextOffset(), epoch, at, size, header.isThinned()));
+            sound.add(new FetchedRange(header.baseOffset(), header.nextOffset(), epoch, at, size, header.isThinned()));
             at += header.sizeInBytes();
             soundEnd = at;
         }
@@ -58,7 +58,7 @@ final class SourceBatches {
     }
 
     /** Returns the batches before the first damaged one; throws if the response begins with that. */
-    List<Piece> sound() throws IOException {
+    List<FetchedRange> sound() throws IOException {
         if (fault != null && sound.isEmpty()) {
             throw new IOException(fault);
         }
@@ -70,18 +70,18 @@ final class SourceBatches {
         return bytes.slice(0, soundEnd);
     }
 
-    /** Returns the bytes of these pieces. Unchanged neighbours of one epoch form one run, and are not copied. */
-    List<CopiedBatches.Run> runs(List<Piece> pieces) throws IOException {
+    /** Returns the bytes of these ranges. Unchanged neighbours of one epoch form one run, and are not copied. */
+    List<CopiedBatches.Run> runs(List<FetchedRange> ranges) throws IOException {
         List<CopiedBatches.Run> runs = new ArrayList<>(1);
-        for (int i = 0; i < pieces.size(); ) {
-            Piece first = pieces.get(i++);
-            Piece last = first;
+        for (int i = 0; i < ranges.size(); ) {
+            FetchedRange first = ranges.get(i++);
+            FetchedRange last = first;
             boolean unchanged = first.size() > 0 && bytes.getLong(first.position()) == first.from();
             while (unchanged
-                    && i < pieces.size()
-                    && pieces.get(i).size() > 0
-                    && pieces.get(i).epoch() == first.epoch()) {
-                last = pieces.get(i++);
+                    && i < ranges.size()
+                    && ranges.get(i).size() > 0
+                    && ranges.get(i).epoch() == first.epoch()) {
+                last = ranges.get(i++);
             }
             ByteBuffer sent = bytes.slice(first.position(), last.position() + last.size() - first.position());
             runs.add(new CopiedBatches.Run(
@@ -91,11 +91,11 @@ final class SourceBatches {
         return runs;
     }
 
-    private static ByteBuffer rebuilt(Piece piece, ByteBuffer sent) throws IOException {
+    private static ByteBuffer rebuilt(FetchedRange range, ByteBuffer sent) throws IOException {
         try {
-            return piece.size() == 0
-                    ? BatchBuilder.fillers(piece.from(), piece.to(), piece.epoch())
-                    : BatchBuilder.rest(sent, piece.from());
+            return range.size() == 0
+                    ? BatchBuilder.fillers(range.from(), range.to(), range.epoch())
+                    : BatchBuilder.rest(sent, range.from());
         } catch (IOException | RuntimeException e) {
             throw new IOException("begins earlier, and cannot be unpacked to trim it", e);
         }

@@ -2,7 +2,7 @@ package io.tidemark.cli.group;
 
 import com.google.common.base.Strings;
 import io.tidemark.cli.common.Table;
-import io.tidemark.model.Pace;
+import io.tidemark.model.GroupPace;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -18,7 +18,7 @@ final class LagReport {
         "group", "topic", "partition", "committed", "end", "lag", "lagSeconds", "client", "progress", "causes"
     };
     /** Rows without a verdict keep their order. */
-    private static final Comparator<Row> WORST_FIRST = Comparator.comparing(Row::pace, Pace.WORST_FIRST)
+    private static final Comparator<Row> WORST_FIRST = Comparator.comparing(Row::pace, GroupPace.WORST_FIRST)
             .thenComparingLong(row -> row.pace == null || row.lagSeconds == null ? 0 : -row.lagSeconds);
 
     /** One partition of one group. Unknown values are null. */
@@ -30,7 +30,7 @@ final class LagReport {
             Long lag,
             Long lagSeconds,
             String client,
-            Pace pace,
+            GroupPace pace,
             String transactionalId,
             List<String> causes) {
         private String words() {

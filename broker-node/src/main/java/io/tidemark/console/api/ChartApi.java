@@ -1,8 +1,8 @@
 package io.tidemark.console.api;
 
+import io.tidemark.broker.health.charts.ChartLines;
 import io.tidemark.broker.health.charts.Charts;
 import io.tidemark.broker.health.charts.Kind;
-import io.tidemark.broker.health.charts.Lines;
 import io.tidemark.broker.health.charts.Period;
 import io.tidemark.broker.health.lag.GroupLag;
 import io.tidemark.console.cluster.Survey;
@@ -19,7 +19,7 @@ import org.apache.kafka.common.acl.AclOperation;
  * lag. Each broker keeps its own figures and those of a few others, so a call asks all reachable brokers.
  */
 record ChartApi(Sources sources) {
-    /** The {@link Lines} of one broker, which may be down. {@link Kind} says what the values mean. */
+    /** The {@link ChartLines} of one broker, which may be down. {@link Kind} says what the values mean. */
     record Series(int broker, List<Float> first, List<Float> second) {}
 
     record Chart(long startMs, long stepMs, int points, List<Series> series) {}

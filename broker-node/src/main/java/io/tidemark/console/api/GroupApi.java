@@ -9,7 +9,7 @@ import io.tidemark.console.cluster.Survey;
 import io.tidemark.console.cluster.User;
 import io.tidemark.console.http.Refusal;
 import io.tidemark.console.http.Request;
-import io.tidemark.model.Pace;
+import io.tidemark.model.GroupPace;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.TopicState;
 import java.io.IOException;
@@ -36,7 +36,7 @@ record GroupApi(Sources sources) {
     private static final long PATIENCE_MS = 2_000;
 
     private static final Comparator<Progress> WORST_FIRST =
-            Comparator.comparing(progress -> progress == null ? null : progress.state(), Pace.State.WORST_FIRST);
+            Comparator.comparing(progress -> progress == null ? null : progress.state(), GroupPace.State.WORST_FIRST);
     /** An unknown lag comes before one of 0. */
     private static final Comparator<Behind> FURTHEST_FIRST =
             Comparator.nullsLast(Comparator.comparingDouble((Behind lag) -> lag.seconds() == null ? 0 : lag.seconds())
@@ -67,11 +67,11 @@ record GroupApi(Sources sources) {
     }
 
     /**
-     * The verdict on one partition; see {@link Pace}.
+     * The verdict on one partition; see {@link GroupPace}.
      *
      * @param transactionalId of the open transaction that holds the group here; null unless the user may describe it
      */
-    record Progress(String topic, int partition, Pace.State state, String words, String transactionalId) {
+    record Progress(String topic, int partition, GroupPace.State state, String words, String transactionalId) {
         static Progress of(User user, String topic, GroupLag.OfPartition row) {
             boolean named = row.heldBy() != null
                     && row.open() != null

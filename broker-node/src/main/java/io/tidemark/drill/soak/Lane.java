@@ -68,13 +68,13 @@ public final class Lane {
     }
 
     public byte[] key(long number) {
-        return isTable() ? Contents.tableKey(number) : null;
+        return isTable() ? RecordContents.tableKey(number) : null;
     }
 
     public byte[] value(long number) {
-        return isTable() && Contents.isTombstone(number)
+        return isTable() && RecordContents.isTombstone(number)
                 ? null
-                : Contents.value(partition.toString().hashCode(), number, Contents.VALUE_BYTES);
+                : RecordContents.value(partition.toString().hashCode(), number, RecordContents.VALUE_BYTES);
     }
 
     /** Returns the number after the last record that may have reached a broker. */
@@ -160,6 +160,7 @@ public final class Lane {
     /** Returns those numbers of a range that compaction cannot have removed. */
     LongStream uncompacted(long from, long to) {
         long written = sent();
-        return LongStream.range(from, to).filter(number -> !isTable() || !Contents.mayBeCompacted(number, written));
+        return LongStream.range(from, to)
+                .filter(number -> !isTable() || !RecordContents.mayBeCompacted(number, written));
     }
 }

@@ -80,7 +80,7 @@ public final class Reading {
                 && Arrays.equals(value, lane.value(number))) {
             return true;
         }
-        breaches.add(Breach.WRONG, describe(Contents.number(value), offset) + ", which was not written there");
+        breaches.add(Breach.WRONG, describe(RecordContents.number(value), offset) + ", which was not written there");
         return false;
     }
 
@@ -106,14 +106,14 @@ public final class Reading {
      */
     public synchronized void checkDeletions() {
         live.values().stream()
-                .filter(number -> Contents.deletion(number) < next)
+                .filter(number -> RecordContents.deletion(number) < next)
                 .forEach(number -> breaches.add(
                         Breach.WRONG,
-                        describe(number, number) + ", but not its tombstone " + Contents.deletion(number)));
+                        describe(number, number) + ", but not its tombstone " + RecordContents.deletion(number)));
     }
 
     private long number(long offset, byte[] value) {
-        return lane.hasNumbersAsOffsets() ? offset : Contents.number(value);
+        return lane.hasNumbersAsOffsets() ? offset : RecordContents.number(value);
     }
 
     private String describe(long number, long offset) {

@@ -15,7 +15,7 @@ public record SoakTopic(String name, int partitions, Keeping keeping, boolean ti
     static final long RETENTION_MS = 60_000;
 
     /** A record takes less than this with a batch of its own, in any codec. */
-    private static final int MOST_RECORD_BYTES = Contents.VALUE_BYTES + 140;
+    private static final int MOST_RECORD_BYTES = RecordContents.VALUE_BYTES + 140;
 
     /** How a topic gets rid of records. */
     public enum Keeping {

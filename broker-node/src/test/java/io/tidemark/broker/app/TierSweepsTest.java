@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.backup.restore.Shell;
 import io.tidemark.broker.core.tier.TierStatus;
-import io.tidemark.broker.storage.remote.Page;
+import io.tidemark.broker.storage.remote.ManifestPage;
 import io.tidemark.broker.storage.remote.RemoteFolder;
 import io.tidemark.broker.storage.remote.RemoteName;
 import io.tidemark.broker.storage.remote.RemoteObject;
@@ -110,7 +110,7 @@ class TierSweepsTest {
         log.set(Map.of("retention.bytes", "-1"));
         log.awaitNoGarbage();
 
-        Page.Ref lost = log.manifest().pages().get(0);
+        ManifestPage.Ref lost = log.manifest().pages().get(0);
         Files.delete(log.path(lost.name()));
         assertThat(log.upload(10)).isEqualTo(end + 10);
         assertThat(log.awaitProblem(TierStatus.Reason.STORE).problem().text())

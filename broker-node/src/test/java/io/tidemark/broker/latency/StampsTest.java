@@ -51,10 +51,10 @@ class StampsTest {
 
             List<Long> sums = new ArrayList<>();
             broker.loop.drain(counts -> {
-                sums.add(EnumSet.range(Measure.QUEUE, Measure.SEND).stream()
+                sums.add(EnumSet.range(RequestMeasure.QUEUE, RequestMeasure.SEND).stream()
                         .mapToLong(stage -> counts.of(stage).getMaxValue())
                         .sum());
-                sums.add(counts.of(Measure.TOTAL).getMaxValue());
+                sums.add(counts.of(RequestMeasure.TOTAL).getMaxValue());
             });
             assertThat(sums).hasSize(2).containsOnly(broker.now / 1_000 - began / 1_000);
         }
@@ -145,7 +145,7 @@ class StampsTest {
 
         assertThat(blamedMs()).isEqualTo(Map.of(Cause.COLLECTION, 300L));
         broker.times.read((request, series) -> assertThat(
-                        series.since(Measure.TOTAL, Long.MIN_VALUE).getMaxValue())
+                        series.since(RequestMeasure.TOTAL, Long.MIN_VALUE).getMaxValue())
                 .isLessThan(1_000));
     }
 

@@ -425,7 +425,7 @@ class MirroredPartitionTest {
         assertThat(host.progress().logEnd())
                 .as("the next leader would cut again")
                 .isEqualTo(10);
-        elect(1, rewound.rewound(rewound.rewoundEpoch(), CopyState.NO_CUT));
+        elect(1, rewound.rewound(rewound.rewoundEpoch(), CopyState.NO_TRUNCATION));
         copyFor(1);
         assertThat(host.log().epochs()).isEqualTo(source.epochs);
         assertThat(host.progress().caughtUp()).isTrue();

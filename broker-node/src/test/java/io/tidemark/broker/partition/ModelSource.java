@@ -15,7 +15,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 
 /** A source with one partition, which answers like Kafka. Tests change its log at will, and let it answer. */
-final class ModelSource implements Sources {
+final class ModelSource implements MirrorSources {
     static final long BEGIN_MS = 1_600_000_000_000L;
     static final long PRODUCER = 1L << 41;
 

@@ -1,6 +1,6 @@
 package io.tidemark.broker.partition;
 
-import io.tidemark.broker.core.replica.Departure;
+import io.tidemark.broker.core.replica.DepartingLog;
 import io.tidemark.broker.core.replica.Effect;
 import io.tidemark.broker.partition.loop.LoopFetchers;
 import io.tidemark.broker.storage.scrub.Copy;
@@ -25,7 +25,7 @@ public class NoFetchers implements LoopFetchers {
     }
 
     @Override
-    public void compare(PartitionId partition, Departure departure, Consumer<Effect.SetAside> then) {
+    public void compare(PartitionId partition, DepartingLog departure, Consumer<Effect.SetAside> then) {
         then.accept(null);
     }
 

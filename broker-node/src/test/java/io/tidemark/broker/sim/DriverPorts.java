@@ -1,10 +1,10 @@
 package io.tidemark.broker.sim;
 
 import com.google.common.collect.Maps;
-import io.tidemark.broker.core.driver.CallFailed;
-import io.tidemark.broker.core.driver.GroupCommit;
-import io.tidemark.broker.core.driver.LocalCluster;
-import io.tidemark.broker.core.driver.SourceCluster;
+import io.tidemark.broker.core.mirror.driver.CallFailed;
+import io.tidemark.broker.core.mirror.driver.GroupCommit;
+import io.tidemark.broker.core.mirror.driver.LocalCluster;
+import io.tidemark.broker.core.mirror.driver.SourceCluster;
 import io.tidemark.model.EpochAndOffset;
 import io.tidemark.model.MonoTime;
 import io.tidemark.model.PartitionId;

@@ -1,7 +1,7 @@
 package io.tidemark.broker.sim;
 
-import io.tidemark.broker.core.driver.Driver;
-import io.tidemark.broker.core.driver.SourceCluster;
+import io.tidemark.broker.core.mirror.driver.Driver;
+import io.tidemark.broker.core.mirror.driver.SourceCluster;
 import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.ClusterImage;

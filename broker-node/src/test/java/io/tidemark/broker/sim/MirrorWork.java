@@ -2,8 +2,8 @@ package io.tidemark.broker.sim;
 
 import com.google.common.collect.Multiset;
 import com.google.common.collect.TreeMultiset;
-import io.tidemark.broker.core.driver.SourceCluster;
 import io.tidemark.broker.core.mirror.CopyLimits;
+import io.tidemark.broker.core.mirror.driver.SourceCluster;
 import io.tidemark.mirror.Site;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;

@@ -1,8 +1,8 @@
 package io.tidemark.broker.sim;
 
 import com.google.common.collect.Maps;
-import io.tidemark.broker.core.driver.GroupCommit;
-import io.tidemark.broker.core.driver.SourceCluster;
+import io.tidemark.broker.core.mirror.driver.GroupCommit;
+import io.tidemark.broker.core.mirror.driver.SourceCluster;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package io.tidemark.broker.sim;
 
-import io.tidemark.broker.core.driver.SourceCluster.Offset;
+import io.tidemark.broker.core.mirror.driver.SourceCluster.Offset;
 import io.tidemark.model.PartitionId;
 import java.util.HashMap;
 import java.util.Map;

@@ -2,7 +2,7 @@ package io.tidemark.broker.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.broker.core.driver.SourceCluster.Offset;
+import io.tidemark.broker.core.mirror.driver.SourceCluster.Offset;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package io.tidemark.broker.sim;
 
-import io.tidemark.broker.core.driver.SourceCluster;
+import io.tidemark.broker.core.mirror.driver.SourceCluster;
 import io.tidemark.mirror.Site;
 import io.tidemark.model.PartitionId;
 import java.util.Map;

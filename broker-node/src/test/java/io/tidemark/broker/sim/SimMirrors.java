@@ -1,9 +1,9 @@
 package io.tidemark.broker.sim;
 
-import io.tidemark.broker.core.driver.Driver;
+import io.tidemark.broker.core.mirror.driver.Driver;
+import io.tidemark.broker.net.mirror.SourceFetchers;
+import io.tidemark.broker.net.mirror.SourceLinks;
 import io.tidemark.broker.net.peer.PeerLink;
-import io.tidemark.broker.net.source.SourceFetchers;
-import io.tidemark.broker.net.source.SourceLinks;
 import io.tidemark.broker.partition.loop.PartitionLoop;
 import io.tidemark.broker.partition.traffic.ReplicationQuota;
 import io.tidemark.model.metadata.ClusterImage;

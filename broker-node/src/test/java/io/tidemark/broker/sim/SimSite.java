@@ -1,8 +1,8 @@
 package io.tidemark.broker.sim;
 
 import io.tidemark.backup.client.Brokers;
-import io.tidemark.broker.core.driver.Driver;
-import io.tidemark.broker.core.driver.SourceCluster;
+import io.tidemark.broker.core.mirror.driver.Driver;
+import io.tidemark.broker.core.mirror.driver.SourceCluster;
 import io.tidemark.broker.net.peer.PeerCallback;
 import io.tidemark.broker.net.peer.PeerResponse;
 import io.tidemark.mirror.Fence;

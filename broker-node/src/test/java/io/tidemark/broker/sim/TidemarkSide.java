@@ -1,7 +1,7 @@
 package io.tidemark.broker.sim;
 
 import com.google.common.collect.Lists;
-import io.tidemark.broker.core.driver.SourceCluster;
+import io.tidemark.broker.core.mirror.driver.SourceCluster;
 import io.tidemark.broker.core.transaction.StateRecord;
 import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.mirror.Site;

@@ -102,7 +102,7 @@ class LaneReadingTest {
     void otherBytesOffsetsAndPartitionsAreWrong() {
         write(Keeping.ALL);
         byte[] flipped = lane.value(0);
-        flipped[Contents.VALUE_BYTES - 1] ^= 1;
+        flipped[RecordContents.VALUE_BYTES - 1] ^= 1;
         reading.add(0, null, flipped, END_MS);
         reading.add(0, null, lane.value(1), END_MS);
         reading.add(0, null, null, END_MS);

@@ -23,16 +23,16 @@ class SeenTransactionsTest {
         "aborted, 01, wrong"
     })
     void aTransactionIsReadWholeAndOnceOrNotAtAll(String end, String partitions, String expected) {
-        Transactions transactions =
-                new Transactions(new SoakTopic("payments", 2, SoakTopic.Keeping.BY_SIZE_IN_TRANSACTIONS, false));
+        TransactionOutcomes transactions =
+                new TransactionOutcomes(new SoakTopic("payments", 2, SoakTopic.Keeping.BY_SIZE_IN_TRANSACTIONS, false));
         int number = transactions.begin(!end.equals("aborted"));
         if (end.equals("committed")) {
             transactions.commit(number);
         }
         Breaches breaches = new Breaches(words -> {});
-        Transactions.Seen seen = transactions.new Seen("the reader", breaches);
+        TransactionOutcomes.Seen seen = transactions.new Seen("the reader", breaches);
 
-        partitions.chars().forEach(digit -> seen.add(digit - '0', 0, Transactions.value(digit - '0', number)));
+        partitions.chars().forEach(digit -> seen.add(digit - '0', 0, TransactionOutcomes.value(digit - '0', number)));
         seen.judgeKept(transactions.committedEnd());
 
         assertThat(String.join(

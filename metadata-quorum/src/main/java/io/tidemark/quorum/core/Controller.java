@@ -42,7 +42,7 @@ public final class Controller {
             return Decision.nothing(refusal, Causes.controller(kind(command), "the request is invalid"));
         }
         Decision decision = decided(pending, command, context);
-        Map<PartitionId, UncleanElection> unclean = UncleanElection.in(pending, command, decision);
+        Map<PartitionId, UncleanElectionFacts> unclean = UncleanElectionFacts.in(pending, command, decision);
         decision = LossRules.noted(pending, unclean, UncleanRecovery.told(pending, unclean.values(), decision));
         return DiskPlacement.placed(pending, command, decision, context);
     }

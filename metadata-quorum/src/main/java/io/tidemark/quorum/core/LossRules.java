@@ -41,7 +41,7 @@ final class LossRules {
     private LossRules() {}
 
     /** Adds a notice behind each of these elections that may have lost acknowledged records. */
-    static Decision noted(ClusterImage image, Map<PartitionId, UncleanElection> elections, Decision decision) {
+    static Decision noted(ClusterImage image, Map<PartitionId, UncleanElectionFacts> elections, Decision decision) {
         if (elections.isEmpty() || image.level() < MetadataLevel.LOSS_NOTICES) {
             return decision;
         }
@@ -57,7 +57,7 @@ final class LossRules {
         return decision.with(records);
     }
 
-    private static Optional<LossNoted> notice(ClusterImage image, UncleanElection election) {
+    private static Optional<LossNoted> notice(ClusterImage image, UncleanElectionFacts election) {
         PartitionState before = election.before();
         SeatReport winner = election.currentReportOfWinner();
         Floor floor = before.floor();
@@ -82,13 +82,13 @@ final class LossRules {
      * True if a member of the last ISR or ELR has never had a record, so that none was committed, and no other log
      * contradicts that. Only stored reports prove it, because {@link ReturnedLogs} has checked their directories.
      */
-    private static boolean neverWritten(UncleanElection election) {
+    private static boolean neverWritten(UncleanElectionFacts election) {
         return election.before().unproven().stream().anyMatch(log -> log.unwritten() && !log.isOfOutsider())
                 && election.reports().stream().allMatch(SeatReport::unwritten);
     }
 
     /** Returns the offset below which the winner has every acknowledged record. */
-    private static long keptBy(SeatReport winner, UncleanElection election) {
+    private static long keptBy(SeatReport winner, UncleanElectionFacts election) {
         PartitionState before = election.before();
         long kept = winner.isOfOutsider() ? committed(winner, before, before.leaderEpoch() + 1) : 0;
         long diverges = BestLog.NOWHERE;

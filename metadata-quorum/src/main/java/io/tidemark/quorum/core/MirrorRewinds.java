@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Decides the orders by which a user takes records out of a copy, which no leader does by itself (M17): cuts partitions back,
+ * Decides the orders by which a user takes records out of a copy, which no leader does by itself (M17): truncates partitions,
  * renames topics so that they are copied anew (M18), and drops topics. Lives for one command.
  */
 final class MirrorRewinds {
@@ -37,7 +37,7 @@ final class MirrorRewinds {
 
     /** The new names that this entry gives. */
     private final Set<String> given = new HashSet<>();
-    /** By topic, the findings that replace the divergences which this entry cuts off. */
+    /** By topic, the findings that replace the divergences which this entry truncates. */
     private final Map<String, List<MirroredTopic.Finding>> mended = new TreeMap<>();
 
     private final Seeded aclIds;
@@ -57,7 +57,7 @@ final class MirrorRewinds {
     void rewind(MirrorOrder.Rewind order) {
         change.requirePhase(Phase.COPYING);
         Set<String> anew = new HashSet<>(order.anew());
-        order.cuts().stream().filter(cut -> !anew.contains(cut.topic())).forEach(this::cut);
+        order.cuts().stream().filter(target -> !anew.contains(target.topic())).forEach(this::truncate);
         mended.forEach((topic, partitions) -> MirrorFollowing.note(change, topic, partitions));
         for (String name : order.anew()) {
             change.requireOnce(name);
@@ -67,28 +67,28 @@ final class MirrorRewinds {
         change.enter(Phase.COPYING, mirror.settings().keeping(order.anew()), mirror.fence(), mirror.dropped());
     }
 
-    private void cut(MirrorOrder.CutBack cut) {
-        String partition = "partition " + cut.partition() + " of " + cut.topic();
-        TopicState topic = change.topic(cut.topic());
-        PartitionState state = topic.partition(cut.partition());
+    private void truncate(MirrorOrder.CutBack target) {
+        String partition = "partition " + target.partition() + " of " + target.topic();
+        TopicState topic = change.topic(target.topic());
+        PartitionState state = topic.partition(target.partition());
         change.requireOnce(partition);
         change.requireUnprotected(topic, "be rewound");
-        require(state != null && cut.offset() >= 0, "there is no offset %s in %s", cut.offset(), partition);
+        require(state != null && target.offset() >= 0, "there is no offset %s in %s", target.offset(), partition);
         require(state.hasLeader(), "%s has no leader; bring its brokers back, and repeat the command", partition);
         require(
-                cut.offset() >= change.image.tier().pointer(state.id()).remoteEnd(),
+                target.offset() >= change.image.tier().pointer(state.id()).remoteEnd(),
                 "the cold tier has the records of %s from offset %s on; repeat the command, which then copies the topic anew",
                 partition,
-                cut.offset());
+                target.offset());
         change.records.add(new PartitionChange(state, change.image.level(), broker -> broker == state.leader())
                 .rewinding()
                 .build()
                 .orElseThrow());
         long pending = state.copy().cutAt();
-        long offset = pending == CopyState.NO_CUT ? cut.offset() : Math.min(pending, cut.offset());
-        change.records.add(new MetadataRecord.PartitionRewound(topic.id(), cut.partition(), offset));
-        mended.computeIfAbsent(cut.topic(), first -> new ArrayList<>())
-                .add(MirroredTopic.Finding.none(cut.partition()));
+        long offset = pending == CopyState.NO_TRUNCATION ? target.offset() : Math.min(pending, target.offset());
+        change.records.add(new MetadataRecord.PartitionRewound(topic.id(), target.partition(), offset));
+        mended.computeIfAbsent(target.topic(), first -> new ArrayList<>())
+                .add(MirroredTopic.Finding.none(target.partition()));
     }
 
     /** Makes the topic an ordinary one with another name. Its groups' offsets follow it, as after a restore (R7.86). */

@@ -142,7 +142,7 @@ final class TierCommits {
                 || after.localStart() < before.localStart()
                 || after.remoteEnd() < before.remoteEnd()) {
             return invalid("an offset of the pointer would fall");
-        } else if (state.copy().cutAt() != CopyState.NO_CUT) {
+        } else if (state.copy().cutAt() != CopyState.NO_TRUNCATION) {
             return invalid("a rewind of the partition has not finished");
         } else if (!named.add(state.id())) {
             return invalid("the command names the partition twice");

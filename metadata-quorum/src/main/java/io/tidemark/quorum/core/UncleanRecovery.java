@@ -86,7 +86,7 @@ final class UncleanRecovery {
      * Adds a description of each unclean election to the cause of the decision: the chosen leader, the reports behind
      * the choice, and what may be lost. Beyond {@link #TOLD}, elections are only counted.
      */
-    static Decision told(ClusterImage image, Collection<UncleanElection> elections, Decision decision) {
+    static Decision told(ClusterImage image, Collection<UncleanElectionFacts> elections, Decision decision) {
         if (elections.isEmpty()) {
             return decision;
         }
@@ -102,7 +102,7 @@ final class UncleanRecovery {
                 cause.kind(), cause.brokerId(), cause.brokerEpoch(), cause.client(), reason, cause.controllerId()));
     }
 
-    private static String words(ClusterImage image, UncleanElection election) {
+    private static String words(ClusterImage image, UncleanElectionFacts election) {
         PartitionState before = election.before();
         List<SeatReport> reports = election.reports();
         String name =

@@ -63,9 +63,11 @@ final class PartitionWords {
             words.add("the longer log leads");
         }
         if (after.recovering() && !before.recovering()) {
-            long cut = after.copy().cutAt();
+            long truncateAt = after.copy().cutAt();
             words.add(
-                    cut == CopyState.NO_CUT ? "an unclean election: records may be lost" : "cut back to offset " + cut);
+                    truncateAt == CopyState.NO_TRUNCATION
+                            ? "an unclean election: records may be lost"
+                            : "cut back to offset " + truncateAt);
         }
     }
 

@@ -426,7 +426,7 @@ class MirrorDecisionsTest {
                 .build()
                 .orElseThrow();
         c.fold(new MetadataEntry(c.image.tip(), 0, c.lastCause, List.of(recovered), new QuorumReply.Done()));
-        assertThat(a().partition(0).copy().cutAt()).isEqualTo(CopyState.NO_CUT);
+        assertThat(a().partition(0).copy().cutAt()).isEqualTo(CopyState.NO_TRUNCATION);
     }
 
     @Test

@@ -28,7 +28,7 @@ final class MirrorCodec {
                 .setMirrored(copy.mirrored())
                 .setRewoundEpoch(copy.rewoundEpoch())
                 .setCountedIds(copy.countedIds());
-        return (copy.cutAt() == CopyState.NO_CUT ? builder : builder.setCutAt(copy.cutAt())).build();
+        return (copy.cutAt() == CopyState.NO_TRUNCATION ? builder : builder.setCutAt(copy.cutAt())).build();
     }
 
     static CopyState copy(CopyStateP copy) {
@@ -39,7 +39,7 @@ final class MirrorCodec {
                 copy.getForeign(),
                 copy.getMirrored(),
                 copy.getRewoundEpoch(),
-                copy.hasCutAt() ? copy.getCutAt() : CopyState.NO_CUT,
+                copy.hasCutAt() ? copy.getCutAt() : CopyState.NO_TRUNCATION,
                 copy.getCountedIds());
     }
 

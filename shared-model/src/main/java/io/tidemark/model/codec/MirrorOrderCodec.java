@@ -51,10 +51,10 @@ final class MirrorOrderCodec {
             out.setStep(step.kind().ordinal());
         } else if (order instanceof MirrorOrder.Rewind rewind) {
             rewind.cuts()
-                    .forEach(cut -> out.addCutsBuilder()
-                            .setTopic(cut.topic())
-                            .setPartition(cut.partition())
-                            .setOffset(cut.offset()));
+                    .forEach(target -> out.addCutsBuilder()
+                            .setTopic(target.topic())
+                            .setPartition(target.partition())
+                            .setOffset(target.offset()));
             out.addAllTopics(rewind.anew());
         } else if (order instanceof MirrorOrder.Drop drop) {
             out.addAllTopics(drop.topics());
@@ -96,7 +96,7 @@ final class MirrorOrderCodec {
             case "Step" ->
                 new MirrorOrder.Step(name, version, MirrorCodec.known(MirrorOrder.Kind.values(), in.getStep()));
             case "Rewind" ->
-                new MirrorOrder.Rewind(name, version, all(in.getCutsList(), MirrorOrderCodec::cut), topics);
+                new MirrorOrder.Rewind(name, version, all(in.getCutsList(), MirrorOrderCodec::cutBack), topics);
             case "Drop" -> new MirrorOrder.Drop(name, version, topics);
             case "Seal" -> new MirrorOrder.Seal(name, version, topics, in.getSealed());
             case "Rejoin" ->
@@ -128,7 +128,7 @@ final class MirrorOrderCodec {
         return new MirrorOrder.Fork(in.getTopic(), in.getEpochSum(), in.getOffsetsList());
     }
 
-    private static MirrorOrder.CutBack cut(MirrorOrderP.CutBack in) {
+    private static MirrorOrder.CutBack cutBack(MirrorOrderP.CutBack in) {
         return new MirrorOrder.CutBack(in.getTopic(), in.getPartition(), in.getOffset());
     }
 

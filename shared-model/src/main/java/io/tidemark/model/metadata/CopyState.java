@@ -11,7 +11,7 @@ package io.tidemark.model.metadata;
  * @param foreign true if the log may have batches from the producers of another cluster (M21)
  * @param mirrored true if a mirror made the last copy, and not a restore; stays true after the switch
  * @param rewoundEpoch the leader epoch that the last rewind began, or 0 (M18)
- * @param cutAt the offset to which a leader must cut its log before it declares itself recovered; else {@link #NO_CUT}
+ * @param cutAt the offset to which a leader must truncate its log before it declares itself recovered; else {@link #NO_TRUNCATION}
  * @param countedIds {@link BackupState#countedIds} once a mirror has switched; else 0
  */
 public record CopyState(
@@ -32,16 +32,16 @@ public record CopyState(
         SEALED
     }
 
-    public static final long NO_CUT = -1;
+    public static final long NO_TRUNCATION = -1;
 
     /** The distance of a copy's leader epoch from the source's. Consumers ignore a leader of a lower epoch (M11). */
     public static final int EPOCH_LEAD = 1_000;
 
     /** The state of a partition that a mirror has created. */
-    public static final CopyState MIRRORED = new CopyState(Mode.COPIED, 0, 0, true, true, 0, NO_CUT, 0);
+    public static final CopyState MIRRORED = new CopyState(Mode.COPIED, 0, 0, true, true, 0, NO_TRUNCATION, 0);
 
     /** The state of a partition that has always been writable. */
-    public static final CopyState NONE = new CopyState(Mode.WRITABLE, 0, 0, false, false, 0, NO_CUT, 0);
+    public static final CopyState NONE = new CopyState(Mode.WRITABLE, 0, 0, false, false, 0, NO_TRUNCATION, 0);
 
     /**
      * Producer ids from here on lie in a range that their cluster has drawn at random. Lower ones were counted from 0,
@@ -56,12 +56,12 @@ public record CopyState(
 
     /** Returns the state of a partition that a restore has created. */
     public static CopyState begun(boolean foreign) {
-        return new CopyState(Mode.COPIED, 0, 0, foreign, false, 0, NO_CUT, 0);
+        return new CopyState(Mode.COPIED, 0, 0, foreign, false, 0, NO_TRUNCATION, 0);
     }
 
     /** Returns the state of this partition once it is writable. */
     public CopyState ended(int leaderEpoch, long restUntilMs) {
-        return new CopyState(Mode.WRITABLE, leaderEpoch, restUntilMs, foreign, false, 0, NO_CUT, 0);
+        return new CopyState(Mode.WRITABLE, leaderEpoch, restUntilMs, foreign, false, 0, NO_TRUNCATION, 0);
     }
 
     /** Returns the state after a mirror has set the mode, in that new leader epoch. */
@@ -76,7 +76,7 @@ public record CopyState(
                 foreign,
                 mirrored,
                 rewoundEpoch,
-                NO_CUT,
+                NO_TRUNCATION,
                 countedIds);
     }
 
@@ -110,7 +110,7 @@ public record CopyState(
                 && !foreign
                 && !mirrored
                 && rewoundEpoch == 0
-                && cutAt == NO_CUT
+                && cutAt == NO_TRUNCATION
                 && countedIds == 0;
     }
 

@@ -378,8 +378,8 @@ public final class ImageBuilder {
             after = after.withHistory(before.history().after(before, after, changed.longerLog(), level, isShort));
         }
         CopyState copy = after.copy();
-        if (copy.cutAt() != CopyState.NO_CUT && !after.recovering()) {
-            after = after.withCopy(copy.rewound(copy.rewoundEpoch(), CopyState.NO_CUT), after.leaderEpoch());
+        if (copy.cutAt() != CopyState.NO_TRUNCATION && !after.recovering()) {
+            after = after.withCopy(copy.rewound(copy.rewoundEpoch(), CopyState.NO_TRUNCATION), after.leaderEpoch());
         }
         return after.withMinIsr(minIsrOf(after));
     }

@@ -106,7 +106,7 @@ public sealed interface MirrorOrder {
     }
 
     /**
-     * Cuts partitions back to where the source differs (M18).
+     * Truncates partitions where the source differs (M18).
      *
      * @param anew these topics become the writable NAME.before-rewind, and the driver copies them again
      */

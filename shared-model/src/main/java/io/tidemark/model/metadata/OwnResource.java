@@ -1,6 +1,6 @@
 package io.tidemark.model.metadata;
 
-import io.tidemark.model.Pace;
+import io.tidemark.model.GroupPace;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -136,7 +136,8 @@ public final class OwnResource {
      * @param pace null if unknown
      * @param transactionalId of the transaction that was open at {@code stableOffset}; null if none can be named
      */
-    public record PartitionPace(String topic, int partition, Pace pace, String transactionalId, long stableOffset) {}
+    public record PartitionPace(
+            String topic, int partition, GroupPace pace, String transactionalId, long stableOffset) {}
 
     /**
      * Tells a client how new ACLs would affect it. {@link #BACKUP} describes as this with the parameter {@code standing}.

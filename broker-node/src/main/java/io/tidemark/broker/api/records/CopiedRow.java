@@ -7,7 +7,7 @@ import io.tidemark.broker.storage.log.BatchHeader;
 import io.tidemark.broker.storage.log.EndMarker;
 import io.tidemark.broker.storage.log.InflationGuard;
 import io.tidemark.broker.storage.log.RecordCursor;
-import io.tidemark.broker.storage.log.RecordStream;
+import io.tidemark.broker.storage.log.RecordScanner;
 import io.tidemark.broker.storage.log.TopicSettings;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -161,7 +161,7 @@ final class CopiedRow implements CopiedBatches {
                         || InflationGuard.fits(body, codec, header.count(), mostUnpacked, true, buffers),
                 header,
                 "decompresses to too many bytes; raise the topic's max.message.bytes");
-        try (RecordStream records = new RecordStream(header, batch, buffers)) {
+        try (RecordScanner records = new RecordScanner(header, batch, buffers)) {
             long last = header.baseOffset() - 1;
             while (records.begin()) {
                 long offset = records.offset();

@@ -27,7 +27,7 @@ import org.apache.kafka.common.requests.FetchResponse;
 /**
  * Handles one fetch until its response is sent: looks at the changed partitions of its session in order, and waits for
  * more data until the response is large enough or cannot grow, a partition has an error, or the fetch expires (R4.20,
- * R4.21, R4.24). A {@link ReadAhead} reads the partitions of other loops for it. Used on the connection's loop only.
+ * R4.21, R4.24). A {@link ParallelRead} reads the partitions of other loops for it. Used on the connection's loop only.
  */
 final class FetchCall {
     /**
@@ -58,7 +58,7 @@ final class FetchCall {
     private List<FetchSession.Partition> looking = List.of();
     private int next;
     /** Null unless a look is in a slice that has partitions of other loops. */
-    private ReadAhead ahead;
+    private ParallelRead ahead;
     /** True if the response's limit has held back records in this look. */
     private boolean limitReached;
     /** True if the reader gets the other partitions without one that is paused (R4.26). */
@@ -324,7 +324,7 @@ final class FetchCall {
         }
         if (ahead == null) {
             int end = Math.min(looking.size(), next + Slices.ROWS);
-            ahead = new ReadAhead(this, partitions, looking.subList(next, end), next);
+            ahead = new ParallelRead(this, partitions, looking.subList(next, end), next);
         }
         PartitionLook look = ahead.take(next, left(), first);
         if (look == null) {

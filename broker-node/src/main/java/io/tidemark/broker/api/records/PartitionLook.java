@@ -51,7 +51,7 @@ final class PartitionLook extends PartitionRows.Visit implements ReadSink {
     private final boolean mayPassOver;
 
     /** Null if the fetch waits for this look alone. */
-    private ReadAhead.LoopVisit visit;
+    private ParallelRead.LoopVisit visit;
     /** True if earlier partitions may take the room that this look reads for. Such a read must leave no trace. */
     private boolean tentative;
 
@@ -127,7 +127,7 @@ final class PartitionLook extends PartitionRows.Visit implements ReadSink {
     // ---- on the loop of the connection ----
 
     /** Must be called before the look runs. */
-    void partOf(ReadAhead.LoopVisit ofLoop, boolean mayLackRoom) {
+    void partOf(ParallelRead.LoopVisit ofLoop, boolean mayLackRoom) {
         visit = ofLoop;
         tentative = mayLackRoom;
     }

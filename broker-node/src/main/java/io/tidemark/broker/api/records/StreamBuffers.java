@@ -1,6 +1,6 @@
 package io.tidemark.broker.api.records;
 
-import io.tidemark.config.Processors;
+import io.tidemark.config.ProcessorCount;
 import java.nio.ByteBuffer;
 import java.util.Queue;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -13,7 +13,7 @@ import org.apache.kafka.common.utils.internals.BufferSupplier;
 final class StreamBuffers extends BufferSupplier {
     private static final int MOST_OWN_BYTES = 160 << 10;
 
-    private static final Queue<ByteBuffer> LARGE = new ArrayBlockingQueue<>(Processors.loops() + 1);
+    private static final Queue<ByteBuffer> LARGE = new ArrayBlockingQueue<>(ProcessorCount.loops() + 1);
 
     private final BufferSupplier own = BufferSupplier.create();
 

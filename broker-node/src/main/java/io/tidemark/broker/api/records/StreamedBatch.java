@@ -1,7 +1,7 @@
 package io.tidemark.broker.api.records;
 
 import io.tidemark.broker.storage.log.BatchHeader;
-import io.tidemark.broker.storage.log.RecordStream;
+import io.tidemark.broker.storage.log.RecordScanner;
 import io.tidemark.broker.storage.log.TopicSettings;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -89,7 +89,7 @@ final class StreamedBatch {
         boolean stamped = batch.timestampType() == TimestampType.LOG_APPEND_TIME;
         boolean numbered = header.baseOffset() == 0;
         long maxTimestamp = RecordBatch.NO_TIMESTAMP;
-        try (RecordStream stream = new RecordStream(header, records.buffer(), ProducedBatch.BUFFERS.get())) {
+        try (RecordScanner stream = new RecordScanner(header, records.buffer(), ProducedBatch.BUFFERS.get())) {
             for (int i = 0; stream.begin(); i++) {
                 if (compressed && stream.recordBytes() > settings.maxUnpackedBytes()) {
                     throw invalid("a record of " + stream.recordBytes()

@@ -38,15 +38,16 @@ final class ControllerLine {
     private final QuorumVoter controller;
     private final Transport transport;
     private final ScheduledExecutorService thread;
-    private final Patience patience;
+    private final AdaptiveTimeout timeout;
     /** The oldest comes first, and the last takes the requests. */
     private final List<Connection> open = new ArrayList<>();
 
-    ControllerLine(QuorumVoter controller, Transport transport, ScheduledExecutorService thread, Patience patience) {
+    ControllerLine(
+            QuorumVoter controller, Transport transport, ScheduledExecutorService thread, AdaptiveTimeout timeout) {
         this.controller = controller;
         this.transport = transport;
         this.thread = thread;
-        this.patience = patience;
+        this.timeout = timeout;
     }
 
     /** Returns the answer, however late it comes. A call that waits on the connection already is not sent again. */
@@ -67,7 +68,7 @@ final class ControllerLine {
 
     private boolean isSilent(Connection connection) {
         MonoTime now = MonoClock.SYSTEM.now();
-        long allowedMs = Math.max(patience.timeoutMs(now), open.size() == 1 ? FIRST_SILENCE_MS : LATER_SILENCE_MS);
+        long allowedMs = Math.max(timeout.timeoutMs(now), open.size() == 1 ? FIRST_SILENCE_MS : LATER_SILENCE_MS);
         return transport.canFallSilent()
                 && connection.silentSince != null
                 && now.since(connection.silentSince) >= allowedMs;
@@ -126,10 +127,10 @@ final class ControllerLine {
             request.forgetting().cancel(false);
             // The time of a command also depends on the controllers' disks, which delay no other request.
             if (request.read()) {
-                patience.answered(request.sent(), MonoClock.SYSTEM.now());
+                timeout.answered(request.sent(), MonoClock.SYSTEM.now());
             }
             if (reply.isSuccess()) {
-                patience.succeeded(request.sent());
+                timeout.succeeded(request.sent());
             }
             request.answer().complete(reply);
         }

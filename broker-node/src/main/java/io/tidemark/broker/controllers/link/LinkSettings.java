@@ -11,7 +11,7 @@ import java.util.Optional;
  *
  * @param name used in thread names and log lines, such as "broker-1"
  * @param requestTimeoutMs a command without an answer fails after this time, with an unknown outcome
- * @param rpcTimeoutMs usual timeout of one attempt to send a command; see {@link Patience}
+ * @param rpcTimeoutMs usual timeout of one attempt to send a command; see {@link AdaptiveTimeout}
  * @param heartbeatIntervalMs time between two heartbeats (B5)
  * @param pollMs how long a controller may hold a poll while it has no new metadata. If a controller has disappeared
  *     without closing its connection, the broker tries another one after about twice this time

@@ -30,7 +30,7 @@ import org.apache.ratis.thirdparty.io.netty.util.concurrent.DefaultThreadFactory
  * Requests do not block the caller. They complete on this object's only thread, which must not be blocked.
  * With gRPC that thread also reads and writes the sockets, so a request wakes no other.
  *
- * <p>A request fails with a {@link java.util.concurrent.TimeoutException} when the {@link Patience} ends. A
+ * <p>A request fails with a {@link java.util.concurrent.TimeoutException} when the {@link AdaptiveTimeout} ends. A
  * failure proves little: only an answer proves anything about a command.
  */
 final class QuorumCaller implements CommandSender.Caller {
@@ -44,7 +44,7 @@ final class QuorumCaller implements CommandSender.Caller {
     private final EventLoop thread;
     private final Transport transport;
     /** Used on {@link #thread} only. */
-    private final Patience patience;
+    private final AdaptiveTimeout timeout;
     /** Used on {@link #thread} only. */
     private final Map<QuorumVoter, ControllerLine> lines = new HashMap<>();
 
@@ -57,7 +57,7 @@ final class QuorumCaller implements CommandSender.Caller {
     /** @param timeoutMs the usual timeout of a request */
     QuorumCaller(LinkSettings settings, String purpose, int timeoutMs) {
         this.group = RaftGroupId.valueOf(Uuids.quorumGroup(settings.clusterId()));
-        this.patience = new Patience(timeoutMs);
+        this.timeout = new AdaptiveTimeout(timeoutMs);
         String name = settings.name() + "-" + purpose;
         thread = new NioEventLoopGroup(1, new DefaultThreadFactory(name, true)).next();
         transport = settings.rpc() == QuorumRpc.GRPC
@@ -146,7 +146,7 @@ final class QuorumCaller implements CommandSender.Caller {
         void start(RaftClientRequest request) {
             try {
                 ControllerLine line =
-                        lines.computeIfAbsent(to, key -> new ControllerLine(to, transport, thread, patience));
+                        lines.computeIfAbsent(to, key -> new ControllerLine(to, transport, thread, timeout));
                 CompletableFuture<RaftClientReply> answer = line.send(request);
                 setTimer(line);
                 answer.whenComplete(this::finish);
@@ -156,7 +156,7 @@ final class QuorumCaller implements CommandSender.Caller {
         }
 
         private void setTimer(ControllerLine line) {
-            long ms = patience.timeoutMs(MonoClock.SYSTEM.now());
+            long ms = timeout.timeoutMs(MonoClock.SYSTEM.now());
             timer = thread.schedule(() -> timedOut(line, ms), ms, TimeUnit.MILLISECONDS);
         }
 

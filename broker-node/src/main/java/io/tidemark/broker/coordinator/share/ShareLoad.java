@@ -54,7 +54,7 @@ final class ShareLoad {
         }
         place.askCoordinator(place.key().read(place.currentEpoch()), outcome -> {
             if (outcome.succeeded()) {
-                // An elected replica may still cut or replace its log, which says nothing about the state until then.
+                // An elected replica may still truncate or replace its log. Until then the log proves nothing.
                 ifLeading(() -> read(StateKey.stateIn(outcome)));
             } else if (outcome.error() == Errors.INVALID_REQUEST) {
                 receiver.notLoaded(

@@ -148,11 +148,11 @@ public final class Doubt {
     }
 
     /** Takes the batches with which the source has answered {@link #question}; there is at least one. */
-    void answered(List<Piece> batches, long highWatermark) {
+    void answered(List<FetchedRange> batches, long highWatermark) {
         asks = false;
         long to = offset;
         long gapEnd = 0;
-        for (Piece batch : batches) {
+        for (FetchedRange batch : batches) {
             if (batch.from() > to || batch.thinned()) {
                 gapEnd = batch.thinned() ? batch.to() : batch.from();
             }

@@ -132,7 +132,7 @@ public final class MirrorCopy {
 
     private String localObstacle() {
         PartitionState state = replica.state();
-        if (state.copy().cutAt() != CopyState.NO_CUT) {
+        if (state.copy().cutAt() != CopyState.NO_TRUNCATION) {
             return "the controllers to note its rewind";
         } else if (state.underMinIsr()) {
             return "its ISR to reach min.insync.replicas";
@@ -154,15 +154,15 @@ public final class MirrorCopy {
     }
 
     /**
-     * Takes a response without an error, and returns the pieces that the replica must append now.
+     * Takes a response without an error, and returns the ranges that the replica must append now.
      *
-     * @param batches one piece for each batch
+     * @param batches one range for each batch
      */
-    public List<Piece> fetched(
+    public List<FetchedRange> fetched(
             SourceQuestion.Records asked,
             long highWatermark,
             long logStart,
-            List<Piece> batches,
+            List<FetchedRange> batches,
             long nowMs,
             long wallMs) {
         if (!accepts(asked, nowMs) || !isPossible(logStart, highWatermark, nowMs)) {
@@ -170,9 +170,9 @@ public final class MirrorCopy {
         } else if (doubt.question() != null) {
             readAgain(highWatermark, batches, nowMs);
             return List.of();
-        } else if (knownCut() >= 0 && (asked.lastEpoch() < 0 || logStart >= asked.offset())) {
+        } else if (knownDivergence() >= 0 && (asked.lastEpoch() < 0 || logStart >= asked.offset())) {
             // The source had nothing to compare, so its consent proves nothing.
-            divergesAt(knownCut(), nowMs);
+            divergesAt(knownDivergence(), nowMs);
             return List.of();
         }
         continued = true;
@@ -191,36 +191,36 @@ public final class MirrorCopy {
         if (localObstacle() != null || !inOrder(asked.offset(), highWatermark, batches, nowMs)) {
             return List.of();
         }
-        List<Piece> pieces = skips && highWatermark <= asked.offset() && batches.isEmpty()
-                ? List.of(Piece.filler(
+        List<FetchedRange> ranges = skips && highWatermark <= asked.offset() && batches.isEmpty()
+                ? List.of(FetchedRange.filler(
                         end, asked.offset(), Math.max(0, replica.epochs().latestEpoch())))
                 : admitted(asked.offset(), vouchedFor(batches, highWatermark), nowMs, wallMs);
-        if (!pieces.isEmpty()) {
+        if (!ranges.isEmpty()) {
             if (skips) {
                 lostOffsets += end == 0 ? 0 : asked.offset() - end;
                 skipped = asked.offset();
             }
-            countAhead(pieces, nowMs);
+            countAhead(ranges, nowMs);
         }
-        long nextEnd = pieces.isEmpty() ? end : pieces.get(pieces.size() - 1).to();
+        long nextEnd = ranges.isEmpty() ? end : ranges.get(ranges.size() - 1).to();
         if (doubt.exists() && follows() && question == null && nextEnd == highWatermark) {
             doubt.resume(replica.logStart(), nextEnd);
         }
-        return pieces;
+        return ranges;
     }
 
     /**
      * Takes a response that had room for a batch and brought none, and returns the fillers to append. Only a compacted log
      * can end in a gap. Any other may be tiered, and then answers like this while its store is busy.
      */
-    public List<Piece> foundNothing(SourceQuestion.Records asked, int leaderEpoch, long nowMs, long wallMs) {
+    public List<FetchedRange> foundNothing(SourceQuestion.Records asked, int leaderEpoch, long nowMs, long wallMs) {
         long to = delay.sourceHighWatermark();
         boolean lasting = terms.compacted()
                 && follows()
                 && to > asked.offset()
                 && gap.seenForMs(asked.offset(), to, leaderEpoch, nowMs) >= limits.believeStartMs();
         return lasting
-                ? fetched(asked, to, start.latest(), List.of(Piece.filler(to, to, leaderEpoch)), nowMs, wallMs)
+                ? fetched(asked, to, start.latest(), List.of(FetchedRange.filler(to, to, leaderEpoch)), nowMs, wallMs)
                 : List.of();
     }
 
@@ -234,7 +234,7 @@ public final class MirrorCopy {
     }
 
     /** Leaves out a last batch whose offset or epoch jumps. The next response has it with its successor, which shows damage. */
-    private static List<Piece> vouchedFor(List<Piece> batches, long highWatermark) {
+    private static List<FetchedRange> vouchedFor(List<FetchedRange> batches, long highWatermark) {
         int last = batches.size() - 1;
         boolean doubtful = last > 0
                 && batches.get(last).to() != highWatermark
@@ -244,10 +244,10 @@ public final class MirrorCopy {
     }
 
     /** No checksum covers the offset and the epoch of a batch, and damage there must not pass for a gap. */
-    private boolean inOrder(long offset, long highWatermark, List<Piece> batches, long nowMs) {
+    private boolean inOrder(long offset, long highWatermark, List<FetchedRange> batches, long nowMs) {
         long end = offset;
         int epoch = replica.epochs().latestEpoch();
-        for (Piece batch : batches) {
+        for (FetchedRange batch : batches) {
             boolean overlaps = end == offset ? batch.to() <= end : batch.from() < end;
             if (overlaps || batch.epoch() < epoch || batch.from() > Math.max(end, highWatermark)) {
                 damaged(end, "has an offset or a leader epoch that is out of order", nowMs);
@@ -260,11 +260,11 @@ public final class MirrorCopy {
     }
 
     /** Returns the batches up to the first that must wait, with fillers between them. */
-    private List<Piece> admitted(long offset, List<Piece> batches, long nowMs, long wallMs) {
-        List<Piece> pieces = new ArrayList<>(batches.size());
+    private List<FetchedRange> admitted(long offset, List<FetchedRange> batches, long nowMs, long wallMs) {
+        List<FetchedRange> ranges = new ArrayList<>(batches.size());
         long end = replica.stagedEnd();
         int epoch = replica.epochs().latestEpoch();
-        for (Piece batch : batches) {
+        for (FetchedRange batch : batches) {
             if (batch.epoch() >= replica.state().leaderEpoch()) {
                 awaitedEpoch = batch.epoch();
                 awaitedUntilMs = nowMs + limits.retryMs();
@@ -274,18 +274,18 @@ public final class MirrorCopy {
                 break;
             }
             if (batch.from() > end) {
-                question = epochs.fill(new EpochAndOffset(epoch, end), batch, start.latest(), pieces);
+                question = epochs.fill(new EpochAndOffset(epoch, end), batch, start.latest(), ranges);
                 if (question != null) {
                     break;
                 }
             }
             if (batch.to() > batch.from()) {
-                pieces.add(batch.restFrom(end));
+                ranges.add(batch.restFrom(end));
             }
             end = batch.to();
             epoch = batch.epoch();
         }
-        return pieces;
+        return ranges;
     }
 
     /**
@@ -306,14 +306,14 @@ public final class MirrorCopy {
         return true;
     }
 
-    private void countAhead(List<Piece> pieces, long nowMs) {
+    private void countAhead(List<FetchedRange> ranges, long nowMs) {
         if (replica.highWatermark() == replica.stagedEnd()) {
             aheadBytes = 0;
             aheadFromMs = nowMs;
         }
         aheadToMs = nowMs;
-        for (Piece piece : pieces) {
-            aheadBytes += piece.size();
+        for (FetchedRange range : ranges) {
+            aheadBytes += range.size();
         }
     }
 
@@ -322,7 +322,7 @@ public final class MirrorCopy {
         if (!accepts(asked, nowMs)) {
             return;
         }
-        if (logStart >= asked.offset() && knownCut() < 0) {
+        if (logStart >= asked.offset() && knownDivergence() < 0) {
             // The log may end with the fillers of a skip, whose epoch is a guess.
             incomparable = asked.offset();
         } else {
@@ -356,7 +356,7 @@ public final class MirrorCopy {
             askAgain("the source cannot tell where its log differs from the copy's", nowMs);
         } else if (sourceStart >= 0 && common > Math.max(sourceStart, replica.logStart())) {
             // This offset is exact. A noted fork may be lower: an election right after a forced switch can move it.
-            stopAtCut(common, nowMs);
+            stopAsDiverged(common, nowMs);
         } else {
             divergesAt(common, nowMs);
         }
@@ -377,8 +377,8 @@ public final class MirrorCopy {
         long end = replica.stagedEnd();
         if (latest < end) {
             divergesAt(latest, nowMs);
-        } else if (knownCut() >= 0) {
-            divergesAt(knownCut(), nowMs);
+        } else if (knownDivergence() >= 0) {
+            divergesAt(knownDivergence(), nowMs);
         } else if (earliest > end) {
             start.named(earliest, nowMs);
             delay.named(latest, replica.highWatermark(), nowMs);
@@ -409,7 +409,7 @@ public final class MirrorCopy {
     // ---- the second reading (M20) ----
 
     /** Takes the answer to the question of the {@link Doubt}. New records of the source come first. */
-    private void readAgain(long highWatermark, List<Piece> batches, long nowMs) {
+    private void readAgain(long highWatermark, List<FetchedRange> batches, long nowMs) {
         delay.named(highWatermark, replica.highWatermark(), nowMs);
         doubt.pause();
         if (!batches.isEmpty()) {
@@ -467,17 +467,17 @@ public final class MirrorCopy {
 
     private void divergesAt(long offset, long nowMs) {
         // The source's answer rises with its log start offset.
-        stopAtCut(knownCut() >= 0 ? Math.min(offset, knownCut()) : offset, nowMs);
+        stopAsDiverged(knownDivergence() >= 0 ? Math.min(offset, knownDivergence()) : offset, nowMs);
     }
 
-    private void stopAtCut(long cut, long nowMs) {
-        String reason = "the source lacks the records at the offsets " + cut + " to " + (replica.stagedEnd() - 1)
+    private void stopAsDiverged(long offset, long nowMs) {
+        String reason = "the source lacks the records at the offsets " + offset + " to " + (replica.stagedEnd() - 1)
                 + ", which the copy has";
-        stop(new Stop(Cause.DIVERGED, reason, cut, false), nowMs);
+        stop(new Stop(Cause.DIVERGED, reason, offset, false), nowMs);
     }
 
     /** Returns the offset at which this leader or an earlier one has seen the logs diverge, or -1. */
-    private long knownCut() {
+    private long knownDivergence() {
         if (hasDiverged()) {
             return stop.cutAt();
         }
@@ -513,13 +513,13 @@ public final class MirrorCopy {
     /**
      * Returns the reason why the partition is not copied, or null.
      *
-     * @param lowestCut the log cannot be cut below this offset, up to which it is compacted (G1.37) or tiered (H8)
+     * @param lowestTruncation the log cannot be truncated below this offset, up to which it is compacted (G1.37) or tiered (H8)
      */
-    public Stop obstacle(long lowestCut) {
+    public Stop obstacle(long lowestTruncation) {
         if (stop == null || (trouble != null && trouble.anew())) {
             return trouble;
         }
-        return hasDiverged() && stop.cutAt() < lowestCut
+        return hasDiverged() && stop.cutAt() < lowestTruncation
                 ? new Stop(stop.cause(), stop.reason(), stop.cutAt(), true)
                 : stop;
     }

@@ -26,8 +26,8 @@ final class SourceEpochs {
      *
      * @param sourceStart the source knows no epochs below this offset
      */
-    SourceQuestion fill(EpochAndOffset end, Piece next, long sourceStart, List<Piece> pieces) {
-        Deque<Piece> fillers = new ArrayDeque<>();
+    SourceQuestion fill(EpochAndOffset end, FetchedRange next, long sourceStart, List<FetchedRange> ranges) {
+        Deque<FetchedRange> fillers = new ArrayDeque<>();
         long known = Math.max(end.offset(), sourceStart);
         long to = next.from();
         int epoch = next.epoch();
@@ -38,13 +38,13 @@ final class SourceEpochs {
             } else if (earlier.offset() <= known) {
                 break;
             } else if (earlier.offset() < to) {
-                fillers.addFirst(Piece.filler(earlier.offset(), to, epoch));
+                fillers.addFirst(FetchedRange.filler(earlier.offset(), to, epoch));
                 to = earlier.offset();
             }
             epoch = Math.max(earlier.epoch(), end.epoch());
         }
-        pieces.add(Piece.filler(end.offset(), to, epoch));
-        pieces.addAll(fillers);
+        ranges.add(FetchedRange.filler(end.offset(), to, epoch));
+        ranges.addAll(fillers);
         before.clear();
         return null;
     }

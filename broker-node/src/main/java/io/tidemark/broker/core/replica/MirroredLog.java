@@ -43,7 +43,7 @@ final class MirroredLog {
     /** Cuts a leader's log as a rewind has ordered, and keeps the records. Returns false if no cut is due (M18). */
     static boolean rewind(LogView log, PartitionState state, Effects effects) {
         long cut = state.copy().cutAt();
-        if (cut == CopyState.NO_CUT || cut >= log.end()) {
+        if (cut == CopyState.NO_TRUNCATION || cut >= log.end()) {
             return false;
         }
         String reason = "the mirror was rewound to a source that lacks them";

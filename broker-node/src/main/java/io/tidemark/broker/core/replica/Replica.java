@@ -632,8 +632,8 @@ public final class Replica {
     }
 
     /** Returns the rules for the records of this log, once the replica was removed from its broker (B27). */
-    public Departure departure() {
-        return new Departure(settings.self(), log, confirmedIn);
+    public DepartingLog departure() {
+        return new DepartingLog(settings.self(), log, confirmedIn);
     }
 
     /** The last stable offset (T3.9). */

@@ -6,7 +6,7 @@ import java.util.List;
 
 /**
  * The state machine of one share partition on its leader, without I/O or a clock. It decides which members are admitted
- * ({@link Admission}) and whose turn it is ({@link WaitingLine}), and leaves the records to a {@link SharedPartition}.
+ * ({@link MemberAdmission}) and whose turn it is ({@link WaitingLine}), and leaves the records to a {@link SharedPartition}.
  * {@code ShareHost} passes each event to {@link #step}, carries out the effects, and then passes
  * {@link ShareEvent.Proceed}. A member goes through these states, and may leave in each:
  *
@@ -23,7 +23,7 @@ import java.util.List;
  * has no member and all is stored. Not thread-safe.
  */
 public final class ShareLeader {
-    private final Admission admission = new Admission();
+    private final MemberAdmission admission = new MemberAdmission();
     private final WaitingLine line = new WaitingLine();
 
     /** Null until the first load. */

@@ -12,13 +12,14 @@ import java.util.List;
  * @param nowMs the wall time; negative if the clock is not to be trusted
  */
 public record LeaderView(
-        TierPointer pointer, Policy policy, Offsets offsets, List<Stretch> segments, long logBytes, long nowMs) {
+        TierPointer pointer, Policy policy, Offsets offsets, List<RetentionUnit> segments, long logBytes, long nowMs) {
 
     /** Brokers accept timestamps this far in the future by default. */
     private static final long USUAL_LEAD_MS = 3_600_000;
 
     /** The settings of the topic. */
-    public record Policy(boolean uploads, Horizon copyLag, Horizon localRetention, Horizon retention) {}
+    public record Policy(
+            boolean uploads, RetentionLimit copyLag, RetentionLimit localRetention, RetentionLimit retention) {}
 
     /**
      * @param localStart the first offset that the leader can read from its disk
@@ -45,7 +46,7 @@ public record LeaderView(
         if (missingTo <= Math.max(pointer.localStart(), offsets.logStart)) {
             return this;
         }
-        Policy keeping = new Policy(policy.uploads, policy.copyLag, new Horizon(-1, -1), policy.retention);
+        Policy keeping = new Policy(policy.uploads, policy.copyLag, new RetentionLimit(-1, -1), policy.retention);
         // The local start must not pass a damaged segment either, since all earlier ones would go with it.
         Offsets kept = new Offsets(
                 offsets.logStart, offsets.localStart, offsets.decided, offsets.undamaged, 0, offsets.retentionLimit);
@@ -53,7 +54,7 @@ public record LeaderView(
     }
 
     /** Returns the segments that are due for the store. The first one may be there in part. */
-    public List<Stretch> waiting() {
+    public List<RetentionUnit> waiting() {
         long due = policy.copyLag.ms() == 0
                 ? Long.MAX_VALUE
                 : policy.copyLag.passed(plausiblyDated(), logBytes, nowMs, uploadFrom(), Long.MAX_VALUE);
@@ -63,10 +64,10 @@ public record LeaderView(
     }
 
     /** Returns the segments of the next round (H6). */
-    public List<Stretch> uploads(TierLimits limits) {
-        List<Stretch> taken = new ArrayList<>();
+    public List<RetentionUnit> uploads(TierLimits limits) {
+        List<RetentionUnit> taken = new ArrayList<>();
         long bytes = 0;
-        for (Stretch segment : waiting()) {
+        for (RetentionUnit segment : waiting()) {
             if (obstacle(segment) != null || taken.size() == limits.roundSegments() || bytes >= limits.roundBytes()) {
                 break;
             }
@@ -77,7 +78,7 @@ public record LeaderView(
     }
 
     /** Returns the reason why a waiting segment cannot be uploaded, or null. */
-    public TierStatus.Reason obstacle(Stretch segment) {
+    public TierStatus.Reason obstacle(RetentionUnit segment) {
         if (segment.end() > offsets.undamaged) {
             return TierStatus.Reason.LOCAL_LOG;
         }
@@ -97,10 +98,10 @@ public record LeaderView(
     }
 
     /** A segment from the future counts as old, because it would keep all later ones on the disks. That deletes no record. */
-    private List<Stretch> plausiblyDated() {
+    private List<RetentionUnit> plausiblyDated() {
         return segments.stream()
                 .map(one -> one.agesFromMs() > nowMs + USUAL_LEAD_MS
-                        ? new Stretch(one.first(), one.end(), one.bytes(), -1)
+                        ? new RetentionUnit(one.first(), one.end(), one.bytes(), -1)
                         : one)
                 .toList();
     }
@@ -128,14 +129,14 @@ public record LeaderView(
      *
      * @param oldest the first objects of the pointer's manifest, as far as they are known
      */
-    public long expiredTo(List<Stretch> oldest) {
-        List<Stretch> remote = new ArrayList<>(oldest);
+    public long expiredTo(List<RetentionUnit> oldest) {
+        List<RetentionUnit> remote = new ArrayList<>(oldest);
         long known = oldest.isEmpty()
                 ? pointer.remoteStart()
                 : oldest.get(oldest.size() - 1).end();
         if (known < pointer.remoteEnd()) {
-            remote.add(
-                    new Stretch(known, pointer.remoteEnd(), pointer.sizeBytes() - bytes(oldest), pointer.newestMs()));
+            remote.add(new RetentionUnit(
+                    known, pointer.remoteEnd(), pointer.sizeBytes() - bytes(oldest), pointer.newestMs()));
         }
         return policy.retention.passed(
                 remote, pointer.sizeBytes() + bytesOnlyLocal(), nowMs, offsets.logStart, offsets.retentionLimit);
@@ -146,13 +147,13 @@ public record LeaderView(
         long closedTo = segments.isEmpty()
                 ? offsets.localStart
                 : segments.get(segments.size() - 1).end();
-        List<Stretch> uploaded = segments.stream()
+        List<RetentionUnit> uploaded = segments.stream()
                 .filter(one -> one.first() < pointer.remoteEnd())
                 .toList();
         return closedTo < pointer.remoteEnd() ? 0 : logBytes - bytes(uploaded);
     }
 
-    public static long bytes(List<Stretch> stretches) {
-        return stretches.stream().mapToLong(Stretch::bytes).sum();
+    public static long bytes(List<RetentionUnit> units) {
+        return units.stream().mapToLong(RetentionUnit::bytes).sum();
     }
 }

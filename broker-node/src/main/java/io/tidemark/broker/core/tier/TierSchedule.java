@@ -71,10 +71,10 @@ public final class TierSchedule {
     }
 
     /** Notes the listing of a sweep. Rounds may follow, even if the rest of the sweep fails. */
-    public void listed(Inventory inventory) {
-        contradicted = inventory.contradiction().isPresent();
+    public void listed(StoreListing listing) {
+        contradicted = listing.contradiction().isPresent();
         trusted = !contradicted;
-        undecidedFiles = inventory.hasUndecided();
+        undecidedFiles = listing.hasUndecided();
     }
 
     /** @param whole false if files are missing; the next sweep then comes soon, to see them return */

@@ -16,7 +16,7 @@ import io.tidemark.broker.storage.io.DiskGuard;
 import io.tidemark.broker.storage.io.Gate;
 import io.tidemark.broker.storage.io.OffsetIndex;
 import io.tidemark.broker.storage.io.OpenFiles;
-import io.tidemark.config.Processors;
+import io.tidemark.config.ProcessorCount;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.node.NodeDirectory;
 import io.tidemark.node.Threads;
@@ -174,7 +174,7 @@ public class OpenDirectory implements Opening {
 
     private List<LogDirectory.Recovered> recoverAll(DataDirectory files, Progress progress) throws IOException {
         ExecutorService pool =
-                Executors.newFixedThreadPool(Math.max(2, Processors.usable()), Threads.numberedDaemons("recovery"));
+                Executors.newFixedThreadPool(Math.max(2, ProcessorCount.usable()), Threads.numberedDaemons("recovery"));
         try {
             List<Future<LogDirectory.Recovered>> futures = new ArrayList<>();
             for (DataDirectory.FoundLog found : files.logs()) {

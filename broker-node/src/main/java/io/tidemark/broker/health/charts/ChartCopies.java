@@ -47,7 +47,7 @@ public final class ChartCopies {
     /** Answers {@link #QUESTION}, on any thread. */
     public CompletableFuture<byte[]> receive(byte[] frames) {
         try {
-            Frame.readAll(new ByteArrayInputStream(frames), charts::keep);
+            ChartFrame.readAll(new ByteArrayInputStream(frames), charts::keep);
             return CompletableFuture.completedFuture(new byte[0]);
         } catch (IOException e) {
             return CompletableFuture.failedFuture(e);
@@ -77,9 +77,9 @@ public final class ChartCopies {
     private final class Keeper {
         private final BrokerState broker;
         /** Weak, so that it forgets the frames that the charts have dropped. */
-        private final Set<Frame> delivered = Collections.newSetFromMap(new WeakHashMap<>());
+        private final Set<ChartFrame> delivered = Collections.newSetFromMap(new WeakHashMap<>());
         /** The frames of the last request. */
-        private final List<Frame> portion = new ArrayList<>();
+        private final List<ChartFrame> portion = new ArrayList<>();
         /** Null before the first request. */
         private Reply<byte[]> reply;
 
@@ -96,11 +96,11 @@ public final class ChartCopies {
                 delivered.addAll(portion);
             }
             portion.clear();
-            List<Frame> missing = new ArrayList<>(charts.ownFrames());
+            List<ChartFrame> missing = new ArrayList<>(charts.ownFrames());
             missing.removeIf(delivered::contains);
-            missing.sort(Comparator.comparingLong(Frame::startMs).reversed());
+            missing.sort(Comparator.comparingLong(ChartFrame::startMs).reversed());
             ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-            for (Frame frame : missing) {
+            for (ChartFrame frame : missing) {
                 portion.add(frame);
                 bytes.writeBytes(frame.encode());
                 // A broker of 0.3 refuses every request, so one frame is enough for a retry.

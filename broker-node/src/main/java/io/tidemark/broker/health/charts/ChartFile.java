@@ -33,7 +33,7 @@ public final class ChartFile {
     /** The first line, which tells this broker's file from any other. */
     private final byte[] header;
     /** Weak, so that it forgets the frames that the charts have dropped. */
-    private final Set<Frame> stored = Collections.newSetFromMap(new WeakHashMap<>());
+    private final Set<ChartFrame> stored = Collections.newSetFromMap(new WeakHashMap<>());
     /** The file that is known to end with a whole frame; null at the start and after a failure. */
     private Path intact;
 
@@ -48,7 +48,7 @@ public final class ChartFile {
         if (Files.isRegularFile(file)) {
             try (InputStream in = new BufferedInputStream(Files.newInputStream(file), BUFFER_BYTES)) {
                 if (Arrays.equals(in.readNBytes(header.length), header)) {
-                    Frame.readAll(in, charts::restore);
+                    ChartFrame.readAll(in, charts::restore);
                 }
             }
         }
@@ -56,9 +56,9 @@ public final class ChartFile {
 
     /** Returns false, and writes nothing, if the disk is not mounted or the frames would not fit above its reserve. */
     public boolean store(Path directory, DiskRoom room) throws IOException {
-        List<Frame> frames = charts.allFrames();
-        long bytes =
-                header.length + frames.stream().mapToLong(Frame::sizeInBytes).sum();
+        List<ChartFrame> frames = charts.allFrames();
+        long bytes = header.length
+                + frames.stream().mapToLong(ChartFrame::sizeInBytes).sum();
         boolean full = room.totalBytes() > 0 && room.freeBytes() - room.reserveBytes() < bytes;
         if (full || !Files.exists(directory.resolve(DirectoryIdentity.FILE))) {
             return false;
@@ -75,7 +75,7 @@ public final class ChartFile {
         return true;
     }
 
-    private void rewrite(Path file, List<Frame> frames) throws IOException {
+    private void rewrite(Path file, List<ChartFrame> frames) throws IOException {
         Path next = file.resolveSibling(NAME + ".tmp");
         stored.clear();
         try {
@@ -87,9 +87,9 @@ public final class ChartFile {
         }
     }
 
-    private void append(Path file, List<Frame> frames) throws IOException {
+    private void append(Path file, List<ChartFrame> frames) throws IOException {
         try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(file, StandardOpenOption.APPEND))) {
-            for (Frame frame : frames) {
+            for (ChartFrame frame : frames) {
                 if (stored.add(frame)) {
                     out.write(frame.encode());
                 }

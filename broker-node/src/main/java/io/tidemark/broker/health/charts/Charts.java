@@ -27,10 +27,10 @@ public final class Charts {
     public record Wanted(Kind kind, String name, Period period, long endMs) {}
 
     /**
-     * @param first and {@code second}: the {@link Lines} of the broker that answers
+     * @param first and {@code second}: the {@link ChartLines} of the broker that answers
      * @param copies the lines of other brokers, by id; a broker of 0.3 neither sends nor reads them
      */
-    public record Answer(List<Float> first, List<Float> second, Map<Integer, Lines> copies) {
+    public record Answer(List<Float> first, List<Float> second, Map<Integer, ChartLines> copies) {
         public Answer {
             copies = Objects.requireNonNullElse(copies, Map.of());
         }
@@ -52,18 +52,18 @@ public final class Charts {
         long step = nowMs / QUARTER_HOUR.stepMs;
         // A sample that is a little late skips a step, which is no gap.
         if (own.has(QUARTER_HOUR, step - 2) && !own.has(QUARTER_HOUR, step - 1)) {
-            own.put(Frame.of(brokerId, QUARTER_HOUR, step - 1, sample));
+            own.put(ChartFrame.of(brokerId, QUARTER_HOUR, step - 1, sample));
         }
-        own.put(Frame.of(brokerId, QUARTER_HOUR, step, sample));
+        own.put(ChartFrame.of(brokerId, QUARTER_HOUR, step, sample));
     }
 
     /** Takes a frame that another broker has sent. */
-    synchronized void keep(Frame frame) {
+    synchronized void keep(ChartFrame frame) {
         ringsOf(frame.broker).put(frame);
     }
 
     /** Takes a frame from a file. Newer frames may have arrived since the start. */
-    synchronized void restore(Frame frame) {
+    synchronized void restore(ChartFrame frame) {
         ringsOf(frame.broker).putIfNewer(frame);
     }
 
@@ -79,19 +79,19 @@ public final class Charts {
         return rings;
     }
 
-    synchronized List<Frame> ownFrames() {
+    synchronized List<ChartFrame> ownFrames() {
         return own.frames().toList();
     }
 
-    synchronized List<Frame> allFrames() {
+    synchronized List<ChartFrame> allFrames() {
         return Stream.concat(own.frames(), copies.values().stream().flatMap(Rings::frames))
                 .toList();
     }
 
     public synchronized Answer answer(Wanted wanted) {
-        Map<Integer, Lines> others = new HashMap<>();
+        Map<Integer, ChartLines> others = new HashMap<>();
         copies.forEach((broker, rings) -> others.put(broker, rings.lines(wanted)));
-        Lines lines = own.lines(wanted);
+        ChartLines lines = own.lines(wanted);
         return new Answer(lines.first(), lines.second(), others);
     }
 
@@ -99,20 +99,20 @@ public final class Charts {
      * Returns the lines of each broker that has a point; copies fill the gaps in its own answer. Two brokers may have
      * measured a group in the step in which it moved, and only one of them keeps that point.
      */
-    public static SortedMap<Integer, Lines> join(Kind kind, Map<Integer, Answer> answers) {
-        SortedMap<Integer, Lines> joined = new TreeMap<>();
-        answers.forEach((broker, answer) -> joined.put(broker, new Lines(answer.first(), answer.second())));
+    public static SortedMap<Integer, ChartLines> join(Kind kind, Map<Integer, Answer> answers) {
+        SortedMap<Integer, ChartLines> joined = new TreeMap<>();
+        answers.forEach((broker, answer) -> joined.put(broker, new ChartLines(answer.first(), answer.second())));
         for (Answer answer : answers.values()) {
-            answer.copies().forEach((broker, copy) -> joined.merge(broker, copy, Lines::or));
+            answer.copies().forEach((broker, copy) -> joined.merge(broker, copy, ChartLines::or));
         }
         if (kind == Kind.GROUP) {
-            Lines taken = Lines.NONE;
-            for (Map.Entry<Integer, Lines> ofBroker : joined.entrySet()) {
+            ChartLines taken = ChartLines.NONE;
+            for (Map.Entry<Integer, ChartLines> ofBroker : joined.entrySet()) {
                 ofBroker.setValue(ofBroker.getValue().except(taken));
                 taken = taken.or(ofBroker.getValue());
             }
         }
-        joined.values().removeIf(Lines.NONE::equals);
+        joined.values().removeIf(ChartLines.NONE::equals);
         return joined;
     }
 }

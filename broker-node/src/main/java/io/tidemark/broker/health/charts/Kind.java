@@ -6,7 +6,7 @@ import com.google.common.hash.Hashing;
 import java.util.List;
 
 /**
- * The subject of a chart, which gives the two values of each {@link Point} their meaning. Files hold the ordinal and
+ * The subject of a chart, which gives the two values of each {@link ChartPoint} their meaning. Files hold the ordinal and
  * questions the name, so a new kind goes last.
  */
 public enum Kind {
@@ -28,7 +28,7 @@ public enum Kind {
     private static final List<Kind> ALL = List.of(values());
 
     /**
-     * Returns the key of a chart in a {@link Frame}: a hash of the name, and the kind in the last byte. So a long name
+     * Returns the key of a chart in a {@link ChartFrame}: a hash of the name, and the kind in the last byte. So a long name
      * takes no more room than a short one. The hash is cryptographic, so that a user cannot simply make up a name that
      * shows another's chart.
      *
@@ -47,16 +47,16 @@ public enum Kind {
      *
      * @param steps the number of steps that were measured; a topic without a point in one had no traffic to speak of
      */
-    Point combine(List<Point> points, int steps) {
+    ChartPoint combine(List<ChartPoint> points, int steps) {
         int count = this == TOPIC ? steps : points.size();
         double first = 0;
         double second = 0;
-        for (Point point : points) {
+        for (ChartPoint point : points) {
             first += point.first() / count;
             second = this == PRODUCE || this == FETCH
                     ? Math.max(second, point.second())
                     : second + point.second() / count;
         }
-        return new Point(first, second);
+        return new ChartPoint(first, second);
     }
 }

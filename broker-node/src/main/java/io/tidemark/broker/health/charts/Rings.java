@@ -16,56 +16,56 @@ import java.util.stream.Stream;
  * clock that jumps and returns costs only the frames that were replaced meanwhile. Not thread-safe.
  */
 final class Rings {
-    private final Map<Period, Frame[]> rings = new EnumMap<>(Period.class);
+    private final Map<Period, ChartFrame[]> rings = new EnumMap<>(Period.class);
 
     Rings() {
         for (Period period : Period.values()) {
-            rings.put(period, new Frame[period.points]);
+            rings.put(period, new ChartFrame[period.points]);
         }
     }
 
-    void put(Frame frame) {
+    void put(ChartFrame frame) {
         rings.get(frame.period)[Math.floorMod(frame.step, frame.period.points)] = frame;
     }
 
-    void putIfNewer(Frame frame) {
-        Frame present = inPlaceOf(frame.period, frame.step);
+    void putIfNewer(ChartFrame frame) {
+        ChartFrame present = inPlaceOf(frame.period, frame.step);
         if (present == null || present.step < frame.step) {
             put(frame);
         }
     }
 
-    private Frame inPlaceOf(Period period, long step) {
+    private ChartFrame inPlaceOf(Period period, long step) {
         return rings.get(period)[Math.floorMod(step, period.points)];
     }
 
     boolean has(Period period, long step) {
-        Frame present = inPlaceOf(period, step);
+        ChartFrame present = inPlaceOf(period, step);
         return present != null && present.step == step;
     }
 
-    Stream<Frame> frames() {
+    Stream<ChartFrame> frames() {
         return rings.values().stream().flatMap(Arrays::stream).filter(Objects::nonNull);
     }
 
     /** Makes the frame of each step of a long period that has ended, also if it ended while the broker was down. */
     void closeSteps(Period period, long nowMs) {
         long current = nowMs / period.stepMs;
-        for (Frame frame : rings.get(QUARTER_HOUR)) {
+        for (ChartFrame frame : rings.get(QUARTER_HOUR)) {
             if (frame != null) {
                 long step = frame.startMs() / period.stepMs;
                 if (step < current && step > current - period.points && !has(period, step)) {
-                    put(Frame.of(frame.broker, period, step, combine(covering(period, step))));
+                    put(ChartFrame.of(frame.broker, period, step, combine(covering(period, step))));
                 }
             }
         }
     }
 
-    private static Sample combine(List<Frame> frames) {
+    private static Sample combine(List<ChartFrame> frames) {
         Sample sample = new Sample();
         for (Kind kind : Kind.values()) {
-            Map<Long, List<Point>> byKey = new HashMap<>();
-            for (Frame frame : frames) {
+            Map<Long, List<ChartPoint>> byKey = new HashMap<>();
+            for (ChartFrame frame : frames) {
                 frame.forEach(
                         kind,
                         (key, point) -> byKey.computeIfAbsent(key, none -> new ArrayList<>())
@@ -77,11 +77,11 @@ final class Rings {
     }
 
     /** Returns the frame of a step. A step that still lasts, or in which the broker died, has only shorter frames. */
-    private List<Frame> covering(Period period, long step) {
+    private List<ChartFrame> covering(Period period, long step) {
         if (has(period, step)) {
             return List.of(inPlaceOf(period, step));
         }
-        List<Frame> frames = new ArrayList<>();
+        List<ChartFrame> frames = new ArrayList<>();
         long parts = period.stepMs / QUARTER_HOUR.stepMs;
         for (long part = step * parts; part < (step + 1) * parts; part++) {
             if (has(QUARTER_HOUR, part)) {
@@ -91,13 +91,13 @@ final class Rings {
         return frames;
     }
 
-    Lines lines(Charts.Wanted wanted) {
+    ChartLines lines(Charts.Wanted wanted) {
         Period period = wanted.period();
         long key = wanted.kind().key(wanted.name());
         long start = wanted.endMs() / period.stepMs - period.points + 1;
-        return Lines.of(period.points, i -> {
-            List<Frame> frames = covering(period, start + i);
-            List<Point> points = frames.stream()
+        return ChartLines.of(period.points, i -> {
+            List<ChartFrame> frames = covering(period, start + i);
+            List<ChartPoint> points = frames.stream()
                     .map(frame -> frame.point(key))
                     .filter(Objects::nonNull)
                     .toList();

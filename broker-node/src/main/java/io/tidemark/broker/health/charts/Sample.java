@@ -16,7 +16,7 @@ public final class Sample {
      */
     static final int MOST_OF_A_KIND = (int) Math.min(1_000, Runtime.getRuntime().maxMemory() / 1_000_000);
 
-    private record Figure(long key, Point point) {}
+    private record Figure(long key, ChartPoint point) {}
 
     private static final Comparator<Figure> HIGHEST_FIRST = Comparator.comparingDouble(
                     (Figure figure) -> figure.point().first() + figure.point().second())
@@ -27,16 +27,16 @@ public final class Sample {
 
     /** @param name of the topic or group; empty for the other kinds */
     public void add(Kind kind, String name, double first, double second) {
-        add(kind, kind.key(name), new Point(first, second));
+        add(kind, kind.key(name), new ChartPoint(first, second));
     }
 
-    void add(Kind kind, long key, Point point) {
+    void add(Kind kind, long key, ChartPoint point) {
         figures.computeIfAbsent(kind, none -> new ArrayList<>()).add(new Figure(key, point));
     }
 
     /** Returns the points by key. Of too many topics or groups, the busiest and those furthest behind remain. */
-    SortedMap<Long, Point> points() {
-        SortedMap<Long, Point> points = new TreeMap<>();
+    SortedMap<Long, ChartPoint> points() {
+        SortedMap<Long, ChartPoint> points = new TreeMap<>();
         for (List<Figure> ofKind : figures.values()) {
             ofKind.stream()
                     .sorted(HIGHEST_FIRST)

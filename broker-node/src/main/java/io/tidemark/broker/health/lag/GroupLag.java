@@ -1,6 +1,6 @@
 package io.tidemark.broker.health.lag;
 
-import io.tidemark.model.Pace;
+import io.tidemark.model.GroupPace;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -59,8 +59,10 @@ public record GroupLag(String id, String type, String state, boolean known, List
      * @param pace null if unknown
      * @param open the oldest open transaction; null if there is none, or its id is unknown
      */
-    public record OfPartition(int partition, long committed, long end, String heldBy, Sum lag, Pace pace, Open open) {
-        static final Comparator<OfPartition> WORST_FIRST = Comparator.comparing(OfPartition::pace, Pace.WORST_FIRST)
+    public record OfPartition(
+            int partition, long committed, long end, String heldBy, Sum lag, GroupPace pace, Open open) {
+        static final Comparator<OfPartition> WORST_FIRST = Comparator.comparing(
+                        OfPartition::pace, GroupPace.WORST_FIRST)
                 .thenComparingLong(row -> -row.lag.ageMs())
                 .thenComparingLong(row -> -row.lag.records());
     }

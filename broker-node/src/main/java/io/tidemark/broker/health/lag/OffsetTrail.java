@@ -1,7 +1,7 @@
 package io.tidemark.broker.health.lag;
 
-import io.tidemark.model.Pace;
-import io.tidemark.model.Pace.State;
+import io.tidemark.model.GroupPace;
+import io.tidemark.model.GroupPace.State;
 
 /**
  * Remembers enough of a group's samples in one partition to tell a stuck consumer from a slow one. {@link LagRound}
@@ -100,9 +100,9 @@ record OffsetTrail(Seen last, Standstill still, Rhythm rhythm, Span span) {
     }
 
     /** Returns the verdict at the time of the last sample. */
-    Pace pace() {
+    GroupPace pace() {
         if (last.records == 0) {
-            return new Pace(State.CAUGHT_UP, last.committed, 0, false, null, null);
+            return new GroupPace(State.CAUGHT_UP, last.committed, 0, false, null, null);
         } else if (rhythm.stuckAfter(stillMs())) {
             return verdict(last.held ? State.HELD : last.members ? State.STUCK : State.STOPPED, null, null);
         } else if (!rhythm.explains(stillMs())
@@ -123,7 +123,7 @@ record OffsetTrail(Seen last, Standstill still, Rhythm rhythm, Span span) {
         return last.atMs - still.since.atMs;
     }
 
-    private Pace verdict(State state, Double read, Double written) {
-        return new Pace(state, last.committed, stillMs(), still.atLeast, read, written);
+    private GroupPace verdict(State state, Double read, Double written) {
+        return new GroupPace(state, last.committed, stillMs(), still.atLeast, read, written);
     }
 }

@@ -1,6 +1,6 @@
 package io.tidemark.broker.health.latency;
 
-import io.tidemark.broker.latency.Measure;
+import io.tidemark.broker.latency.RequestMeasure;
 import io.tidemark.broker.latency.RequestTimes;
 import io.tidemark.node.Distribution;
 import io.tidemark.node.MetricName;
@@ -36,11 +36,12 @@ public record RequestMetrics(int brokerId, RequestTimes times) implements Metric
                 }
             }
             long count = LongStream.of(byVersion).sum();
-            for (Measure measure : EnumSet.complementOf(EnumSet.of(Measure.DELAY))) {
+            for (RequestMeasure measure : EnumSet.complementOf(EnumSet.of(RequestMeasure.DELAY))) {
                 sink.histogram(
                         name(measure.kafkaName, request),
                         sink.wantsGaugeValues()
-                                ? distribution(count, series.since(measure, from), measure == Measure.BYTES ? 1 : 1e3)
+                                ? distribution(
+                                        count, series.since(measure, from), measure == RequestMeasure.BYTES ? 1 : 1e3)
                                 : new Distribution(count, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0));
             }
         });

@@ -2,7 +2,7 @@ package io.tidemark.broker.health.mirror;
 
 import com.google.common.collect.Lists;
 import io.tidemark.broker.api.OwnHandler;
-import io.tidemark.broker.core.driver.Driver;
+import io.tidemark.broker.core.mirror.driver.Driver;
 import io.tidemark.broker.mirror.ProgressSurvey;
 import io.tidemark.broker.mirror.driver.Drivers;
 import io.tidemark.broker.net.relay.Relay;

@@ -6,8 +6,8 @@ import static org.apache.kafka.clients.admin.AdminClientConfig.REQUEST_TIMEOUT_M
 import com.google.common.base.Strings;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
-import io.tidemark.broker.core.driver.CallFailed;
-import io.tidemark.broker.core.driver.SourceCluster;
+import io.tidemark.broker.core.mirror.driver.CallFailed;
+import io.tidemark.broker.core.mirror.driver.SourceCluster;
 import io.tidemark.broker.security.login.Logins;
 import io.tidemark.defaults.DefaultsSurvey;
 import io.tidemark.mirror.groups.GroupReader;

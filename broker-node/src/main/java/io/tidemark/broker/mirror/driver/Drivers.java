@@ -1,8 +1,8 @@
 package io.tidemark.broker.mirror.driver;
 
 import com.google.common.util.concurrent.RateLimiter;
-import io.tidemark.broker.core.driver.Driver;
-import io.tidemark.broker.core.driver.LocalCluster;
+import io.tidemark.broker.core.mirror.driver.Driver;
+import io.tidemark.broker.core.mirror.driver.LocalCluster;
 import io.tidemark.broker.mirror.SourceFiles;
 import io.tidemark.broker.net.relay.Question;
 import io.tidemark.model.MonoTime;

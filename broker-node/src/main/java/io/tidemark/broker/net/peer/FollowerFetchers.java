@@ -1,6 +1,6 @@
 package io.tidemark.broker.net.peer;
 
-import io.tidemark.broker.core.replica.Departure;
+import io.tidemark.broker.core.replica.DepartingLog;
 import io.tidemark.broker.core.replica.Effect;
 import io.tidemark.broker.partition.FollowingPartition;
 import io.tidemark.broker.partition.loop.LoopFetchers;
@@ -104,7 +104,7 @@ public final class FollowerFetchers implements LoopFetchers {
     }
 
     @Override
-    public void compare(PartitionId partition, Departure departure, Consumer<Effect.SetAside> then) {
+    public void compare(PartitionId partition, DepartingLog departure, Consumer<Effect.SetAside> then) {
         comparisons.begin(partition, departure, then);
     }
 

@@ -1,6 +1,6 @@
 package io.tidemark.broker.net.peer;
 
-import io.tidemark.broker.core.replica.Departure;
+import io.tidemark.broker.core.replica.DepartingLog;
 import io.tidemark.broker.core.replica.Effect;
 import io.tidemark.broker.partition.LoopServices;
 import io.tidemark.model.EpochAndOffset;
@@ -12,7 +12,7 @@ import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.requests.FetchResponse;
 
 /**
- * Asks leaders the questions of each {@link Departure} of one loop (B27). The questions to one leader share a
+ * Asks leaders the questions of each {@link DepartingLog} of one loop (B27). The questions to one leader share a
  * connection, which is closed after the last comparison. Called on the partition loop only.
  */
 final class LastComparisons {
@@ -32,8 +32,8 @@ final class LastComparisons {
         this.links = links;
     }
 
-    void begin(PartitionId id, Departure departure, Consumer<Effect.SetAside> then) {
-        if (departure.next(image.get().partition(id), false) instanceof Departure.Leave leave) {
+    void begin(PartitionId id, DepartingLog departure, Consumer<Effect.SetAside> then) {
+        if (departure.next(image.get().partition(id), false) instanceof DepartingLog.Leave leave) {
             then.accept(leave.keep());
         } else {
             underWay++;
@@ -43,33 +43,33 @@ final class LastComparisons {
 
     private final class Comparison implements PeerCallback {
         private final PartitionId id;
-        private final Departure departure;
+        private final DepartingLog departure;
         private final Consumer<Effect.SetAside> then;
         private final LoopServices.Timer deadline;
         private boolean ended;
 
-        private Comparison(PartitionId id, Departure departure, Consumer<Effect.SetAside> then) {
+        private Comparison(PartitionId id, DepartingLog departure, Consumer<Effect.SetAside> then) {
             this.id = id;
             this.departure = departure;
             this.then = then;
-            this.deadline = loop.at(loop.now().ms() + Departure.PATIENCE_MS, () -> step(true));
+            this.deadline = loop.at(loop.now().ms() + DepartingLog.PATIENCE_MS, () -> step(true));
         }
 
         private void step(boolean overdue) {
             if (ended) {
                 return;
             }
-            Departure.Step step = departure.next(image.get().partition(id), overdue);
-            if (step instanceof Departure.Leave leave) {
+            DepartingLog.Step step = departure.next(image.get().partition(id), overdue);
+            if (step instanceof DepartingLog.Leave leave) {
                 end(leave.keep());
-            } else if (step instanceof Departure.Ask ask) {
+            } else if (step instanceof DepartingLog.Ask ask) {
                 ask(ask);
             } else {
                 retry();
             }
         }
 
-        private void ask(Departure.Ask ask) {
+        private void ask(DepartingLog.Ask ask) {
             PeerLink link = links.to(ask.leader());
             if (link == null) {
                 retry();

@@ -6,9 +6,9 @@ import io.tidemark.broker.partition.BackgroundSyncs;
 import io.tidemark.broker.partition.Fetchers;
 import io.tidemark.broker.partition.LogCreations;
 import io.tidemark.broker.partition.LoopServices;
+import io.tidemark.broker.partition.MirrorSources;
 import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.partition.PartitionPorts;
-import io.tidemark.broker.partition.Sources;
 import io.tidemark.broker.partition.TransactionLinks;
 import io.tidemark.broker.partition.Turn;
 import io.tidemark.broker.partition.remote.RemoteCache;
@@ -139,7 +139,7 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
     private LoopFetchers fetchers;
     private LoopWatch stalls = LoopWatch.none();
     private volatile TransactionLinks transactions;
-    private volatile Sources sources;
+    private volatile MirrorSources sources;
     private volatile RemoteCache cache;
     private volatile Waker waker = new ByHand();
     private volatile Thread thread;
@@ -201,12 +201,12 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
     }
 
     /** Must be called before a mirrored partition receives metadata. May be called on any thread. */
-    public void sources(Sources ofMirrors) {
+    public void sources(MirrorSources ofMirrors) {
         this.sources = ofMirrors;
     }
 
     @Override
-    public Sources sources() {
+    public MirrorSources sources() {
         return sources;
     }
 

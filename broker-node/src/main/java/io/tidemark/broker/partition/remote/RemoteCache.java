@@ -18,18 +18,18 @@ import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
 
 /**
- * Loads pieces of the store for all partitions of a broker, checks them, and keeps them in memory (H17, H18). A call to
+ * Loads ranges of the store for all partitions of a broker, checks them, and keeps them in memory (H17, H18). A call to
  * the store outlives the read that has started it, and only a read repeats one that has failed. Thread-safe: only cold
  * reads take its lock, and the store's threads check the bytes outside it.
  */
 public final class RemoteCache {
-    /** A piece leaves a cache with room once it is unused for this many times the patience. */
+    /** A range leaves a cache with room once it is unused for this many times the patience. */
     private static final int IDLE_FACTOR = 10;
 
     /** A reader that waits for its turn asks this many times as often as one whose call has failed. */
     private static final int POLLS = 20;
 
-    /** A failure is forgotten once no reader has asked for a missing piece for this many pauses between two calls. */
+    /** A failure is forgotten once no reader has asked for a missing range for this many pauses between two calls. */
     private static final int FORGETTING_FACTOR = 5;
 
     /**
@@ -48,7 +48,7 @@ public final class RemoteCache {
             String failure,
             long failingMs) {}
 
-    /** A piece that is wanted and missing. */
+    /** A range that is wanted and missing. */
     private static final class Load {
         long sinceMs;
         long askedMs;
@@ -72,12 +72,12 @@ public final class RemoteCache {
     private final ReplicationQuota quota = new ReplicationQuota();
     private volatile long searchMs;
 
-    private final Map<Piece.Key, Load> loads = new HashMap<>();
+    private final Map<CachedRange.Key, Load> loads = new HashMap<>();
     private final SpareBuffers spares = new SpareBuffers();
-    private final Shelf blocks;
+    private final CachePool blocks;
 
     /** Manifests, pages and footers have room of their own, so that unsent blocks can always be found. */
-    private final Shelf indexes;
+    private final CachePool indexes;
 
     private int underWay;
     private long succeededMs = Long.MIN_VALUE;
@@ -98,8 +98,8 @@ public final class RemoteCache {
         this.limits = limits;
         this.clockMs = clockMs;
         this.searchMs = limits.patienceMs();
-        this.indexes = new Shelf(limits.cacheBytes() / 8, limits.patienceMs(), spares);
-        this.blocks = new Shelf(limits.cacheBytes() - indexes.capacity, limits.patienceMs(), spares);
+        this.indexes = new CachePool(limits.cacheBytes() / 8, limits.patienceMs(), spares);
+        this.blocks = new CachePool(limits.cacheBytes() - indexes.capacity, limits.patienceMs(), spares);
     }
 
     public ReadLimits limits() {
@@ -123,7 +123,7 @@ public final class RemoteCache {
                 gets, errors, bytes, blocks.bytes() + indexes.bytes(), underWay, throttledMs, failure, failingMs);
     }
 
-    /** Forgets the pieces that no reader has asked for lately. Call it periodically. */
+    /** Forgets the ranges that no reader has asked for lately. Call it periodically. */
     public synchronized void expire() {
         long nowMs = clockMs.getAsLong();
         loads.values().removeIf(load -> !load.underWay && nowMs - load.askedMs > limits.patienceMs());
@@ -134,20 +134,20 @@ public final class RemoteCache {
     }
 
     /**
-     * Returns the piece if it is in memory, and otherwise loads it as soon as the limits allow.
+     * Returns the range if it is in memory, and otherwise loads it as soon as the limits allow.
      *
      * @param forClient true for a block that is sent: it waits for the quota, and then stays until its reader returns
      * @param wake runs on any thread when the read should be repeated
      */
-    @SuppressWarnings("unchecked") // A key always stands for the same kind of piece.
-    synchronized <T> T get(Piece<T> piece, boolean forClient, Runnable wake) throws NotLoaded {
+    @SuppressWarnings("unchecked") // A key always stands for the same kind of range.
+    synchronized <T> T get(CachedRange<T> range, boolean forClient, Runnable wake) throws NotLoaded {
         long nowMs = clockMs.getAsLong();
-        Object value = shelfOf(piece).use(piece.key(), nowMs);
+        Object value = poolOf(range).use(range.key(), nowMs);
         if (value != null) {
-            blocks.keep(piece.key(), nowMs + limits.retryMs());
+            blocks.keep(range.key(), nowMs + limits.retryMs());
             return (T) value;
         }
-        Load load = loadOf(piece, forClient, nowMs);
+        Load load = loadOf(range, forClient, nowMs);
         load.wake = wake;
         throttledMs += load.throttled ? Math.min(limits.retryMs(), nowMs - load.askedMs) : 0;
         load.askedMs = nowMs;
@@ -157,9 +157,9 @@ public final class RemoteCache {
             if (load.throttled) {
                 load.sinceMs = load.failure == null ? nowMs : load.sinceMs;
             } else if (underWay < limits.mostGets()) {
-                load.lacksRoom = !makeRoom(piece, nowMs);
+                load.lacksRoom = !makeRoom(range, nowMs);
                 if (!load.lacksRoom) {
-                    start(List.of(piece), nowMs);
+                    start(List.of(range), nowMs);
                 }
             }
         }
@@ -191,7 +191,7 @@ public final class RemoteCache {
 
     /** Returns a footer that no reader needs yet; null if it is missing, and then loads it unless that could delay a reader. */
     @SuppressWarnings("unchecked")
-    synchronized <T> T getAhead(Piece<T> footer) {
+    synchronized <T> T getAhead(CachedRange<T> footer) {
         T value = (T) indexes.use(footer.key(), clockMs.getAsLong());
         if (value == null && !loads.containsKey(footer.key())) {
             loadAhead(List.of(footer));
@@ -200,51 +200,51 @@ public final class RemoteCache {
     }
 
     /** True if the block is in memory, or a reader has asked for it. */
-    synchronized boolean has(Piece<?> block) {
+    synchronized boolean has(CachedRange<?> block) {
         return blocks.has(block.key()) || loads.containsKey(block.key());
     }
 
-    /** Loads neighbouring pieces that it does not have with one call. Returns false if that could delay a waiting reader. */
-    synchronized boolean loadAhead(List<? extends Piece<?>> run) {
+    /** Loads neighbouring ranges that it does not have with one call. Returns false if that could delay a waiting reader. */
+    synchronized boolean loadAhead(List<? extends CachedRange<?>> run) {
         long nowMs = clockMs.getAsLong();
-        Shelf shelf = shelfOf(run.get(0));
+        CachePool pool = poolOf(run.get(0));
         if (underWay > limits.mostGets() / 2
                 || !quota.open(nowMs)
-                || !shelf.shrinkTo(shelf.capacity * 3 / 4 - roomFor(run), nowMs)) {
+                || !pool.shrinkTo(pool.capacity * 3 / 4 - roomFor(run), nowMs)) {
             return false;
         }
-        run.forEach(piece -> loadOf(piece, piece.isBlock(), nowMs));
+        run.forEach(range -> loadOf(range, range.isBlock(), nowMs));
         start(List.copyOf(run), nowMs);
         return true;
     }
 
     /** Lets a block give way to others, once its slices are sent. */
-    synchronized void finished(Piece<?> block) {
+    synchronized void finished(CachedRange<?> block) {
         blocks.keep(block.key(), Long.MIN_VALUE);
     }
 
-    private Load loadOf(Piece<?> piece, boolean forClient, long nowMs) {
-        Load load = loads.get(piece.key());
+    private Load loadOf(CachedRange<?> range, boolean forClient, long nowMs) {
+        Load load = loads.get(range.key());
         if (load == null) {
             load = new Load();
             load.sinceMs = nowMs;
             load.askedMs = nowMs;
-            loads.put(piece.key(), load);
+            loads.put(range.key(), load);
         }
         load.keepMs = Math.max(load.keepMs, forClient ? limits.patienceMs() : limits.retryMs());
         return load;
     }
 
-    private Shelf shelfOf(Piece<?> piece) {
-        return piece.isBlock() ? blocks : indexes;
+    private CachePool poolOf(CachedRange<?> range) {
+        return range.isBlock() ? blocks : indexes;
     }
 
-    /** An empty shelf takes a piece of any size. A reader that has its manifest always gets its page and its footer. */
-    private boolean makeRoom(Piece<?> piece, long nowMs) {
-        Shelf shelf = shelfOf(piece);
-        long most = Math.max(0, shelf.capacity - roomFor(List.of(piece)));
-        return shelf.shrinkTo(most, nowMs)
-                || (piece.isBlock() ? displace(most, nowMs) : piece.key().file().kind() != RemoteName.Kind.MANIFEST);
+    /** An empty pool takes a range of any size. A reader that has its manifest always gets its page and its footer. */
+    private boolean makeRoom(CachedRange<?> range, long nowMs) {
+        CachePool pool = poolOf(range);
+        long most = Math.max(0, pool.capacity - roomFor(List.of(range)));
+        return pool.shrinkTo(most, nowMs)
+                || (range.isBlock() ? displace(most, nowMs) : range.key().file().kind() != RemoteName.Kind.MANIFEST);
     }
 
     /**
@@ -260,18 +260,19 @@ public final class RemoteCache {
         return true;
     }
 
-    private static long roomFor(List<? extends Piece<?>> run) {
+    private static long roomFor(List<? extends CachedRange<?>> run) {
         return run.stream()
-                .mapToLong(piece -> (piece.bytes() == Piece.WHOLE ? 0L : piece.bytes()) + Shelf.OVERHEAD_BYTES)
+                .mapToLong(
+                        range -> (range.bytes() == CachedRange.WHOLE ? 0L : range.bytes()) + CachePool.OVERHEAD_BYTES)
                 .sum();
     }
 
-    private void start(List<Piece<?>> run, long nowMs) {
-        Piece.Key first = run.get(0).key();
-        Piece<?> last = Iterables.getLast(run);
+    private void start(List<CachedRange<?>> run, long nowMs) {
+        CachedRange.Key first = run.get(0).key();
+        CachedRange<?> last = Iterables.getLast(run);
         int length = last.key().position() - first.position() + last.bytes();
-        run.forEach(piece -> loads.get(piece.key()).underWay = true);
-        shelfOf(last).reserve(roomFor(run));
+        run.forEach(range -> loads.get(range.key()).underWay = true);
+        poolOf(last).reserve(roomFor(run));
         quota.moved(last.isBlock() ? length : 0, nowMs);
         underWay++;
         gets++;
@@ -282,7 +283,7 @@ public final class RemoteCache {
                     Throwable problem = thrown instanceof CompletionException ? thrown.getCause() : thrown;
                     answered(content, problem);
                     if (problem != null) {
-                        run.forEach(piece -> failed(piece, problem, false));
+                        run.forEach(range -> failed(range, problem, false));
                     } else if (run.size() == 1) {
                         check(last, content);
                     } else {
@@ -313,37 +314,37 @@ public final class RemoteCache {
         return spares.take(size).put(0, content, from, size);
     }
 
-    private void check(Piece<?> piece, ByteBuffer content) {
+    private void check(CachedRange<?> range, ByteBuffer content) {
         int size = content.remaining();
         Object value;
         try {
-            value = piece.decoder().decode(content);
+            value = range.decoder().decode(content);
         } catch (IOException | RuntimeException e) {
-            failed(piece, e, true);
+            failed(range, e, true);
             return;
         }
-        arrived(piece, value, size);
+        arrived(range, value, size);
     }
 
-    private synchronized void arrived(Piece<?> piece, Object value, int size) {
+    private synchronized void arrived(CachedRange<?> range, Object value, int size) {
         long nowMs = clockMs.getAsLong();
-        Load load = loads.remove(piece.key());
-        Shelf shelf = shelfOf(piece);
-        shelf.reserve(-roomFor(List.of(piece)));
-        shelf.put(piece.key(), value, size, nowMs);
-        shelf.keep(piece.key(), nowMs + load.keepMs);
+        Load load = loads.remove(range.key());
+        CachePool pool = poolOf(range);
+        pool.reserve(-roomFor(List.of(range)));
+        pool.put(range.key(), value, size, nowMs);
+        pool.keep(range.key(), nowMs + load.keepMs);
         if (load.wake != null) {
             load.wake.run();
         }
     }
 
     /** Wrong bytes are loaded once more at once, since the network may have damaged them. */
-    private synchronized void failed(Piece<?> piece, Throwable problem, boolean wrong) {
-        shelfOf(piece).reserve(-roomFor(List.of(piece)));
+    private synchronized void failed(CachedRange<?> range, Throwable problem, boolean wrong) {
+        poolOf(range).reserve(-roomFor(List.of(range)));
         errors += wrong ? 1 : 0;
-        Load load = loads.get(piece.key());
+        Load load = loads.get(range.key());
         if (load.wake == null) {
-            loads.remove(piece.key());
+            loads.remove(range.key());
             return;
         }
         load.underWay = false;

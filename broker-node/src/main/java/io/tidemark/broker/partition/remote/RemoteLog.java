@@ -11,10 +11,10 @@ import io.tidemark.broker.storage.log.CachedBlock;
 import io.tidemark.broker.storage.log.ReadResult;
 import io.tidemark.broker.storage.remote.Footer;
 import io.tidemark.broker.storage.remote.Manifest;
-import io.tidemark.broker.storage.remote.Page;
+import io.tidemark.broker.storage.remote.ManifestPage;
 import io.tidemark.broker.storage.remote.RemoteName;
 import io.tidemark.broker.storage.remote.RemoteObject;
-import io.tidemark.broker.storage.remote.Span;
+import io.tidemark.broker.storage.remote.TierSpan;
 import io.tidemark.config.TierConfig;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.UploadedOutcome;
@@ -57,7 +57,7 @@ public final class RemoteLog {
      *
      * @param lastOpenOffsets by producer id, for the transactions whose markers lie behind the remote end
      */
-    private record Root(List<Span> spans, Map<Long, Long> lastOpenOffsets) {}
+    private record Root(List<TierSpan> spans, Map<Long, Long> lastOpenOffsets) {}
 
     private final PartitionId id;
     private final RemoteCache cache;
@@ -93,7 +93,7 @@ public final class RemoteLog {
         Footer.Block block = place.block;
         ReadResult result;
         try {
-            result = cache.get(pieceOf(place.object, place.block), query.forClient, wake)
+            result = cache.get(rangeOf(place.object, place.block), query.forClient, wake)
                     .read(query.offset, query.bound, query.maxBytes, query.atLeastOne, query.skipEmpty);
         } catch (IOException e) {
             throw problemIn(place, e);
@@ -128,7 +128,7 @@ public final class RemoteLog {
         RemoteObject object = behind.object;
         long start = -(long) (behind.block.position() + behind.block.bytes());
         for (int i = 0; object != null && i < MOST_OBJECTS_AHEAD; i++) {
-            Footer footer = cache.getAhead(footerPiece(object));
+            Footer footer = cache.getAhead(footerRange(object));
             if (footer != null && !loadBlocks(object, within(footer.blocks(), behind.block.end(), to), start, window)) {
                 return;
             }
@@ -143,10 +143,10 @@ public final class RemoteLog {
      * @param start the bytes from the reader to the start of the object
      */
     private boolean loadBlocks(RemoteObject object, List<Footer.Block> blocks, long start, ReadAhead.Window window) {
-        List<Piece<CachedBlock>> run = new ArrayList<>();
+        List<CachedRange<CachedBlock>> run = new ArrayList<>();
         for (Footer.Block block : blocks) {
-            Piece<CachedBlock> piece = pieceOf(object, block);
-            boolean missing = !cache.has(piece);
+            CachedRange<CachedBlock> range = rangeOf(object, block);
+            boolean missing = !cache.has(range);
             if (!run.isEmpty()
                     && (!missing
                             || window.endsCall(
@@ -160,7 +160,7 @@ public final class RemoteLog {
             if (run.isEmpty() && !window.allowsCallAt(start + block.position())) {
                 return true;
             } else if (missing) {
-                run.add(piece);
+                run.add(range);
             }
         }
         return run.isEmpty() || cache.loadAhead(run);
@@ -169,8 +169,8 @@ public final class RemoteLog {
     /** Returns null while the object's page is loaded. */
     private RemoteObject objectAt(long offset) {
         try {
-            Span span = Span.holding(root(offset + 1).spans, offset);
-            return (RemoteObject) (span instanceof Page.Ref ? Span.holding(partsOf(span), offset) : span);
+            TierSpan span = TierSpan.holding(root(offset + 1).spans, offset);
+            return (RemoteObject) (span instanceof ManifestPage.Ref ? TierSpan.holding(partsOf(span), offset) : span);
         } catch (NotLoaded e) {
             return null;
         }
@@ -178,11 +178,11 @@ public final class RemoteLog {
 
     /** Returns the block for a search. The caller then calls {@link #finished}. */
     public CachedBlock load(Place place) throws NotLoaded {
-        return cache.get(pieceOf(place.object, place.block), false, wake);
+        return cache.get(rangeOf(place.object, place.block), false, wake);
     }
 
     public void finished(Place place) {
-        cache.finished(pieceOf(place.object, place.block));
+        cache.finished(rangeOf(place.object, place.block));
     }
 
     /** Explains why a block could not be read from memory: the cache has just dropped it, or it was uploaded damaged. */
@@ -238,8 +238,8 @@ public final class RemoteLog {
         return firstWith(root(to).spans, timestamp, from, to);
     }
 
-    private Place firstWith(List<? extends Span> spans, long timestamp, long from, long to) throws NotLoaded {
-        for (Span span : within(spans, from, to)) {
+    private Place firstWith(List<? extends TierSpan> spans, long timestamp, long from, long to) throws NotLoaded {
+        for (TierSpan span : within(spans, from, to)) {
             if (span.maxTimestamp() < timestamp) {
                 continue;
             }
@@ -265,19 +265,19 @@ public final class RemoteLog {
         return largestTimestamp(root(to).spans, from, to);
     }
 
-    private long largestTimestamp(List<? extends Span> spans, long from, long to) throws NotLoaded {
+    private long largestTimestamp(List<? extends TierSpan> spans, long from, long to) throws NotLoaded {
         long largest = -1;
-        for (Span span : within(spans, from, to)) {
+        for (TierSpan span : within(spans, from, to)) {
             boolean whole = span instanceof Footer.Block || span.first() >= from && span.end() <= to;
             largest = Math.max(largest, whole ? span.maxTimestamp() : largestTimestamp(partsOf(span), from, to));
         }
         return largest;
     }
 
-    private static <T extends Span> List<T> within(List<T> spans, long from, long to) {
-        int last = Span.indexFrom(spans, to - 1);
+    private static <T extends TierSpan> List<T> within(List<T> spans, long from, long to) {
+        int last = TierSpan.indexFrom(spans, to - 1);
         return spans.subList(
-                Span.indexFrom(spans, from),
+                TierSpan.indexFrom(spans, from),
                 last < spans.size() && spans.get(last).first() < to ? last + 1 : last);
     }
 
@@ -293,7 +293,7 @@ public final class RemoteLog {
         return whole(name, bytes -> {
             Manifest manifest = Manifest.read(name, bytes);
             return new Root(
-                    Stream.<Span>concat(manifest.pages().stream(), manifest.objects().stream())
+                    Stream.<TierSpan>concat(manifest.pages().stream(), manifest.objects().stream())
                             .toList(),
                     manifest.producers().lastOpenOffsets(manifest.start()));
         });
@@ -303,31 +303,32 @@ public final class RemoteLog {
         return new NotLoaded(ErrorCode.KAFKA_STORAGE_ERROR, reason, UNREADABLE_RETRY_MS);
     }
 
-    private List<? extends Span> partsOf(Span span) throws NotLoaded {
-        return span instanceof Page.Ref page
-                ? whole(page.name(), bytes -> Page.read(page, bytes)).objects()
+    private List<? extends TierSpan> partsOf(TierSpan span) throws NotLoaded {
+        return span instanceof ManifestPage.Ref page
+                ? whole(page.name(), bytes -> ManifestPage.read(page, bytes)).objects()
                 : footerOf((RemoteObject) span).blocks();
     }
 
     private Footer footerOf(RemoteObject object) throws NotLoaded {
-        return cache.get(footerPiece(object), false, wake);
+        return cache.get(footerRange(object), false, wake);
     }
 
-    private Piece<Footer> footerPiece(RemoteObject object) {
-        return new Piece<>(
-                new Piece.Key(id, object.name(), object.bytes()),
+    private CachedRange<Footer> footerRange(RemoteObject object) {
+        return new CachedRange<>(
+                new CachedRange.Key(id, object.name(), object.bytes()),
                 object.footerBytes(),
                 false,
                 bytes -> Footer.read(object, bytes));
     }
 
-    private <T> T whole(RemoteName file, Piece.Decoder<T> decoder) throws NotLoaded {
-        return cache.get(new Piece<>(new Piece.Key(id, file, 0), Piece.WHOLE, false, decoder), false, wake);
+    private <T> T whole(RemoteName file, CachedRange.Decoder<T> decoder) throws NotLoaded {
+        return cache.get(
+                new CachedRange<>(new CachedRange.Key(id, file, 0), CachedRange.WHOLE, false, decoder), false, wake);
     }
 
-    private Piece<CachedBlock> pieceOf(RemoteObject object, Footer.Block block) {
+    private CachedRange<CachedBlock> rangeOf(RemoteObject object, Footer.Block block) {
         RemoteName file = object.name();
-        return new Piece<>(new Piece.Key(id, file, block.position()), block.bytes(), true, bytes -> {
+        return new CachedRange<>(new CachedRange.Key(id, file, block.position()), block.bytes(), true, bytes -> {
             block.check(file, bytes);
             return new CachedBlock(block.first(), block.end(), bytes);
         });

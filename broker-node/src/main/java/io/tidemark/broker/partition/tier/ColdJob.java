@@ -11,9 +11,9 @@ import io.tidemark.broker.storage.compaction.Pace;
 import io.tidemark.broker.storage.remote.Compacted;
 import io.tidemark.broker.storage.remote.Manifest;
 import io.tidemark.broker.storage.remote.ManifestEdit;
+import io.tidemark.broker.storage.remote.ManifestPage;
 import io.tidemark.broker.storage.remote.ObjectCursor;
 import io.tidemark.broker.storage.remote.ObjectWriter;
-import io.tidemark.broker.storage.remote.Page;
 import io.tidemark.broker.storage.remote.RemoteName;
 import io.tidemark.broker.storage.remote.RemoteStore;
 import io.tidemark.broker.storage.remote.Rewrite;
@@ -149,7 +149,7 @@ final class ColdJob {
     }
 
     /** Writes the new objects and the manifest of the next commit. */
-    CompletableFuture<Proposal> write(LeaderView view) {
+    CompletableFuture<PendingPointer> write(LeaderView view) {
         waits = false;
         ManifestFiles files = new ManifestFiles(tier, led.id, RemoteStore.Lane.UPLOAD);
         long end = rewrites.isEmpty() ? 0 : rewrites.get(rewrites.size() - 1).end();
@@ -164,7 +164,7 @@ final class ColdJob {
                 .whenComplete(this::endIfFailed);
     }
 
-    private CompletableFuture<ManifestEdit> replace(Manifest current, Page.Source pages, long commit)
+    private CompletableFuture<ManifestEdit> replace(Manifest current, ManifestPage.Source pages, long commit)
             throws IOException {
         Compacted state = round.state(current.compacted());
         ManifestEdit edit = new ManifestEdit(current, pages);
@@ -189,7 +189,7 @@ final class ColdJob {
                 .thenCompose(admitted -> patiently(ATTEMPTS, () -> tier.put(path, written.content())));
     }
 
-    private Proposal written(Proposal proposal) {
+    private PendingPointer written(PendingPointer proposal) {
         rewrites = List.of();
         proposed = proposal.pointer();
         if (round.done() && ended.complete(null)) {

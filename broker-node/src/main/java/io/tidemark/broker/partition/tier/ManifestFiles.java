@@ -1,12 +1,12 @@
 package io.tidemark.broker.partition.tier;
 
 import io.tidemark.broker.core.tier.LeaderView;
-import io.tidemark.broker.core.tier.Stretch;
+import io.tidemark.broker.core.tier.RetentionUnit;
 import io.tidemark.broker.core.tier.TierStatus;
 import io.tidemark.broker.storage.remote.DamagedFileException;
 import io.tidemark.broker.storage.remote.Manifest;
 import io.tidemark.broker.storage.remote.ManifestEdit;
-import io.tidemark.broker.storage.remote.Page;
+import io.tidemark.broker.storage.remote.ManifestPage;
 import io.tidemark.broker.storage.remote.RemoteFolder;
 import io.tidemark.broker.storage.remote.RemoteName;
 import io.tidemark.broker.storage.remote.RemoteObject;
@@ -32,14 +32,14 @@ import java.util.concurrent.CompletionException;
 import java.util.stream.LongStream;
 
 /** Reads and writes the manifests and pages of one partition, and remembers them for the length of one step. */
-final class ManifestFiles implements Page.Source {
+final class ManifestFiles implements ManifestPage.Source {
     /** A leader keeps this many objects in memory. So retention drops at most these in one commit, unless it drops all. */
     private static final int OLDEST_KNOWN = 32;
 
     private final TierContext tier;
     private final RemoteFolder folder;
     private final RemoteStore.Lane lane;
-    private final Map<RemoteName, Page> pages = new HashMap<>();
+    private final Map<RemoteName, ManifestPage> pages = new HashMap<>();
     private final Map<String, Long> sizes = new HashMap<>();
     private final Map<String, Long> ends = new HashMap<>();
 
@@ -85,26 +85,26 @@ final class ManifestFiles implements Page.Source {
                 }));
     }
 
-    private List<Page.Ref> unloaded(Manifest manifest, long offset) {
+    private List<ManifestPage.Ref> unloaded(Manifest manifest, long offset) {
         return manifest.pages().stream()
                 .filter(ref -> ref.first() <= offset && !has(ref))
                 .toList();
     }
 
-    private CompletableFuture<Void> load(Page.Ref ref) {
-        return read(ref.name(), content -> Page.read(ref, content)).thenAccept(page -> {
+    private CompletableFuture<Void> load(ManifestPage.Ref ref) {
+        return read(ref.name(), content -> ManifestPage.read(ref, content)).thenAccept(page -> {
             pages.put(page.name(), page);
             noteSizes(page.objects());
         });
     }
 
     @Override
-    public boolean has(Page.Ref ref) {
+    public boolean has(ManifestPage.Ref ref) {
         return pages.containsKey(ref.name());
     }
 
     @Override
-    public Page page(Page.Ref ref) {
+    public ManifestPage page(ManifestPage.Ref ref) {
         return Objects.requireNonNull(pages.get(ref.name()), "a page is loaded before its use");
     }
 
@@ -117,28 +117,28 @@ final class ManifestFiles implements Page.Source {
     long endOfLost(Manifest manifest, List<String> names) {
         return LongStream.concat(
                         names.stream().mapToLong(name -> ends.getOrDefault(name, 0L)),
-                        unloaded(manifest, Long.MAX_VALUE).stream().mapToLong(Page.Ref::end))
+                        unloaded(manifest, Long.MAX_VALUE).stream().mapToLong(ManifestPage.Ref::end))
                 .max()
                 .orElse(0);
     }
 
     /** Returns the first objects of a manifest. Those of a page that is not loaded count as one. */
-    List<Stretch> oldest(Manifest manifest) {
+    List<RetentionUnit> oldest(Manifest manifest) {
         if (!manifest.pages().isEmpty() && !has(manifest.pages().get(0))) {
-            Page.Ref lost = manifest.pages().get(0);
-            return List.of(new Stretch(lost.first(), lost.end(), lost.bytes(), lost.newestMs()));
+            ManifestPage.Ref lost = manifest.pages().get(0);
+            return List.of(new RetentionUnit(lost.first(), lost.end(), lost.bytes(), lost.newestMs()));
         }
         List<RemoteObject> first = manifest.pages().isEmpty()
                 ? manifest.objects()
                 : page(manifest.pages().get(0)).objects();
         return first.stream()
                 .limit(OLDEST_KNOWN)
-                .map(object -> new Stretch(object.first(), object.end(), object.bytes(), object.agesFromMs()))
+                .map(object -> new RetentionUnit(object.first(), object.end(), object.bytes(), object.agesFromMs()))
                 .toList();
     }
 
     /** Writes the new pages and then the manifest. The objects are in the store already. */
-    CompletableFuture<Proposal> write(ManifestEdit edit, LeaderView view, int leaderEpoch) {
+    CompletableFuture<PendingPointer> write(ManifestEdit edit, LeaderView view, int leaderEpoch) {
         long number = view.pointer().number() + 1;
         ManifestEdit.Result result =
                 edit.finish(number, leaderEpoch, tier.ports.random(), topic(), tier.wallMs(), tier.sizes);
@@ -151,8 +151,8 @@ final class ManifestFiles implements Page.Source {
                         TierContext.inOrder(result.pages(), page -> tier.put(folder.path(page.name()), page.write())))
                 .thenCompose(written -> tier.put(folder.path(manifest.name()), manifest.write()))
                 .thenCompose(tier.identity::confirm)
-                .thenApply(written ->
-                        new Proposal(manifest.pointer(view.localStart(manifest.end())), dropped, oldest(manifest)));
+                .thenApply(written -> new PendingPointer(
+                        manifest.pointer(view.localStart(manifest.end())), dropped, oldest(manifest)));
     }
 
     private Manifest.Topic topic() {

@@ -1,7 +1,7 @@
 package io.tidemark.broker.partition.tier;
 
-import io.tidemark.broker.core.tier.Inventory;
-import io.tidemark.broker.core.tier.Stretch;
+import io.tidemark.broker.core.tier.RetentionUnit;
+import io.tidemark.broker.core.tier.StoreListing;
 import io.tidemark.broker.storage.remote.Manifest;
 import io.tidemark.broker.storage.remote.RemoteFolder;
 import io.tidemark.broker.storage.remote.RemoteName;
@@ -20,7 +20,7 @@ import java.util.function.LongConsumer;
  * @param missing the first files that the pointer leads to, and that the store lacks
  * @param oldest the first objects of the pointer's manifest
  */
-record Sweep(List<String> missing, List<Stretch> oldest) {
+record Sweep(List<String> missing, List<RetentionUnit> oldest) {
     private static final int MISSING_NAMED = 100;
 
     /**
@@ -33,25 +33,24 @@ record Sweep(List<String> missing, List<Stretch> oldest) {
             TierContext tier,
             PartitionId id,
             TierPointer pointer,
-            Consumer<Inventory> listed,
+            Consumer<StoreListing> listed,
             LongConsumer missingTo,
             Garbage garbage) {
         RemoteFolder folder = tier.folder(id);
         ManifestFiles live = new ManifestFiles(tier, id, RemoteStore.Lane.UPLOAD);
         return tier.list(folder.path()).thenCompose(entries -> {
-            Inventory inventory = new Inventory(pointer, files(folder, entries));
-            listed.accept(inventory);
-            inventory.contradiction().ifPresent(evidence -> {
+            StoreListing listing = new StoreListing(pointer, files(folder, entries));
+            listed.accept(listing);
+            listing.contradiction().ifPresent(evidence -> {
                 throw TierFailure.outdated(evidence);
             });
             return live.manifest(pointer)
-                    .thenCompose(manifest -> readPages(live, manifest, inventory, missingTo))
+                    .thenCompose(manifest -> readPages(live, manifest, listing, missingTo))
                     .thenApply(oldest -> {
-                        inventory
-                                .dead(live.sizes().keySet())
+                        listing.dead(live.sizes().keySet())
                                 .forEach(file -> garbage.add(folder.path() + file.name(), file.bytes()));
                         return new Sweep(
-                                inventory.missing(live.sizes()).stream()
+                                listing.missing(live.sizes()).stream()
                                         .limit(MISSING_NAMED)
                                         .toList(),
                                 oldest);
@@ -60,8 +59,8 @@ record Sweep(List<String> missing, List<Stretch> oldest) {
     }
 
     /** Completes with the first objects of the manifest, which may be null. */
-    private static CompletableFuture<List<Stretch>> readPages(
-            ManifestFiles live, Manifest manifest, Inventory inventory, LongConsumer missingTo) {
+    private static CompletableFuture<List<RetentionUnit>> readPages(
+            ManifestFiles live, Manifest manifest, StoreListing listing, LongConsumer missingTo) {
         if (manifest == null) {
             missingTo.accept(0);
             return CompletableFuture.completedFuture(List.of());
@@ -70,15 +69,15 @@ record Sweep(List<String> missing, List<Stretch> oldest) {
         return live.loadReadablePages(manifest, Long.MAX_VALUE)
                 .thenCompose(readable -> live.loadPages(manifest, Long.MAX_VALUE)
                         .whenComplete((all, failure) ->
-                                missingTo.accept(live.endOfLost(manifest, inventory.missing(live.sizes())))))
+                                missingTo.accept(live.endOfLost(manifest, listing.missing(live.sizes())))))
                 .thenApply(all -> live.oldest(manifest));
     }
 
     /** Leaves out the files whose names the tier does not write. */
-    private static List<Inventory.File> files(RemoteFolder folder, List<Store.Entry> entries) {
+    private static List<StoreListing.File> files(RemoteFolder folder, List<Store.Entry> entries) {
         return entries.stream()
                 .flatMap(entry -> folder.nameOf(entry.name()).stream()
-                        .map(name -> new Inventory.File(
+                        .map(name -> new StoreListing.File(
                                 name.toString(), name.commit(), name.kind() == RemoteName.Kind.MANIFEST, entry.size())))
                 .toList();
     }

@@ -1,7 +1,7 @@
 package io.tidemark.broker.partition.tier;
 
 import io.tidemark.broker.core.tier.LeaderView;
-import io.tidemark.broker.core.tier.Stretch;
+import io.tidemark.broker.core.tier.RetentionUnit;
 import io.tidemark.broker.core.tier.TierSchedule;
 import io.tidemark.broker.core.tier.TierSchedule.Step;
 import io.tidemark.broker.core.tier.TierStatus;
@@ -44,7 +44,7 @@ final class TierLeader {
 
     private TierPointer pointer = TierPointer.NONE;
     /** The first objects of the pointer's manifest; empty if they are not known. */
-    private List<Stretch> oldest = List.of();
+    private List<RetentionUnit> oldest = List.of();
 
     private List<String> missing = List.of();
     /** The end offset of the last object that may be missing. Any may, until a sweep has read the manifest. */
@@ -71,7 +71,7 @@ final class TierLeader {
     /** The commit that the last round aimed at; 0 once that has taken effect. */
     private long aimedAt;
     /** Null unless a commit is pending. It is sent again until the pointer or the leader epoch changes. */
-    private Proposal proposal;
+    private PendingPointer proposal;
 
     private long sendAtMs;
 
@@ -183,7 +183,7 @@ final class TierLeader {
     }
 
     private void describe(LeaderView view) {
-        List<Stretch> waiting = view.waiting();
+        List<RetentionUnit> waiting = view.waiting();
         waitingOffset = waiting.isEmpty() ? -1 : view.uploadFrom();
         waitingBytes = LeaderView.bytes(waiting);
         waitingSegments = waiting.size();
@@ -215,7 +215,7 @@ final class TierLeader {
         boolean first = keepsPlace;
         keepsPlace &= step == Step.COMMIT;
         if (step == Step.COMMIT) {
-            propose(new Proposal(look.view().withSameManifest(), Map.of(), oldest));
+            propose(new PendingPointer(look.view().withSameManifest(), Map.of(), oldest));
         } else if (step != Step.NONE && turn == Turn.NONE) {
             turn = Turn.ASKED;
             (first ? tier.turns.takeNext() : tier.turns.take(1)).thenRun(() -> {
@@ -275,12 +275,12 @@ final class TierLeader {
         }
     }
 
-    private void propose(Proposal next) {
+    private void propose(PendingPointer next) {
         proposal = next;
         sendAtMs = Long.MIN_VALUE;
     }
 
-    private void send(Proposal sent) {
+    private void send(PendingPointer sent) {
         tier.commits.add(new QuorumCommand.PointerCommit(led.id, led.epoch, sent.pointer()), refusal -> {
             if (sent.equals(proposal)) {
                 note(Step.COMMIT, new TierFailure(Reason.COMMIT, refusal));

@@ -1,7 +1,7 @@
 package io.tidemark.broker.partition.tier;
 
 import io.tidemark.broker.core.tier.LeaderView;
-import io.tidemark.broker.core.tier.Stretch;
+import io.tidemark.broker.core.tier.RetentionUnit;
 import io.tidemark.broker.core.tier.TierStatus;
 import io.tidemark.broker.partition.LogTier;
 import io.tidemark.broker.storage.log.SealedSegment;
@@ -31,7 +31,7 @@ final class UploadRound {
         this.look = look;
         this.files = new ManifestFiles(tier, led.id, RemoteStore.Lane.UPLOAD);
         LeaderView view = look.view();
-        List<Stretch> uploads = view.uploads(tier.limits);
+        List<RetentionUnit> uploads = view.uploads(tier.limits);
         this.end = uploads.isEmpty()
                 ? view.pointer().remoteEnd()
                 : uploads.get(uploads.size() - 1).end();
@@ -41,7 +41,7 @@ final class UploadRound {
                 .toList();
     }
 
-    CompletableFuture<Proposal> run() {
+    CompletableFuture<PendingPointer> run() {
         return tier.identity
                 .check()
                 .thenCompose(right -> files.manifest(look.view().pointer()))

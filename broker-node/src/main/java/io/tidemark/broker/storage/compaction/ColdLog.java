@@ -6,7 +6,7 @@ import io.tidemark.broker.storage.log.Settling;
 import io.tidemark.broker.storage.remote.Compacted;
 import io.tidemark.broker.storage.remote.Manifest;
 import io.tidemark.broker.storage.remote.RemoteObject;
-import io.tidemark.broker.storage.remote.Span;
+import io.tidemark.broker.storage.remote.TierSpan;
 import java.io.IOException;
 import java.util.List;
 
@@ -34,7 +34,7 @@ public record ColdLog(
         Compacted state = manifest.compacted();
         long end = Math.min(
                 terms.localStart, manifest.producers().oldestOpenTransaction().orElse(Long.MAX_VALUE));
-        List<RemoteObject> below = all.subList(0, Span.indexFrom(all, end));
+        List<RemoteObject> below = all.subList(0, TierSpan.indexFrom(all, end));
         long settledTo = state.settlement().settledTo();
         long obstacle = !all.isEmpty() && state.obstacle() >= all.get(0).first() ? state.obstacle() : -1;
         long firstDirty = obstacle < 0 ? settledTo : Math.max(state.firstDirty(), settledTo);

@@ -8,7 +8,7 @@ import io.tidemark.broker.storage.remote.ObjectCursor;
 import io.tidemark.broker.storage.remote.RemoteObject;
 import io.tidemark.broker.storage.remote.RemoteSizes;
 import io.tidemark.broker.storage.remote.Rewrite;
-import io.tidemark.broker.storage.remote.Span;
+import io.tidemark.broker.storage.remote.TierSpan;
 import io.tidemark.model.Settlement;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -66,7 +66,7 @@ public final class ColdRound {
         this.objects = log.objects();
         this.sizes = sizes;
         this.objectsPerCommit = objectsPerCommit;
-        this.current = Math.min(Span.indexFrom(objects, log.firstDirty()), objects.size() - 1);
+        this.current = Math.min(TierSpan.indexFrom(objects, log.firstDirty()), objects.size() - 1);
         this.cursor = new ObjectCursor(object());
         this.keys = new KeyTable(tableBytes, Math.max(log.firstDirty(), object().first()), secrets);
         this.purge = new Purge(log.backlog().settling(), log.settings());

@@ -168,7 +168,7 @@ public final class TimestampLookup {
         while (batches.hasRemaining()) {
             BatchHeader header = BatchHeader.read(batches, batches.position());
             if (header.maxTimestamp() > toBeat && header.nextOffset() > from) {
-                try (RecordStream records = new RecordStream(header, batches, BufferSupplier.NO_CACHING)) {
+                try (RecordScanner records = new RecordScanner(header, batches, BufferSupplier.NO_CACHING)) {
                     while (records.begin()) {
                         if (records.timestamp() > toBeat && records.offset() >= from) {
                             best = new Found(records.offset(), records.timestamp(), header.leaderEpoch());

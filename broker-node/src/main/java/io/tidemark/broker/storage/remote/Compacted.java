@@ -31,8 +31,8 @@ public record Compacted(long firstDirty, Settlement settlement, long completeFro
     }
 
     void write(ByteArrayDataOutput out) {
-        Frame.writeLongs(out, firstDirty, settlement.settledTo(), settlement.purgedTo(), completeFrom, obstacle);
-        Frame.writeLongs(out, left.bytes(), left.offset(), left.horizonMs(), left.dueMs());
+        FileFrame.writeLongs(out, firstDirty, settlement.settledTo(), settlement.purgedTo(), completeFrom, obstacle);
+        FileFrame.writeLongs(out, left.bytes(), left.offset(), left.horizonMs(), left.dueMs());
     }
 
     static Compacted read(ByteBuffer in) {

@@ -18,7 +18,7 @@ public record Footer(List<Block> blocks, List<AbortedTransaction> aborted) {
      * Whole batches that are read and checked together. The checksum also covers their offsets and leader epochs, which
      * the checksums of the batches leave out.
      */
-    public record Block(long first, long end, long maxTimestamp, int position, int bytes, int crc) implements Span {
+    public record Block(long first, long end, long maxTimestamp, int position, int bytes, int crc) implements TierSpan {
         /** Throws unless the remaining bytes of the buffer are this block. The buffer's position stays. */
         public void check(RemoteName object, ByteBuffer content) throws DamagedFileException {
             if (content.remaining() != bytes || checksum(content) != crc) {
@@ -49,32 +49,32 @@ public record Footer(List<Block> blocks, List<AbortedTransaction> aborted) {
     }
 
     ByteBuffer write(RemoteName object) {
-        return Frame.write(object, out -> {
-            Frame.writeList(out, blocks, block -> {
-                Frame.writeLongs(out, block.first, block.end, block.maxTimestamp);
+        return FileFrame.write(object, out -> {
+            FileFrame.writeList(out, blocks, block -> {
+                FileFrame.writeLongs(out, block.first, block.end, block.maxTimestamp);
                 out.writeInt(block.position);
                 out.writeInt(block.bytes);
                 out.writeInt(block.crc);
             });
-            Frame.writeList(out, aborted, one -> {
-                Frame.writeLongs(out, one.producerId(), one.firstOffset(), one.markerOffset());
-                Frame.writeLongs(out, one.stableOffset(), one.previousMarker());
+            FileFrame.writeList(out, aborted, one -> {
+                FileFrame.writeLongs(out, one.producerId(), one.firstOffset(), one.markerOffset());
+                FileFrame.writeLongs(out, one.stableOffset(), one.previousMarker());
             });
         });
     }
 
     /** Reads the {@code object.footerBytes()} from the position {@code object.bytes()} of the file. */
     public static Footer read(RemoteObject object, ByteBuffer bytes) throws IOException {
-        return Frame.read(object.name(), bytes, in -> {
-            List<Block> blocks = Frame.list(in, Footer::readBlock);
-            Check.that(Span.cover(blocks, object.first(), object.end()), "the blocks have the object's offsets");
+        return FileFrame.read(object.name(), bytes, in -> {
+            List<Block> blocks = FileFrame.list(in, Footer::readBlock);
+            Check.that(TierSpan.cover(blocks, object.first(), object.end()), "the blocks have the object's offsets");
             long position = 0;
             for (Block block : blocks) {
                 Check.that(block.position == position && block.bytes > 0, "the blocks follow each other");
                 position += block.bytes;
             }
             Check.that(position == object.bytes(), "the blocks fill the object");
-            return new Footer(blocks, Frame.list(in, Footer::readAborted));
+            return new Footer(blocks, FileFrame.list(in, Footer::readAborted));
         });
     }
 

@@ -33,7 +33,7 @@ public record Manifest(
         Topic topic,
         long start,
         long end,
-        List<Page.Ref> pages,
+        List<ManifestPage.Ref> pages,
         List<RemoteObject> objects,
         ProducerStates producers,
         EpochHistory epochs,
@@ -49,16 +49,17 @@ public record Manifest(
     public Manifest {
         pages = List.copyOf(pages);
         objects = List.copyOf(objects);
-        List<Span> all = new ArrayList<>(pages);
+        List<TierSpan> all = new ArrayList<>(pages);
         all.addAll(objects);
         long first = all.isEmpty() ? end : all.get(0).first();
-        Check.that(Span.cover(all, first, end), "the objects of a manifest reach its end without a gap", first, end);
+        Check.that(
+                TierSpan.cover(all, first, end), "the objects of a manifest reach its end without a gap", first, end);
         Check.that(first <= start && start <= end, "the objects of a manifest have its start", first, start);
     }
 
     /** The size of the batches in all objects. */
     public long bytes() {
-        return pages.stream().mapToLong(Page.Ref::bytes).sum()
+        return pages.stream().mapToLong(ManifestPage.Ref::bytes).sum()
                 + objects.stream().mapToLong(RemoteObject::bytes).sum();
     }
 
@@ -73,7 +74,7 @@ public record Manifest(
     /** The latest time from which the age of an object counts; -1 if there is none. */
     public long newestMs() {
         return LongStream.concat(
-                        pages.stream().mapToLong(Page.Ref::newestMs),
+                        pages.stream().mapToLong(ManifestPage.Ref::newestMs),
                         objects.stream().mapToLong(RemoteObject::agesFromMs))
                 .max()
                 .orElse(-1);
@@ -102,9 +103,9 @@ public record Manifest(
     }
 
     /** Returns all objects in the order of their offsets. Reads every page. */
-    public List<RemoteObject> allObjects(Page.Source source) throws IOException {
+    public List<RemoteObject> allObjects(ManifestPage.Source source) throws IOException {
         List<RemoteObject> all = new ArrayList<>();
-        for (Page.Ref page : pages) {
+        for (ManifestPage.Ref page : pages) {
             all.addAll(source.page(page).objects());
         }
         all.addAll(objects);
@@ -112,22 +113,22 @@ public record Manifest(
     }
 
     public ByteBuffer write() {
-        return Frame.write(name, out -> {
+        return FileFrame.write(name, out -> {
             out.writeInt(leaderEpoch);
             out.writeLong(writtenMs);
-            Frame.writeText(out, topic.name);
+            FileFrame.writeText(out, topic.name);
             out.writeInt(topic.partitions);
             out.writeInt(topic.replicationFactor);
             out.writeBoolean(topic.foreign);
-            Frame.writeList(out, new TreeMap<>(topic.settings).entrySet(), setting -> {
-                Frame.writeText(out, setting.getKey());
-                Frame.writeText(out, setting.getValue());
+            FileFrame.writeList(out, new TreeMap<>(topic.settings).entrySet(), setting -> {
+                FileFrame.writeText(out, setting.getKey());
+                FileFrame.writeText(out, setting.getValue());
             });
-            Frame.writeLongs(out, start, end);
-            Frame.writeList(out, pages, page -> page.write(out));
-            Frame.writeList(out, objects, object -> object.write(out));
-            Frame.writeBytes(out, producers.toBytes());
-            Frame.writeList(out, epochs.entries(), entry -> {
+            FileFrame.writeLongs(out, start, end);
+            FileFrame.writeList(out, pages, page -> page.write(out));
+            FileFrame.writeList(out, objects, object -> object.write(out));
+            FileFrame.writeBytes(out, producers.toBytes());
+            FileFrame.writeList(out, epochs.entries(), entry -> {
                 out.writeInt(entry.epoch());
                 out.writeLong(entry.offset());
             });
@@ -136,32 +137,33 @@ public record Manifest(
     }
 
     public static Manifest read(RemoteName name, ByteBuffer bytes) throws IOException {
-        return Frame.read(
+        return FileFrame.read(
                 name,
                 bytes,
                 in -> new Manifest(
                         name,
                         in.getInt(),
                         in.getLong(),
-                        new Topic(Frame.text(in), in.getInt(), in.getInt(), in.get() != 0, readSettings(in)),
+                        new Topic(FileFrame.text(in), in.getInt(), in.getInt(), in.get() != 0, readSettings(in)),
                         in.getLong(),
                         in.getLong(),
-                        Frame.list(in, Page.Ref::read),
-                        Frame.list(in, RemoteObject::read),
+                        FileFrame.list(in, ManifestPage.Ref::read),
+                        FileFrame.list(in, RemoteObject::read),
                         readProducers(in),
-                        EpochHistory.of(Frame.list(in, entry -> new EpochAndOffset(entry.getInt(), entry.getLong()))),
+                        EpochHistory.of(
+                                FileFrame.list(in, entry -> new EpochAndOffset(entry.getInt(), entry.getLong()))),
                         Compacted.read(in)));
     }
 
     private static Map<String, String> readSettings(ByteBuffer in) {
         Map<String, String> settings = new TreeMap<>();
-        Frame.list(in, pair -> Map.entry(Frame.text(pair), Frame.text(pair)))
+        FileFrame.list(in, pair -> Map.entry(FileFrame.text(pair), FileFrame.text(pair)))
                 .forEach(pair -> settings.put(pair.getKey(), pair.getValue()));
         return settings;
     }
 
     private static ProducerStates readProducers(ByteBuffer in) {
-        Optional<ProducerStates> producers = ProducerStates.fromBytes(Frame.bytes(in));
+        Optional<ProducerStates> producers = ProducerStates.fromBytes(FileFrame.bytes(in));
         Check.that(producers.isPresent(), "the producers can be read");
         return producers.get();
     }

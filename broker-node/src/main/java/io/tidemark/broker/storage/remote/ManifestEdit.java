@@ -18,12 +18,12 @@ public final class ManifestEdit {
      * @param pages the new pages, which the caller writes before the manifest
      * @param dropped the files that are dead once the commit has taken effect, with the former manifest (H12)
      */
-    public record Result(Manifest manifest, List<Page> pages, List<RemoteName> dropped) {}
+    public record Result(Manifest manifest, List<ManifestPage> pages, List<RemoteName> dropped) {}
 
-    private final Page.Source source;
+    private final ManifestPage.Source source;
 
     /** The unchanged pages, and the objects that are in none of them, in the order of their offsets. */
-    private final List<Span> spans = new ArrayList<>();
+    private final List<TierSpan> spans = new ArrayList<>();
 
     private final List<RemoteName> added = new ArrayList<>();
     private final List<RemoteName> dropped = new ArrayList<>();
@@ -40,7 +40,7 @@ public final class ManifestEdit {
         this.end = start;
     }
 
-    public ManifestEdit(Manifest current, Page.Source source) {
+    public ManifestEdit(Manifest current, ManifestPage.Source source) {
         this.source = source;
         this.start = current.start();
         this.end = current.end();
@@ -84,16 +84,16 @@ public final class ManifestEdit {
         start = Math.max(start, offset);
         end = Math.max(end, start);
         openPages(0, start);
-        drop(spans.subList(0, Span.indexFrom(spans, start)));
+        drop(spans.subList(0, TierSpan.indexFrom(spans, start)));
     }
 
     /** Puts an object in the place of those that have its offsets. Retention may have dropped the first of them. */
     public void replace(RemoteObject object) throws IOException {
         openPages(object.first(), object.end());
-        List<Span> originals =
-                spans.subList(Span.indexFrom(spans, object.first()), Span.indexFrom(spans, object.end()));
+        List<TierSpan> originals =
+                spans.subList(TierSpan.indexFrom(spans, object.first()), TierSpan.indexFrom(spans, object.end()));
         long first = Math.max(object.first(), spans.get(0).first());
-        Check.that(Span.cover(originals, first, object.end()), "an object replaces whole objects");
+        Check.that(TierSpan.cover(originals, first, object.end()), "an object replaces whole objects");
         drop(originals);
         originals.add(object);
         added.add(object.name());
@@ -101,10 +101,10 @@ public final class ManifestEdit {
 
     /** Replaces each page by its objects if one of them ends above {@code from} and at or below {@code to}. */
     private void openPages(long from, long to) throws IOException {
-        for (int i = Span.indexFrom(spans, from);
+        for (int i = TierSpan.indexFrom(spans, from);
                 i < spans.size() && spans.get(i).first() < to;
                 i++) {
-            if (spans.get(i) instanceof Page.Ref page && source.has(page)) {
+            if (spans.get(i) instanceof ManifestPage.Ref page && source.has(page)) {
                 List<RemoteObject> objects = source.page(page).objects();
                 if (objects.get(0).end() <= to) {
                     spans.remove(i);
@@ -115,8 +115,9 @@ public final class ManifestEdit {
         }
     }
 
-    private void drop(List<Span> files) {
-        files.forEach(file -> dropped.add(file instanceof Page.Ref page ? page.name() : ((RemoteObject) file).name()));
+    private void drop(List<TierSpan> files) {
+        files.forEach(file ->
+                dropped.add(file instanceof ManifestPage.Ref page ? page.name() : ((RemoteObject) file).name()));
         files.clear();
     }
 
@@ -125,21 +126,22 @@ public final class ManifestEdit {
             long commit, int leaderEpoch, LongSupplier random, Manifest.Topic topic, long nowMs, RemoteSizes sizes) {
         // A sweep may already have deleted an object with an earlier number (H6).
         Check.that(added.stream().allMatch(name -> name.commit() == commit), "a commit adds only its own objects");
-        List<Page.Ref> refs = new ArrayList<>();
-        List<Page> pages = new ArrayList<>();
+        List<ManifestPage.Ref> refs = new ArrayList<>();
+        List<ManifestPage> pages = new ArrayList<>();
         List<RemoteObject> loose = new ArrayList<>();
-        for (Span span : spans) {
+        for (TierSpan span : spans) {
             if (span instanceof RemoteObject object) {
                 loose.add(object);
             }
-            while (loose.size() > (span instanceof Page.Ref ? 0 : sizes.manifestObjects())) {
+            while (loose.size() > (span instanceof ManifestPage.Ref ? 0 : sizes.manifestObjects())) {
                 List<RemoteObject> oldest = loose.subList(0, Math.min(loose.size(), sizes.manifestObjects() / 2));
-                Page page = new Page(new RemoteName(RemoteName.Kind.PAGE, commit, random.getAsLong()), oldest);
+                ManifestPage page =
+                        new ManifestPage(new RemoteName(RemoteName.Kind.PAGE, commit, random.getAsLong()), oldest);
                 pages.add(page);
                 refs.add(page.ref());
                 oldest.clear();
             }
-            if (span instanceof Page.Ref page) {
+            if (span instanceof ManifestPage.Ref page) {
                 refs.add(page);
             }
         }

@@ -51,7 +51,7 @@ public final class ObjectCursor implements CurrentBatch {
     }
 
     private List<Footer.Block> nextBlocks() {
-        int first = Span.indexFrom(footer.blocks(), nextOffset);
+        int first = TierSpan.indexFrom(footer.blocks(), nextOffset);
         return footer.blocks().subList(first, Math.min(footer.blocks().size(), first + BLOCKS_PER_GET));
     }
 

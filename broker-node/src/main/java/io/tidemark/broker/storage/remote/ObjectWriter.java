@@ -93,7 +93,7 @@ public final class ObjectWriter {
         int batchBytes = bytes();
         Footer footer = new Footer(List.copyOf(blocks), List.copyOf(aborted));
         put(footer.write(name));
-        long newest = blocks.stream().mapToLong(Span::maxTimestamp).max().orElse(-1);
+        long newest = blocks.stream().mapToLong(TierSpan::maxTimestamp).max().orElse(-1);
         RemoteObject object = new RemoteObject(
                 name,
                 first,

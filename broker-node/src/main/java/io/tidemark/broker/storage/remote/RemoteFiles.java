@@ -7,7 +7,7 @@ import java.util.Comparator;
 import java.util.List;
 
 /** Reads and checks the files of one partition. All methods block, and throw {@link DamagedFileException} at damage. */
-public record RemoteFiles(Store store, RemoteFolder folder) implements Page.Source {
+public record RemoteFiles(Store store, RemoteFolder folder) implements ManifestPage.Source {
     /** Lists the manifests, the highest commit number first. Some may never have been committed. */
     public List<RemoteName> manifests() throws IOException {
         return store.list(folder.path(RemoteName.Kind.MANIFEST)).stream()
@@ -21,8 +21,8 @@ public record RemoteFiles(Store store, RemoteFolder folder) implements Page.Sour
     }
 
     @Override
-    public Page page(Page.Ref ref) throws IOException {
-        return Page.read(ref, store.get(folder.path(ref.name())));
+    public ManifestPage page(ManifestPage.Ref ref) throws IOException {
+        return ManifestPage.read(ref, store.get(folder.path(ref.name())));
     }
 
     public Footer footer(RemoteObject object) throws IOException {

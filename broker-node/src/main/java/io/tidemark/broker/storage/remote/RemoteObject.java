@@ -20,7 +20,7 @@ public record RemoteObject(
         long agesFromMs,
         int bytes,
         int footerBytes)
-        implements Span, SealedFile {
+        implements TierSpan, SealedFile {
     public RemoteObject {
         Check.that(bytes > 0 && footerBytes > 0, "an object has batches and a footer");
     }
@@ -36,13 +36,13 @@ public record RemoteObject(
     }
 
     void write(ByteArrayDataOutput out) {
-        Frame.writeLongs(out, name.commit(), name.random(), first, end, firstTimestamp, maxTimestamp, agesFromMs);
+        FileFrame.writeLongs(out, name.commit(), name.random(), first, end, firstTimestamp, maxTimestamp, agesFromMs);
         out.writeInt(bytes);
         out.writeInt(footerBytes);
     }
 
     static RemoteObject read(ByteBuffer in) {
-        RemoteName name = Frame.name(in, RemoteName.Kind.OBJECT);
+        RemoteName name = FileFrame.name(in, RemoteName.Kind.OBJECT);
         return new RemoteObject(
                 name, in.getLong(), in.getLong(), in.getLong(), in.getLong(), in.getLong(), in.getInt(), in.getInt());
     }

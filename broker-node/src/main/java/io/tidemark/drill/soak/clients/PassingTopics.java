@@ -128,7 +128,7 @@ record PassingTopics(Breaches breaches, LongPredicate diskWasFullSince, LongAdde
 
     /** Lets a new group read the topic, with one member of either protocol. */
     private void join(Stint stint, List<Lane> lanes) {
-        Group group = new Group(stint.id(), stint.onceIn(2) ? "classic" : "consumer", lanes, breaches);
+        SoakGroup group = new SoakGroup(stint.id(), stint.onceIn(2) ? "classic" : "consumer", lanes, breaches);
         BooleanSupplier behind = () -> stint.goesOn() && group.committed().size() < lanes.size();
         try {
             group.run(new Stint(stint.bootstrap(), stint.id(), stint.random(), behind, stint.progress()));

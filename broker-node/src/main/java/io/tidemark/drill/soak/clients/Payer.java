@@ -1,6 +1,6 @@
 package io.tidemark.drill.soak.clients;
 
-import io.tidemark.drill.soak.Transactions;
+import io.tidemark.drill.soak.TransactionOutcomes;
 import java.time.Duration;
 import java.util.Map;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -12,7 +12,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
  *
  * @param reader the producer waits for it, so that retention cannot overtake it
  */
-record Payer(Transactions transactions, Transactions.Seen reader) {
+record Payer(TransactionOutcomes transactions, TransactionOutcomes.Seen reader) {
     /** Readers wait this long behind an abandoned transaction. */
     private static final int TIMEOUT_MS = 15_000;
 
@@ -25,7 +25,7 @@ record Payer(Transactions transactions, Transactions.Seen reader) {
         try {
             producer.initTransactions();
             for (; stint.goesOn(); stint.pace()) {
-                if (transactions.committedEnd() - reader.next() >= Transactions.MOST_AHEAD) {
+                if (transactions.committedEnd() - reader.next() >= TransactionOutcomes.MOST_AHEAD) {
                     continue;
                 }
                 if (stint.onceIn(ABORT_ONE_IN)) {
@@ -52,7 +52,7 @@ record Payer(Transactions transactions, Transactions.Seen reader) {
         producer.beginTransaction();
         for (int partition = 0; partition < transactions.topic().partitions(); partition++) {
             producer.send(new ProducerRecord<>(
-                    transactions.topic().name(), partition, null, Transactions.value(partition, number)));
+                    transactions.topic().name(), partition, null, TransactionOutcomes.value(partition, number)));
         }
         // Otherwise an abort would drop the records before a broker has them.
         producer.flush();

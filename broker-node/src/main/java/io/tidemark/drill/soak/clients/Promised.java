@@ -3,7 +3,7 @@ package io.tidemark.drill.soak.clients;
 import io.tidemark.drill.soak.Breach;
 import io.tidemark.drill.soak.Lane;
 import io.tidemark.drill.soak.Reading;
-import io.tidemark.drill.soak.Transactions;
+import io.tidemark.drill.soak.TransactionOutcomes;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.LongSupplier;
@@ -21,10 +21,13 @@ public final class Promised {
     private final Workload workload;
     private final Map<Lane, Long> acked;
     private final int committedEnd;
-    private final Map<Group, Map<TopicPartition, Long>> offsets;
+    private final Map<SoakGroup, Map<TopicPartition, Long>> offsets;
 
     Promised(
-            Workload workload, Map<Lane, Long> acked, int committedEnd, Map<Group, Map<TopicPartition, Long>> offsets) {
+            Workload workload,
+            Map<Lane, Long> acked,
+            int committedEnd,
+            Map<SoakGroup, Map<TopicPartition, Long>> offsets) {
         this.workload = workload;
         this.acked = acked;
         this.committedEnd = committedEnd;
@@ -54,7 +57,7 @@ public final class Promised {
             readings.put(lane, new Reading(lane, name, workload.breaches, retentionRests));
             reader.add(lane.partition(), readings.get(lane));
         }
-        Transactions.Seen payments = workload.payments.new Seen(name, workload.breaches);
+        TransactionOutcomes.Seen payments = workload.payments.new Seen(name, workload.breaches);
         reader.add(workload.payments, payments);
         Map<TopicPartition, Long> ends = reader.readAll(stint);
         readings.forEach((lane, reading) -> {

@@ -4,7 +4,7 @@ import com.google.common.collect.Maps;
 import io.tidemark.drill.soak.Breaches;
 import io.tidemark.drill.soak.Lane;
 import io.tidemark.drill.soak.Reading;
-import io.tidemark.drill.soak.Transactions;
+import io.tidemark.drill.soak.TransactionOutcomes;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -36,7 +36,7 @@ final class Reader {
                 partition, record -> reading.add(record.offset(), record.key(), record.value(), clockMs.getAsLong()));
     }
 
-    void add(Transactions transactions, Transactions.Seen seen) {
+    void add(TransactionOutcomes transactions, TransactionOutcomes.Seen seen) {
         for (int number = 0; number < transactions.topic().partitions(); number++) {
             checks.put(
                     new TopicPartition(transactions.topic().name(), number),

@@ -8,7 +8,7 @@ import io.tidemark.drill.soak.Lane;
 import io.tidemark.drill.soak.Reading;
 import io.tidemark.drill.soak.SoakTopic;
 import io.tidemark.drill.soak.SoakTopic.Keeping;
-import io.tidemark.drill.soak.Transactions;
+import io.tidemark.drill.soak.TransactionOutcomes;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -33,15 +33,15 @@ public final class Workload {
     private final List<Lane> history = Lane.of(new SoakTopic("history", 2, Keeping.BY_SIZE, true));
     private final List<Lane> accounts = Lane.of(new SoakTopic("accounts", 1, Keeping.COMPACTED, false));
     private final List<Lane> profiles = Lane.of(new SoakTopic("profiles", 1, Keeping.COMPACTED, true));
-    final Transactions payments =
-            new Transactions(new SoakTopic("payments", 3, Keeping.BY_SIZE_IN_TRANSACTIONS, false));
+    final TransactionOutcomes payments =
+            new TransactionOutcomes(new SoakTopic("payments", 3, Keeping.BY_SIZE_IN_TRANSACTIONS, false));
     final Loop loop = new Loop("billing", orders, invoices);
-    final List<Group> groups;
+    final List<SoakGroup> groups;
     final JobQueue queue;
     final Breaches breaches;
 
     private final String bootstrap;
-    private final Transactions.Seen paymentsSeen;
+    private final TransactionOutcomes.Seen paymentsSeen;
     private final Crew writers;
     private final Crew readers;
     private final LongAdder passedTopics = new LongAdder();
@@ -52,8 +52,8 @@ public final class Workload {
         this.bootstrap = bootstrap;
         this.breaches = breaches;
         groups = List.of(
-                new Group("shipping", "classic", orders, breaches),
-                new Group("analysis", "consumer", clicks, breaches));
+                new SoakGroup("shipping", "classic", orders, breaches),
+                new SoakGroup("analysis", "consumer", clicks, breaches));
         queue = new JobQueue(jobs.get(0), breaches);
         paymentsSeen = payments.new Seen("the follower", breaches);
         writers = new Crew(bootstrap, seed, breaches, tell);
@@ -151,7 +151,10 @@ public final class Workload {
     /** Returns what a backup that begins from now on must have. */
     public Promised promised() {
         return new Promised(
-                this, Maps.toMap(lanes(), Lane::acked), payments.committedEnd(), Maps.toMap(groups, Group::committed));
+                this,
+                Maps.toMap(lanes(), Lane::acked),
+                payments.committedEnd(),
+                Maps.toMap(groups, SoakGroup::committed));
     }
 
     /** Ends the writers, lets the readers get the last records, and reads all topics once more. */

@@ -45,7 +45,7 @@ class QueueSimulationTest {
         FAILED_WRITE_COUNTS("Q7.", "main", "StateWrites", "if (success)", "if (true)"),
         ARCHIVED_BEFORE_ITS_LETTER("Q7.4", "main", "PendingLetters", "Math.min(run.last(), below - 1)", "run.last()"),
         STALE_STATE_EPOCH_STAYS("Q3.9", "main", "ShareLeader", "load.stateEpoch() == stateEpoch", "true"),
-        EARLIER_LOAD_ADMITS("Q3.9", "main", "Admission", "List.copyOf(covered)", "List.copyOf(pending)"),
+        EARLIER_LOAD_ADMITS("Q3.9", "main", "MemberAdmission", "List.copyOf(covered)", "List.copyOf(pending)"),
         CALL_OUTLIVES_ITS_MEMBER("Q7.7", "main", "WaitingLine", "passes(member);", "stepsOut(member);"),
         READ_OUTLIVES_ITS_SESSION("Q7.7", "main", "ShareLeader", "!line.isReadFor(acquire.member())", "false"),
         MEMBER_IS_SERVED_TWICE("Q5.8", "main", "ShareLeader", "line.isReading() ||", ""),

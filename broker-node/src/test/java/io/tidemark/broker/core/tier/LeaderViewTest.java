@@ -11,10 +11,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Each offset has one byte, and the age of a stretch counts from its end offset. The time is 100. */
+/** Each offset has one byte, and the age of a unit counts from its end offset. The time is 100. */
 @Tag("core")
 class LeaderViewTest {
-    static final Horizon NEVER = new Horizon(-1, -1);
+    static final RetentionLimit NEVER = new RetentionLimit(-1, -1);
     static final TierLimits LIMITS = new TierLimits(1, 30, 5, 1_000, 1, 1, 3, 1_000, 1_000, 1_000);
 
     /** The store has the offsets up to 40, and the disk those from 20 to 85, in segments of 10. */
@@ -28,10 +28,10 @@ class LeaderViewTest {
         long retentionLimit = 85;
         long nowMs = 100;
         boolean uploads = true;
-        Horizon lag = new Horizon(0, -1);
-        Horizon local = NEVER;
-        Horizon retention = NEVER;
-        List<Stretch> segments = tens(20, 80);
+        RetentionLimit lag = new RetentionLimit(0, -1);
+        RetentionLimit local = NEVER;
+        RetentionLimit retention = NEVER;
+        List<RetentionUnit> segments = tens(20, 80);
 
         LeaderView view() {
             return new LeaderView(
@@ -46,16 +46,16 @@ class LeaderViewTest {
 
     private final Log log = new Log();
 
-    private static List<Stretch> tens(long from, long to) {
+    private static List<RetentionUnit> tens(long from, long to) {
         return LongStream.range(from / 10, to / 10)
-                .mapToObj(i -> new Stretch(10 * i, 10 * i + 10, 10, 10 * i + 10))
+                .mapToObj(i -> new RetentionUnit(10 * i, 10 * i + 10, 10, 10 * i + 10))
                 .toList();
     }
 
     @ParameterizedTest
     @CsvSource({"0, 0, 40", "20, 0, 40", "21, 0, 20", "40, 0, 20", "30, 30, 40"})
     void disksKeepTheRecordsOfAMissingObject(long missingTo, long logStart, long localStart) {
-        log.local = new Horizon(0, 0);
+        log.local = new RetentionLimit(0, 0);
         log.logStart = logStart;
         log.lostTo = 40;
         assertThat(log.view().sparing(missingTo).localStart(40)).isEqualTo(localStart);
@@ -86,7 +86,7 @@ class LeaderViewTest {
         log.logStart = logStart;
         log.decided = decided;
         log.undamaged = undamaged;
-        log.lag = new Horizon(lagMs, lagBytes);
+        log.lag = new RetentionLimit(lagMs, lagBytes);
         assertThat(log.view().uploads(LIMITS)).as(name).isEqualTo(tens(from, to));
     }
 
@@ -102,7 +102,7 @@ class LeaderViewTest {
             """)
     void localStartFollowsLocalRetention(
             String name, long ms, long bytes, long nowMs, long onDisk, long lostTo, long expected) {
-        log.local = new Horizon(ms, bytes);
+        log.local = new RetentionLimit(ms, bytes);
         log.nowMs = nowMs;
         log.localStart = onDisk;
         log.lostTo = lostTo;
@@ -111,8 +111,8 @@ class LeaderViewTest {
 
     @Test
     void segmentsFromTheFutureOrWithoutTimestampsLeaveTheDisks() {
-        log.local = new Horizon(50, -1);
-        log.segments = List.of(new Stretch(20, 30, 10, Long.MAX_VALUE), new Stretch(30, 40, 10, -1));
+        log.local = new RetentionLimit(50, -1);
+        log.segments = List.of(new RetentionUnit(20, 30, 10, Long.MAX_VALUE), new RetentionUnit(30, 40, 10, -1));
         assertThat(log.view().localStart(40)).isEqualTo(40);
     }
 
@@ -129,7 +129,7 @@ class LeaderViewTest {
             """)
     void retentionCountsBothTiers(
             String name, long ms, long bytes, long knownTo, long nowMs, long limit, long expected) {
-        log.retention = new Horizon(ms, bytes);
+        log.retention = new RetentionLimit(ms, bytes);
         log.nowMs = nowMs;
         log.retentionLimit = limit;
         assertThat(log.view().expiredTo(tens(0, knownTo))).as(name).isEqualTo(expected);
@@ -141,7 +141,7 @@ class LeaderViewTest {
             for (int closedTo = 20; closedTo <= 80; closedTo += 10) {
                 log.segments = tens(20, closedTo);
                 for (int bytes = 0; bytes <= 85; bytes++) {
-                    log.retention = new Horizon(-1, bytes);
+                    log.retention = new RetentionLimit(-1, bytes);
                     assertThat(85 - log.view().expiredTo(tens(0, log.remoteEnd)))
                             .isGreaterThanOrEqualTo(bytes);
                 }

@@ -1,6 +1,6 @@
 package io.tidemark.broker.core.tier;
 
-import static io.tidemark.broker.core.tier.InventoryTest.listing;
+import static io.tidemark.broker.core.tier.StoreListingTest.listing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.broker.core.tier.TierSchedule.Step;
@@ -24,7 +24,7 @@ class TierScheduleTest {
 
     @Test
     void nothingIsCommittedUntilAListingAgreesWithThePointer() {
-        log.local = new Horizon(0, 0);
+        log.local = new RetentionLimit(0, 0);
         assertThat(at(0)).isEqualTo(Step.SWEEP);
         schedule.listed(listing("m7", "m8", "m9"));
         schedule.failed(Step.SWEEP, 0);
@@ -64,7 +64,7 @@ class TierScheduleTest {
     @Test
     void localStartDoesNotWaitForAStoreThatFailsOrIsBusy() {
         swept("m7");
-        log.local = new Horizon(0, 0);
+        log.local = new RetentionLimit(0, 0);
         assertThat(at(0)).isEqualTo(Step.ROUND);
         assertThat(schedule.next(log.view(), true, 0)).isEqualTo(Step.COMMIT);
         schedule.failed(Step.ROUND, 0);

@@ -126,7 +126,7 @@ class ChartsTest {
     @Test
     void copiesOfTheLongestSilentBrokerMakeRoom() {
         for (int broker : List.of(2, 3, 4, 2, 5)) {
-            charts.keep(Frame.of(broker, Period.DAY, 0, new Sample()));
+            charts.keep(ChartFrame.of(broker, Period.DAY, 0, new Sample()));
         }
 
         assertThat(answer(charts, Kind.BROKER, Period.DAY, 0).copies()).containsOnlyKeys(2, 4, 5);
@@ -141,7 +141,7 @@ class ChartsTest {
         add(charts, 5, 8);
         Charts.Answer ofOlderVersion = new Charts.Answer(List.of(), List.of(), null);
 
-        Map<Integer, Lines> joined = Charts.join(
+        Map<Integer, ChartLines> joined = Charts.join(
                 Kind.GROUP, Map.of(1, answer(charts, Kind.GROUP, Period.QUARTER_HOUR, 5), 3, ofOlderVersion));
 
         assertThat(joined).containsOnlyKeys(1, 2);

@@ -2,7 +2,7 @@ package io.tidemark.broker.health.lag;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.model.Pace;
+import io.tidemark.model.GroupPace;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
@@ -18,7 +18,7 @@ class OffsetTrailTest {
     @ParameterizedTest(name = "{0}")
     @CsvFileSource(resources = "paces.txt", delimiter = '|')
     void historyGetsItsVerdict(String title, String samples, String verdict) {
-        Pace pace = after(samples);
+        GroupPace pace = after(samples);
         assertThat((pace.state() + " " + pace.words()).strip()).isEqualTo(verdict);
     }
 
@@ -48,7 +48,7 @@ class OffsetTrailTest {
         assertThat(after(samples).fits(committed, records)).isEqualTo(fits);
     }
 
-    private static Pace after(String samples) {
+    private static GroupPace after(String samples) {
         OffsetTrail trail = null;
         for (String sample : samples.split(" ", -1)) {
             trail = trail == null ? OffsetTrail.of(seen(sample)) : trail.then(seen(sample));

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.tidemark.broker.app.BrokerCluster;
-import io.tidemark.broker.core.driver.SourceCluster;
-import io.tidemark.broker.core.driver.SourceCluster.Offset;
+import io.tidemark.broker.core.mirror.driver.SourceCluster;
+import io.tidemark.broker.core.mirror.driver.SourceCluster.Offset;
 import io.tidemark.drill.run.SourceKafka;
 import io.tidemark.model.EpochAndOffset;
 import io.tidemark.node.OwnAdmin;

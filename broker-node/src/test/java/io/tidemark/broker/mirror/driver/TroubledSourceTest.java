@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.tidemark.broker.app.BrokerCluster;
-import io.tidemark.broker.core.driver.SourceCluster;
+import io.tidemark.broker.core.mirror.driver.SourceCluster;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.HashMap;

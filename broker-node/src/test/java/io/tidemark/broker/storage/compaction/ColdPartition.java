@@ -11,9 +11,9 @@ import io.tidemark.broker.storage.remote.Compacted;
 import io.tidemark.broker.storage.remote.Footer;
 import io.tidemark.broker.storage.remote.Manifest;
 import io.tidemark.broker.storage.remote.ManifestEdit;
+import io.tidemark.broker.storage.remote.ManifestPage;
 import io.tidemark.broker.storage.remote.ObjectCursor;
 import io.tidemark.broker.storage.remote.ObjectWriter;
-import io.tidemark.broker.storage.remote.Page;
 import io.tidemark.broker.storage.remote.RemoteName;
 import io.tidemark.broker.storage.remote.RemoteObject;
 import io.tidemark.broker.storage.remote.RemoteSizes;
@@ -56,7 +56,7 @@ final class ColdPartition {
 
     private final Random random = new Random(1);
     private final Map<RemoteName, ByteBuffer> files = new HashMap<>();
-    private final Page.Source pages = ref -> Page.read(ref, files.get(ref.name()));
+    private final ManifestPage.Source pages = ref -> ManifestPage.read(ref, files.get(ref.name()));
     private final List<ByteBuffer> waiting = new ArrayList<>();
     private final List<AbortedTransaction> aborted = new ArrayList<>();
     private ProducerStates producers = new ProducerStates();

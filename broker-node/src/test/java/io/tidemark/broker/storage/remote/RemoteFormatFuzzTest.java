@@ -40,7 +40,7 @@ class RemoteFormatFuzzTest {
     private static final int BYTES_PER_BYTE = 200;
     private static final RemoteFolder FOLDER = new RemoteFolder("cluster", new PartitionId(new TopicId(1, 2), 0));
     private static final Manifest MANIFEST = RemoteFormatTest.sample().manifest();
-    private static final Page PAGE = RemoteFormatTest.sample().pages().get(0);
+    private static final ManifestPage PAGE = RemoteFormatTest.sample().pages().get(0);
     private static final RemoteName OBJECT = RemoteName.object(1, 1);
 
     /** An input for an object begins with its first offset, its end, and the size of its batches. */
@@ -64,7 +64,7 @@ class RemoteFormatFuzzTest {
         AtomicReference<T> value = new AtomicReference<>();
         Proportion.hold(content.length, BYTES_PER_BYTE, () -> {
             try {
-                value.set(reader.read(Frame.write(name, out -> out.write(content))));
+                value.set(reader.read(FileFrame.write(name, out -> out.write(content))));
             } catch (DamagedFileException refused) {
                 return;
             }
@@ -111,7 +111,7 @@ class RemoteFormatFuzzTest {
         TierPointer pointer = manifest.pointer(0);
         assertThat(List.of(0L, pointer.remoteStart(), pointer.localStart(), pointer.remoteEnd()))
                 .isSorted();
-        ManifestEdit edit = new ManifestEdit(manifest, ref -> Page.read(ref, PAGE.write()));
+        ManifestEdit edit = new ManifestEdit(manifest, ref -> ManifestPage.read(ref, PAGE.write()));
         try {
             edit.dropBelow(manifest.start() + (manifest.end() - manifest.start()) / 2);
         } catch (DamagedFileException anotherPage) {
@@ -142,7 +142,7 @@ class RemoteFormatFuzzTest {
     @MethodSource("pages")
     @FuzzTest(maxDuration = "1m")
     void aPage(byte[] content) throws Exception {
-        refusedOrStable(PAGE.name(), content, bytes -> Page.read(PAGE.ref(), bytes), Page::write);
+        refusedOrStable(PAGE.name(), content, bytes -> ManifestPage.read(PAGE.ref(), bytes), ManifestPage::write);
     }
 
     static Stream<byte[]> objects() {
@@ -178,7 +178,7 @@ class RemoteFormatFuzzTest {
         ByteBuffer batches = head.slice(OBJECT_HEAD_BYTES, size);
         byte[] content = Arrays.copyOfRange(input, OBJECT_HEAD_BYTES + size, input.length);
         mendChecksums(ByteBuffer.wrap(content), batches);
-        ByteBuffer frame = Frame.write(OBJECT, out -> out.write(content));
+        ByteBuffer frame = FileFrame.write(OBJECT, out -> out.write(content));
         RemoteObject object = new RemoteObject(OBJECT, head.getLong(0), head.getLong(8), 0, 0, 0, size, frame.limit());
         ByteBuffer file = ByteBuffer.allocate(size + frame.limit())
                 .put(batches)

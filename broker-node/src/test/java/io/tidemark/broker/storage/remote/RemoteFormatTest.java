@@ -78,12 +78,12 @@ class RemoteFormatTest {
     @Test
     void filesComeBackOrAreRefused() throws IOException {
         Manifest manifest = sample().manifest();
-        Page page = sample().pages().get(0);
+        ManifestPage page = sample().pages().get(0);
         ObjectWriter.Written written = object(1, 10, 20);
         Footer.Block block = written.footer().blocks().get(1);
 
         refusesEveryFlipAndCut(manifest.write(), manifest, bytes -> Manifest.read(manifest.name(), bytes));
-        refusesEveryFlipAndCut(page.write(), page, bytes -> Page.read(page.ref(), bytes));
+        refusesEveryFlipAndCut(page.write(), page, bytes -> ManifestPage.read(page.ref(), bytes));
         refusesEveryFlipAndCut(footerOf(written), written.footer(), bytes -> Footer.read(written.object(), bytes));
         refusesEveryFlipAndCut(written.content().slice(block.position(), block.bytes()), block, bytes -> {
             block.check(written.object().name(), bytes);
@@ -118,7 +118,7 @@ class RemoteFormatTest {
 
         ObjectWriter.Written written = writer.finish(RemoteName.object(1, 1), List.of(), 5);
 
-        assertThat(written.footer().blocks()).extracting(Span::end).containsExactly(1L, 201L, 203L);
+        assertThat(written.footer().blocks()).extracting(TierSpan::end).containsExactly(1L, 201L, 203L);
         assertThat(written.object().agesFromMs()).isEqualTo(9_000);
     }
 
@@ -147,8 +147,9 @@ class RemoteFormatTest {
     @Test
     void editsAgreeWithAListAndDropExactlyTheUnreachableFiles() throws IOException {
         Random random = new Random(1);
-        Map<RemoteName, Page> pages = new HashMap<>();
-        Page.Source source = ref -> Page.read(ref, pages.get(ref.name()).write());
+        Map<RemoteName, ManifestPage> pages = new HashMap<>();
+        ManifestPage.Source source =
+                ref -> ManifestPage.read(ref, pages.get(ref.name()).write());
         List<RemoteObject> model = new ArrayList<>();
         Manifest manifest = new ManifestEdit(0)
                 .finish(1, 0, random::nextLong, TOPIC, 0, SIZES)

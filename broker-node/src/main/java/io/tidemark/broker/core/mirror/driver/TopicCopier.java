@@ -1,0 +1,136 @@
+package io.tidemark.broker.core.mirror.driver;
+
+import io.tidemark.model.EpochAndOffset;
+import io.tidemark.model.metadata.ConfigResource;
+import io.tidemark.model.metadata.Mirror;
+import io.tidemark.model.metadata.MirrorOrder;
+import io.tidemark.model.metadata.MirrorOrder.SourceTopic;
+import io.tidemark.model.metadata.MirrorStatus;
+import io.tidemark.model.metadata.Protection;
+import io.tidemark.model.metadata.TopicState;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** Creates the copies of source topics, and keeps their partitions, settings and leader epochs in line (M5, M6, M11). */
+final class TopicCopier {
+    private static final String RETENTION = "retention.ms";
+
+    private final SourceCluster source;
+    /** The reason for each topic that could not follow its source. Only a thorough round tries to create it again. */
+    private final Map<String, String> refused = new TreeMap<>();
+    /** The topics by each setting, as KEY=VALUE, that this cluster does not accept. */
+    private final Map<String, Set<String>> skipped = new TreeMap<>();
+
+    TopicCopier(SourceCluster source) {
+        this.source = source;
+    }
+
+    /** True if the source has a topic that the driver has not yet tried to copy. */
+    boolean seesNew(SyncRound round, SourceSnapshot reading) {
+        return reading.topics().keySet().stream().anyMatch(name -> !round.has(name) && !refused.containsKey(name));
+    }
+
+    /**
+     * @param thorough true to read the settings too
+     * @param mayCreate false while a new topic would be visible without its ACLs
+     */
+    void follow(SyncRound round, SourceSnapshot reading, boolean thorough, boolean mayCreate) {
+        Mirror mirror = round.mirror();
+        Map<String, Map<String, String>> settings = Map.of();
+        if (thorough) {
+            refused.clear();
+            skipped.clear();
+            settings = readSettings(round, reading.topics().keySet());
+        }
+        List<SourceTopic> changed = new ArrayList<>();
+        for (var entry : reading.topics().entrySet()) {
+            String name = entry.getKey();
+            TopicState copy = round.copyOf(name, entry.getValue());
+            Map<String, String> own = new TreeMap<>(round.local().image().configs(ConfigResource.topic(name)));
+            SourceTopic topic = described(name, entry.getValue(), settings.getOrDefault(name, own));
+            if (copy != null) {
+                if (topic.gainsOn(copy)
+                        || (topic.partitions() > copy.partitions().size() && !refused.containsKey(name))
+                        || !mirror.settings().followed(own, topic.configs()).equals(own)) {
+                    changed.add(topic);
+                }
+            } else if (thorough && !round.has(name)) {
+                if (round.local().image().topic(name) != null) {
+                    refused.put(
+                            name,
+                            "a local topic has this name; delete it, or leave it out with 'tidemark mirror drop "
+                                    + mirror.name() + " " + name + "'");
+                } else if (mayCreate && settings.containsKey(name)) {
+                    changed.add(topic);
+                }
+            }
+        }
+        round.order(changed, some -> new MirrorOrder.Follow(mirror.name(), mirror.version(), some))
+                .forEach((topic, reason) -> refused.put(topic.name(), reason));
+    }
+
+    private static SourceTopic described(String name, SourceCluster.Topic topic, Map<String, String> settings) {
+        int epoch = topic.ends().stream().mapToInt(EpochAndOffset::epoch).reduce(0, Math::max);
+        return new SourceTopic(name, topic.id().toString(), topic.ends().size(), epoch, settings);
+    }
+
+    private Map<String, Map<String, String>> readSettings(SyncRound round, Set<String> topics) {
+        Map<String, SourceCluster.Settings> found = source.settings(topics);
+        Map<String, String> defaults = round.local().topicDefaults();
+        Set<String> unequal = Set.copyOf(round.local().unequalDefaults());
+        Map<String, Boolean> accepted = new HashMap<>();
+        Map<String, Map<String, String>> copied = new HashMap<>();
+        for (String topic : topics) {
+            if (!found.containsKey(topic)) {
+                refused.put(topic, source.leftOut().getOrDefault(topic, "the source does not show its settings"));
+                continue;
+            }
+            copied.put(topic, new TreeMap<>());
+            wanted(found.get(topic), defaults, unequal, round.mirror().settings())
+                    .forEach((key, value) -> {
+                        String setting = key + "=" + value;
+                        if (accepted.computeIfAbsent(
+                                setting,
+                                first -> round.local().accepts(ConfigResource.Type.TOPIC, Map.of(key, value)))) {
+                            copied.get(topic).put(key, value);
+                        } else {
+                            skipped.computeIfAbsent(setting, first -> new TreeSet<>())
+                                    .add(topic);
+                        }
+                    });
+        }
+        return copied;
+    }
+
+    /** Selects the topic's own settings, and those for which the default of a local broker differs. */
+    private static Map<String, String> wanted(
+            SourceCluster.Settings topic, Map<String, String> defaults, Set<String> unequal, Mirror.Settings mirror) {
+        Map<String, String> values = new TreeMap<>(topic.values());
+        // Kafka shows log.retention.hours=-1 as -3600000 ms, which a topic cannot have.
+        values.computeIfPresent(RETENTION, (key, value) -> value.startsWith("-") ? "-1" : value);
+        values.entrySet()
+                .removeIf(one -> !topic.own().contains(one.getKey())
+                        && !unequal.contains(one.getKey())
+                        && one.getValue().equals(defaults.getOrDefault(one.getKey(), one.getValue())));
+        values.keySet().removeIf(key -> mirror.isLocal(key, Map.of()) && !key.equals(Protection.KEY));
+        return values;
+    }
+
+    List<String> problems() {
+        return refused.entrySet().stream()
+                .map(one -> "topic " + one.getKey() + ": " + one.getValue())
+                .toList();
+    }
+
+    List<String> notes() {
+        return skipped.entrySet().stream()
+                .map(one -> one.getKey() + " is not copied, because this cluster has no such key or value: "
+                        + MirrorStatus.some(one.getValue()))
+                .toList();
+    }
+}

@@ -1,8 +1,0 @@
-package io.tidemark.broker.core.tier;
-
-/**
- * Records that leave a tier together: a segment, or one or more objects.
- *
- * @param agesFromMs the time from which their age counts (G2.1); -1 if they have no timestamps
- */
-public record Stretch(long first, long end, long bytes, long agesFromMs) {}
