@@ -1,6 +1,6 @@
 package io.tidemark.drill.report;
 
-import static io.tidemark.drill.report.HtmlReport.escape;
+import static io.tidemark.drill.report.ReportPage.escape;
 
 import io.tidemark.drill.judge.Change;
 import io.tidemark.drill.judge.Fault;

@@ -2,17 +2,18 @@ package io.tidemark.drill.run;
 
 import static io.tidemark.drill.TimedAdmin.failure;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tidemark.drill.DrillException;
 import io.tidemark.drill.PartitionView;
 import io.tidemark.drill.TimedAdmin;
 import io.tidemark.drill.Waiting;
 import io.tidemark.drill.plan.ClusterPlan.TopicPlan;
+import io.tidemark.json.Mappers;
 import io.tidemark.model.LatencySummary;
 import io.tidemark.model.metadata.OwnResource;
 import io.tidemark.node.ClientSettings;
 import io.tidemark.node.OwnAdmin;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -25,6 +26,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.admin.DescribeTopicsOptions;
@@ -38,6 +40,7 @@ import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.TopicPartitionReplica;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.DisconnectException;
@@ -86,7 +89,7 @@ final class Admins implements AutoCloseable {
             String json = ask(kafka -> new OwnAdmin(kafka)
                     .describe(
                             OwnResource.LATENCY + "?since=" + Math.min(sinceS, LatencySummary.KEPT_MS / 1_000) + "s"));
-            return new ObjectMapper().readTree(json).path("verdict").asText();
+            return Mappers.strict().readTree(json).path("verdict").asText();
         } catch (DrillException | IOException e) {
             return String.valueOf(e.getMessage());
         }
@@ -319,6 +322,26 @@ final class Admins implements AutoCloseable {
                 throw e;
             }
         }
+    }
+
+    /**
+     * Asks a broker once to move its replicas among these partitions to other directories.
+     *
+     * @param target returns the directory for the n-th of these replicas
+     * @return the directory of each replica
+     */
+    Map<TopicPartitionReplica, String> moveLogs(
+            int broker, Map<TopicPartition, PartitionView> partitions, IntFunction<Path> target) {
+        Map<TopicPartitionReplica, String> moves = new HashMap<>();
+        partitions.forEach((partition, view) -> {
+            if (view.replicas().contains(broker)) {
+                moves.put(
+                        new TopicPartitionReplica(partition.topic(), partition.partition(), broker),
+                        target.apply(moves.size()).toString());
+            }
+        });
+        ask(kafka -> kafka.alterReplicaLogDirs(moves).all());
+        return moves;
     }
 
     /** Sends any other request, once. */

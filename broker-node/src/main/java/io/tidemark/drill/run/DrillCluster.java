@@ -205,6 +205,19 @@ final class DrillCluster {
         nodes.forEach(processes::awaitGone);
     }
 
+    /** Sends the signal, and waits until the node's process has ended. */
+    void end(int node, String signal) {
+        signal(Set.of(node), signal);
+        awaitGone(Set.of(node));
+    }
+
+    /** Renews the certificates of the nodes, or of all for none, and returns the script's output. */
+    String rotateCertificates(Collection<Integer> nodes, String... options) {
+        return query(Stream.of(Stream.of("secure", "rotate"), nodes.stream().map(String::valueOf), Stream.of(options))
+                .flatMap(words -> words)
+                .toArray(String[]::new));
+    }
+
     /** Starts the nodes in parallel and waits for all of them; throws DrillException if any did not become ready. */
     void start(Collection<Integer> nodes) {
         inParallel(nodes, node -> {

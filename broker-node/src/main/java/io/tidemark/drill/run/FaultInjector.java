@@ -414,7 +414,7 @@ final class FaultInjector {
 
     private void renew(Set<Integer> nodes) {
         lastRepairMs = System.currentTimeMillis();
-        security.rotate(nodes);
+        cluster.rotateCertificates(nodes);
         expired.removeAll(nodes);
         faults.over(nodes, Action.EXPIRE_CERTIFICATE);
     }

@@ -11,7 +11,6 @@ import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AccessControlEntry;
@@ -47,21 +46,15 @@ final class SecurityChanges {
 
     /** Gives the nodes certificates with a short life. */
     void shorten(Set<Integer> nodes) {
-        tell.accept(
-                rotate(nodes, "--valid", SHORT_LIFE_S + "s").lines().findFirst().orElseThrow());
-    }
-
-    /** Renews the certificates of the nodes, or of all for none, and returns the script's output. */
-    String rotate(Set<Integer> nodes, String... options) {
-        return cluster.query(
-                Stream.of(Stream.of("secure", "rotate"), nodes.stream().map(String::valueOf), Stream.of(options))
-                        .flatMap(words -> words)
-                        .toArray(String[]::new));
+        tell.accept(cluster.rotateCertificates(nodes, "--valid", SHORT_LIFE_S + "s")
+                .lines()
+                .findFirst()
+                .orElseThrow());
     }
 
     /** Renews the certificates of all nodes again and again, until {@link #finish}. */
     void keepRotating() {
-        repeat("the certificates of all nodes were replaced", () -> rotate(Set.of()), () -> {});
+        repeat("the certificates of all nodes were replaced", () -> cluster.rotateCertificates(Set.of()), () -> {});
     }
 
     /**

@@ -71,15 +71,8 @@ final class SeveralDisks {
 
     /** @param topic null for all */
     private void move(int broker, String topic, Path target) {
-        Map<TopicPartitionReplica, String> moves = new HashMap<>();
-        admins.insistOnLook(topic == null ? List.of() : List.of(topic)).forEach((partition, view) -> {
-            if (view.replicas().contains(broker)) {
-                moves.put(
-                        new TopicPartitionReplica(partition.topic(), partition.partition(), broker), target.toString());
-            }
-        });
-        admins.ask(admin -> admin.alterReplicaLogDirs(moves).all());
-        targets.putAll(moves);
+        List<String> topics = topic == null ? List.of() : List.of(topic);
+        targets.putAll(admins.moveLogs(broker, admins.insistOnLook(topics), n -> target));
     }
 
     /** Returns nothing for a condition that is not about disks. */

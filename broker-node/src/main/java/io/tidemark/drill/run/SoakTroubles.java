@@ -13,14 +13,12 @@ import io.tidemark.drill.soak.Trouble;
 import io.tidemark.model.metadata.OwnResource;
 import io.tidemark.node.HttpProbe;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.apache.kafka.common.TopicPartitionReplica;
 
 /** Carries out the troubles of a soak's storms, and undoes them. Several threads may call at once. */
 final class SoakTroubles {
@@ -79,7 +77,8 @@ final class SoakTroubles {
             }
             case ROLL ->
                 cluster.nodes().stream().filter(storms::isMortal).forEach(one -> restart(one, "TERM", () -> {}));
-            case RENEW_CERTIFICATES -> renewCertificates();
+            case RENEW_CERTIFICATES ->
+                SoakSite.insist("the renewal of certificates", tell, () -> cluster.rotateCertificates(cluster.nodes()));
             case KILL_BACKUP -> {
                 reviveBackups();
                 site.backups().kill();
@@ -159,8 +158,7 @@ final class SoakTroubles {
     private void restart(int node, String signal, Runnable meanwhile) {
         synchronized (lockOf(node)) {
             revive(node);
-            cluster.signal(Set.of(node), signal);
-            cluster.awaitGone(Set.of(node));
+            cluster.end(node, signal);
             meanwhile.run();
             start(node);
         }
@@ -240,23 +238,9 @@ final class SoakTroubles {
 
     /** Spreads a broker's logs over its disks anew. Failures and replacements would otherwise gather them on one. */
     private void moveLogs(int broker, int salt) {
-        SoakSite.insist("the move of logs on broker " + broker, tell, () -> {
-            Map<TopicPartitionReplica, String> moves = new HashMap<>();
-            admins.look(List.of()).forEach((partition, view) -> {
-                if (view.replicas().contains(broker)) {
-                    moves.put(
-                            new TopicPartitionReplica(partition.topic(), partition.partition(), broker),
-                            cluster.disk(broker, 1 + (moves.size() + salt) % 2).toString());
-                }
-            });
-            admins.ask(admin -> admin.alterReplicaLogDirs(moves).all());
-        });
-    }
-
-    private void renewCertificates() {
-        String[] words = Stream.concat(
-                        Stream.of("secure", "rotate"), cluster.nodes().stream().map(String::valueOf))
-                .toArray(String[]::new);
-        SoakSite.insist("the renewal of certificates", tell, () -> cluster.query(words));
+        SoakSite.insist(
+                "the move of logs on broker " + broker,
+                tell,
+                () -> admins.moveLogs(broker, admins.look(List.of()), n -> cluster.disk(broker, 1 + (n + salt) % 2)));
     }
 }

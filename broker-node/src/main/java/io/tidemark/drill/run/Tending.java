@@ -52,8 +52,7 @@ record Tending(DrillCluster cluster, Admins admins) {
         }
         for (String word : joining) {
             int id = Integer.parseInt(word);
-            cluster.signal(Set.of(id), "TERM");
-            cluster.awaitGone(Set.of(id));
+            cluster.end(id, "TERM");
             admins.ask(admin -> admin.unregisterBroker(id).all());
         }
         return admins.ask(admin -> admin.describeCluster().nodes()).stream()

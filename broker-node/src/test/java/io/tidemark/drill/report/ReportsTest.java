@@ -14,6 +14,10 @@ import io.tidemark.drill.plan.Bound;
 import io.tidemark.drill.plan.Drill;
 import io.tidemark.drill.plan.DrillReader;
 import io.tidemark.drill.plan.Measure;
+import io.tidemark.drill.soak.Breach;
+import io.tidemark.drill.soak.Breaches;
+import io.tidemark.drill.soak.Curve;
+import io.tidemark.drill.soak.Gauge;
 import java.io.StringReader;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -21,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import javax.xml.parsers.DocumentBuilder;
 import javax.xml.parsers.DocumentBuilderFactory;
 import org.apache.kafka.common.TopicPartition;
@@ -191,6 +196,26 @@ class ReportsTest {
         String svg = page.substring(page.indexOf("<svg"), page.indexOf("</svg>") + 6);
         DocumentBuilder builder = DocumentBuilderFactory.newInstance().newDocumentBuilder();
         return builder.parse(new InputSource(new StringReader(svg)));
+    }
+
+    @Test
+    void pageOfASoakMarksItsBreachesAndEscapesTheirExamples() {
+        assertThat(SoakPage.of(soak()))
+                .contains(
+                        "not held", "<tr class=\"bad\"><td>lost</td><td class=\"n\">2</td>", "<tr><td>duplicated</td>")
+                .contains("offset &lt;7&gt;", "name: &lt;example&gt;", "<td>start 1</td>")
+                .endsWith("</html>\n");
+    }
+
+    static SoakOutcome soak() {
+        Breaches breaches = new Breaches(line -> {});
+        breaches.add(Breach.LOST, 2, "offset <7>");
+        List<Curve> curves = Stream.of(Gauge.values())
+                .map(gauge -> new Curve(gauge, List.of(new Curve.Point(1_000, 3)), 60_000))
+                .toList();
+        RunRecord run = outcome(all(Map.of()), 5, List.of()).run();
+        return new SoakOutcome(
+                DRILL, run, 1, START, 60_000, breaches, Map.of("acked", 5L), List.of(), List.of(), curves);
     }
 
     private static List<Element> rects(Document svg, String fill) {
