@@ -51,6 +51,11 @@ public final class Quantities {
         return number + " " + noun + (number == 1 ? "" : "s");
     }
 
+    /** Like {@link #count}, with commas between the thousands: {@code 9,000 partitions}. */
+    public static String countWithCommas(long number, String noun) {
+        return String.format(Locale.ROOT, "%,d %s%s", number, noun, number == 1 ? "" : "s");
+    }
+
     /** {@code 2 of 3 topics}, or {@code 3 topics} if none is lacking. */
     public static String part(long number, long all, String noun) {
         return number < all ? number + " of " + count(all, noun) : count(number, noun);

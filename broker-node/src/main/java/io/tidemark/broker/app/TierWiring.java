@@ -166,10 +166,6 @@ final class TierWiring implements Part {
                 BrokerKeys.number(image, broker.id(), TierConfig.LIST_OFFSETS_TIMEOUT, config.listOffsetsTimeoutMs()));
     }
 
-    RemoteCache.Figures readFigures() {
-        return cache.figures();
-    }
-
     TierFigures figures() {
         return tier.figures();
     }

@@ -2,11 +2,11 @@ package io.tidemark.cli.common;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.tidemark.model.Quantities;
 import io.tidemark.node.Rates;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
-import java.util.Locale;
 import java.util.Map;
 
 /** Text helpers of the commands: escapes bytes for a terminal, formats counts, and splits {@code KEY=VALUE}. */
@@ -51,7 +51,7 @@ public final class Text {
     }
 
     public static String count(long number, String noun) {
-        return String.format(Locale.ROOT, "%,d %s%s", number, noun, number == 1 ? "" : "s");
+        return Quantities.countWithCommas(number, noun);
     }
 
     /** Splits {@code KEY=VALUE} at its first equals sign. */

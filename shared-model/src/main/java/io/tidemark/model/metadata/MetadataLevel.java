@@ -37,8 +37,6 @@ public final class MetadataLevel {
     /** The highest level that this version reads; new clusters start with it. */
     public static final int LATEST = 6;
 
-    /** Records that finalize the level of another feature. */
-    public static final int OTHER_FEATURES = 2;
     /**
      * Registrations that say for each log whether it is intact, and under which broker epoch the directory was last
      * used.

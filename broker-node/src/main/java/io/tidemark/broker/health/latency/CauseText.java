@@ -6,7 +6,6 @@ import io.tidemark.broker.latency.LatencyReport.Example;
 import io.tidemark.broker.latency.LatencyReport.Spell;
 import io.tidemark.model.Quantities;
 import java.util.List;
-import java.util.Locale;
 import java.util.stream.Collectors;
 
 /** Puts the causes and the stages of slow requests into words, which the command, the console and {@code why} share. */
@@ -16,8 +15,8 @@ final class CauseText {
     /** @param spells the stalls of that broker, or the waits of requests if the cause makes no stalls */
     static String of(int broker, Culprit culprit, List<Spell> spells) {
         String upTo = "up to " + Quantities.millis(longestMs(spells));
-        String pauses =
-                count(Math.max(1, spells.stream().mapToLong(Spell::count).sum()), "pause") + ", " + upTo;
+        long count = Math.max(1, spells.stream().mapToLong(Spell::count).sum());
+        String pauses = Quantities.countWithCommas(count, "pause") + ", " + upTo;
         String detail = culprit.detail();
         return "broker " + broker
                 + switch (culprit.cause()) {
@@ -68,9 +67,5 @@ final class CauseText {
 
     static double longestMs(List<Spell> spells) {
         return spells.stream().mapToDouble(Spell::longestMs).max().orElse(0);
-    }
-
-    static String count(long number, String noun) {
-        return String.format(Locale.ROOT, "%,d %s%s", number, noun, number == 1 ? "" : "s");
     }
 }

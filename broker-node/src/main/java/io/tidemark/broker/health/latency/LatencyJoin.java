@@ -13,6 +13,7 @@ import io.tidemark.broker.latency.LatencyReport.Spell;
 import io.tidemark.broker.latency.LatencyReport.Wanted;
 import io.tidemark.broker.latency.RequestTimes;
 import io.tidemark.model.LatencySummary;
+import io.tidemark.model.Quantities;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -95,7 +96,7 @@ record LatencyJoin(Wanted wanted, Map<Integer, LatencyReport> reports, Map<Integ
         }
         LatencySummary.Kind worst = kinds.get(0);
         LatencySummary.Share main = worst.causes().get(0);
-        return CauseText.count(worst.slow(), "slow " + worst.request() + " request") + of + ", main cause: "
+        return Quantities.countWithCommas(worst.slow(), "slow " + worst.request() + " request") + of + ", main cause: "
                 + main.text()
                 + (Cause.valueOf(main.cause().toUpperCase(Locale.ROOT)).isOfOneClient() ? otherRequests() : "");
     }
@@ -196,7 +197,7 @@ record LatencyJoin(Wanted wanted, Map<Integer, LatencyReport> reports, Map<Integ
             text = "waiting for broker " + broker
                     + (partitions == 0 || wanted.partition() >= 0
                             ? ""
-                            : ", on " + CauseText.count(partitions, "partition"))
+                            : ", on " + Quantities.countWithCommas(partitions, "partition"))
                     + "; "
                     + behind.map(found -> CauseText.of(broker, found, stallsDuring(broker, found, waits)))
                             .orElseGet(() -> withoutStall(broker, waits));
