@@ -9,6 +9,7 @@ import io.tidemark.broker.core.cut.CutQuestion;
 import io.tidemark.broker.core.cut.Notes;
 import io.tidemark.broker.net.Caller;
 import io.tidemark.broker.net.relay.Question;
+import io.tidemark.broker.net.relay.QuestionId;
 import io.tidemark.broker.net.relay.Relay;
 import io.tidemark.broker.partition.loop.Partitions;
 import io.tidemark.model.metadata.OwnResource;
@@ -21,7 +22,8 @@ import org.apache.kafka.common.protocol.ApiKeys;
 
 /** The {@link Part} that takes cuts for the backup tool, and takes part in those of other brokers. */
 final class CutWiring implements Part {
-    private static final Question<CutQuestion, Notes> QUESTION = new Question<>(-7, CutQuestion.class, Notes.class);
+    private static final Question<CutQuestion, Notes> QUESTION =
+            new Question<>(QuestionId.CUT, CutQuestion.class, Notes.class);
 
     /** Cuts have their own threads. In a shared pool, a step could wait behind a slow disk while commits are held. */
     private final ExecutorService workers;

@@ -2,6 +2,7 @@ package io.tidemark.broker.health;
 
 import io.tidemark.broker.health.charts.TrafficMeter;
 import io.tidemark.broker.net.relay.Question;
+import io.tidemark.broker.net.relay.QuestionId;
 import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.partition.loop.OnLoops;
 import io.tidemark.broker.partition.loop.PartitionLoop;
@@ -25,7 +26,8 @@ public record BrokerReport(
         List<String> warnings,
         Map<String, Long> ledBytes,
         Map<String, TrafficMeter.Traffic> rates) {
-    public static final Question<String, BrokerReport> QUESTION = new Question<>(-4, String.class, BrokerReport.class);
+    public static final Question<String, BrokerReport> QUESTION =
+            new Question<>(QuestionId.BROKER_REPORT, String.class, BrokerReport.class);
 
     /** A report looks at every partition on its loop, so all consoles share one for this time. */
     public static final long FRESH_MS = 5_000;

@@ -5,6 +5,7 @@ import io.tidemark.broker.coordinator.share.QueueView;
 import io.tidemark.broker.core.share.RecordState;
 import io.tidemark.broker.core.share.Run;
 import io.tidemark.broker.net.relay.Question;
+import io.tidemark.broker.net.relay.QuestionId;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -31,7 +32,8 @@ public record QueueReport(
         Map<String, Long> heldBy,
         List<Range> ranges,
         List<String> problems) {
-    public static final Question<Wanted, QueueReport> QUESTION = new Question<>(-30, Wanted.class, QueueReport.class);
+    public static final Question<Wanted, QueueReport> QUESTION =
+            new Question<>(QuestionId.QUEUE_REPORT, Wanted.class, QueueReport.class);
 
     private static final int MOST_RANGES = 20;
     private static final int MOST_PROBLEMS = 5;

@@ -4,6 +4,7 @@ import com.google.common.collect.Maps;
 import io.tidemark.broker.core.transaction.Answer;
 import io.tidemark.broker.core.transaction.TransactionPartition;
 import io.tidemark.broker.net.relay.Question;
+import io.tidemark.broker.net.relay.QuestionId;
 import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.partition.loop.OnLoops;
 import io.tidemark.broker.partition.loop.PartitionLoop;
@@ -41,7 +42,7 @@ public final class WhyPage implements Page {
     public static final String PATH = "/why";
     public static final String ROLE = "Tidemark-Role";
 
-    public static final Question<Wanted, Told> QUESTION = new Question<>(-5, Wanted.class, Told.class);
+    public static final Question<Wanted, Told> QUESTION = new Question<>(QuestionId.WHY, Wanted.class, Told.class);
 
     /**
      * @param ofBrokers false to omit how brokers have left, and the state of this one's machine and files

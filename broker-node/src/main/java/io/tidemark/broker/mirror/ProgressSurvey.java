@@ -2,6 +2,7 @@ package io.tidemark.broker.mirror;
 
 import io.tidemark.broker.net.MemoryShortage;
 import io.tidemark.broker.net.relay.Question;
+import io.tidemark.broker.net.relay.QuestionId;
 import io.tidemark.broker.net.relay.Relay;
 import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.partition.loop.PartitionLoop;
@@ -14,6 +15,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -22,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BinaryOperator;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Gathers the progress of a mirror's partitions from their leaders, with one question to each broker. Nothing is cached,
@@ -32,7 +35,8 @@ import java.util.stream.Collectors;
 public record ProgressSurvey(
         Supplier<ClusterImage> image, Partitions partitions, Relay relay, MemoryShortage shortage, Executor workers) {
     /** Takes the name of a mirror. */
-    public static final Question<String, Answer> QUESTION = new Question<>(-8, String.class, Answer.class);
+    public static final Question<String, Answer> QUESTION =
+            new Question<>(QuestionId.MIRROR_PROGRESS, String.class, Answer.class);
 
     private static final long PATIENCE_MS = 1_000;
 
@@ -41,12 +45,12 @@ public record ProgressSurvey(
 
     /** Returns the partitions in order, without those whose leader does not answer within a second. */
     public CompletableFuture<List<MirrorProgress>> gather(String mirror) {
-        return joined(image.get().brokers().values().stream()
-                .filter(broker -> !broker.fenced())
-                .map(broker -> relay.ask(broker.id(), QUESTION, mirror)
-                        .within(PATIENCE_MS, workers)
-                        .thenApply(answer -> answer.map(Answer::partitions).orElse(List.of())))
-                .toList());
+        return relay.survey(QUESTION, mirror, PATIENCE_MS, workers)
+                .thenApplyAsync(
+                        answers -> joined(answers.values().stream()
+                                .flatMap(Optional::stream)
+                                .map(Answer::partitions)),
+                        workers);
     }
 
     /** Like {@link #gather}, for the partitions that this broker leads. */
@@ -54,10 +58,12 @@ public record ProgressSurvey(
         Set<TopicId> topics = image.get().mirrors().topicsOf(mirror).stream()
                 .map(MirroredTopic::id)
                 .collect(Collectors.toSet());
-        return joined(partitions.loops().stream()
+        List<CompletableFuture<List<MirrorProgress>>> parts = partitions.loops().stream()
                 .map(loop -> CompletableFuture.supplyAsync(() -> on(loop, topics), loop::post)
                         .completeOnTimeout(List.of(), PATIENCE_MS, TimeUnit.MILLISECONDS))
-                .toList());
+                .toList();
+        return CompletableFuture.allOf(parts.toArray(CompletableFuture<?>[]::new))
+                .thenApplyAsync(done -> joined(parts.stream().map(CompletableFuture::join)), workers);
     }
 
     private List<MirrorProgress> on(PartitionLoop loop, Set<TopicId> topics) {
@@ -79,18 +85,12 @@ public record ProgressSurvey(
     }
 
     /** During an election two brokers may report one partition; the newer leader counts. */
-    private CompletableFuture<List<MirrorProgress>> joined(List<CompletableFuture<List<MirrorProgress>>> parts) {
-        return CompletableFuture.allOf(parts.toArray(CompletableFuture<?>[]::new))
-                .thenApplyAsync(
-                        done -> {
-                            Map<MirrorProgress, MirrorProgress> newest =
-                                    new TreeMap<>(Comparator.comparing(MirrorProgress::topic)
-                                            .thenComparingInt(MirrorProgress::partition));
-                            BinaryOperator<MirrorProgress> newer =
-                                    BinaryOperator.maxBy(Comparator.comparingInt(MirrorProgress::leaderEpoch));
-                            parts.forEach(part -> part.join().forEach(row -> newest.merge(row, row, newer)));
-                            return List.copyOf(newest.values());
-                        },
-                        workers);
+    private static List<MirrorProgress> joined(Stream<List<MirrorProgress>> parts) {
+        Map<MirrorProgress, MirrorProgress> newest =
+                new TreeMap<>(Comparator.comparing(MirrorProgress::topic).thenComparingInt(MirrorProgress::partition));
+        BinaryOperator<MirrorProgress> newer =
+                BinaryOperator.maxBy(Comparator.comparingInt(MirrorProgress::leaderEpoch));
+        parts.flatMap(List::stream).forEach(row -> newest.merge(row, row, newer));
+        return List.copyOf(newest.values());
     }
 }

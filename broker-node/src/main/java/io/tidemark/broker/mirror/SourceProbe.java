@@ -4,6 +4,7 @@ import io.tidemark.broker.net.LoopHost;
 import io.tidemark.broker.net.mirror.SourceLink;
 import io.tidemark.broker.net.peer.PeerConnection;
 import io.tidemark.broker.net.relay.Question;
+import io.tidemark.broker.net.relay.QuestionId;
 import io.tidemark.broker.net.relay.Relay;
 import io.tidemark.broker.net.relay.Reply;
 import io.tidemark.broker.partition.LoopServices;
@@ -31,7 +32,8 @@ import java.util.concurrent.TimeUnit;
  */
 public record SourceProbe(SourceFiles files, Relay relay, LoopServices loop, LoopHost host, Executor workers) {
     /** Takes the name of a mirror. */
-    public static final Question<String, Outcome> QUESTION = new Question<>(-9, String.class, Outcome.class);
+    public static final Question<String, Outcome> QUESTION =
+            new Question<>(QuestionId.SOURCE_PROBE, String.class, Outcome.class);
 
     /** Ends a check before the connection between two brokers would time out. */
     private static final long LOGIN_PATIENCE_MS = 8_000;

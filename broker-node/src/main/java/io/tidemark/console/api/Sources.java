@@ -46,8 +46,7 @@ record Sources(
     }
 
     <Q, A> Survey.Result<A> ask(Collection<Integer> brokers, Question<Q, A> question, Q asked) {
-        return Survey.Result.await(
-                Maps.toMap(brokers, broker -> backend.questions().ask(broker, question, asked)));
+        return Survey.Result.await(backend.questions().askAll(brokers, question, asked));
     }
 
     static TrafficMeter.Traffic traffic(Collection<BrokerReport> reports, Predicate<String> topics) {

@@ -1,6 +1,7 @@
 package io.tidemark.broker.health.charts;
 
 import io.tidemark.broker.net.relay.Question;
+import io.tidemark.broker.net.relay.QuestionId;
 import io.tidemark.broker.net.relay.Relay;
 import io.tidemark.broker.net.relay.Reply;
 import io.tidemark.model.metadata.BrokerState;
@@ -25,7 +26,8 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class ChartCopies {
     /** Carries encoded frames. The answer is empty. */
-    public static final Question<byte[], byte[]> QUESTION = new Question<>(-20, byte[].class, byte[].class);
+    public static final Question<byte[], byte[]> QUESTION =
+            new Question<>(QuestionId.CHART_COPIES, byte[].class, byte[].class);
 
     static final int KEEPERS = 2;
 

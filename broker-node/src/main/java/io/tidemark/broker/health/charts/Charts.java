@@ -3,6 +3,7 @@ package io.tidemark.broker.health.charts;
 import static io.tidemark.broker.health.charts.Period.QUARTER_HOUR;
 
 import io.tidemark.broker.net.relay.Question;
+import io.tidemark.broker.net.relay.QuestionId;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -18,7 +19,8 @@ import java.util.stream.Stream;
  * Thread-safe; no event loop calls it.
  */
 public final class Charts {
-    public static final Question<Wanted, Answer> QUESTION = new Question<>(-3, Wanted.class, Answer.class);
+    public static final Question<Wanted, Answer> QUESTION =
+            new Question<>(QuestionId.CHARTS, Wanted.class, Answer.class);
 
     /** One more than send their frames, so that the charts of a broker stay when it leaves the cluster. */
     private static final int MOST_COPIES = ChartCopies.KEEPERS + 1;

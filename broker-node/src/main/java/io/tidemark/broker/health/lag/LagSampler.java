@@ -3,6 +3,7 @@ package io.tidemark.broker.health.lag;
 import io.tidemark.broker.coordinator.group.CommittedOffsets;
 import io.tidemark.broker.coordinator.group.Groups;
 import io.tidemark.broker.net.relay.Question;
+import io.tidemark.broker.net.relay.QuestionId;
 import io.tidemark.broker.net.relay.Relay;
 import io.tidemark.broker.net.relay.Reply;
 import io.tidemark.model.MonoTime;
@@ -29,7 +30,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class LagSampler implements AutoCloseable {
     public static final long INTERVAL_MS = 15_000;
-    public static final Question<Wanted, Sample> QUESTION = new Question<>(-2, Wanted.class, Sample.class);
+    public static final Question<Wanted, Sample> QUESTION = new Question<>(QuestionId.LAG, Wanted.class, Sample.class);
 
     private static final Logger LOG = LoggerFactory.getLogger(LagSampler.class);
     private static final long LEADER_PATIENCE_MS = 5_000;

@@ -3,6 +3,7 @@ package io.tidemark.broker.health.lag;
 import com.google.common.collect.Maps;
 import io.tidemark.broker.health.CoordinatorWatch;
 import io.tidemark.broker.net.relay.Question;
+import io.tidemark.broker.net.relay.QuestionId;
 import io.tidemark.broker.net.relay.Relay;
 import io.tidemark.broker.net.relay.Reply;
 import java.io.IOException;
@@ -19,7 +20,8 @@ import org.slf4j.LoggerFactory;
  * id, which tells an operator nothing, so this class asks the transaction coordinators. Both methods block.
  */
 public record TransactionNames(CoordinatorWatch coordinators, Relay relay) {
-    public static final Question<Wanted, Found> QUESTION = new Question<>(-10, Wanted.class, Found.class);
+    public static final Question<Wanted, Found> QUESTION =
+            new Question<>(QuestionId.TRANSACTION_NAMES, Wanted.class, Found.class);
 
     private static final Logger LOG = LoggerFactory.getLogger(TransactionNames.class);
     private static final long PATIENCE_MS = 1_000;

@@ -2,6 +2,7 @@ package io.tidemark.broker.health.lag;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
 import io.tidemark.broker.net.relay.Question;
+import io.tidemark.broker.net.relay.QuestionId;
 import java.util.List;
 
 /**
@@ -9,7 +10,8 @@ import java.util.List;
  * offset and timestamp to compute the lag in records and in seconds. {@link LeaderAnswer} answers it.
  */
 public record UnreadQuery(List<Topic> topics) {
-    public static final Question<UnreadQuery, Answer> QUESTION = new Question<>(-1, UnreadQuery.class, Answer.class);
+    public static final Question<UnreadQuery, Answer> QUESTION =
+            new Question<>(QuestionId.UNREAD, UnreadQuery.class, Answer.class);
 
     /** The stamp of a finding that must not be reused. */
     static final long NO_STAMP = -1;

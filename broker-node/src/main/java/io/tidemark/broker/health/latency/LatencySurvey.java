@@ -3,13 +3,15 @@ package io.tidemark.broker.health.latency;
 import io.tidemark.broker.latency.LatencyReport;
 import io.tidemark.broker.latency.LatencyReport.Wanted;
 import io.tidemark.broker.net.relay.Question;
+import io.tidemark.broker.net.relay.QuestionId;
 import io.tidemark.broker.net.relay.Relay;
-import io.tidemark.broker.net.relay.Reply;
 import io.tidemark.model.LatencySummary;
 import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.node.Durations;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -20,7 +22,7 @@ import org.apache.kafka.common.protocol.Errors;
 /** Asks all brokers for their slow requests and stalls, for the command, the console and {@code why}. Its calls block. */
 public record LatencySurvey(int brokerId, Supplier<ClusterImage> image, Relay relay) {
     public static final Question<Wanted, LatencyReport> QUESTION =
-            new Question<>(-6, Wanted.class, LatencyReport.class);
+            new Question<>(QuestionId.LATENCY, Wanted.class, LatencyReport.class);
 
     public static final String NEEDS_RIGHTS =
             "slow requests name topics and clients; to read them, you need Describe on the cluster and on all topics, groups and transactional ids";
@@ -47,17 +49,17 @@ public record LatencySurvey(int brokerId, Supplier<ClusterImage> image, Relay re
      * @param patienceMs a broker that takes longer is named as missing
      */
     public LatencySummary take(Wanted wanted, long patienceMs) {
-        Map<Integer, Reply<LatencyReport>> replies = new TreeMap<>();
+        List<Integer> asked = new ArrayList<>();
         Map<Integer, String> missing = new TreeMap<>();
         for (BrokerState broker : image.get().brokers().values()) {
             if (broker.fenced() && broker.id() != brokerId) {
                 missing.put(broker.id(), "broker " + broker.id() + " is out of service");
             } else {
-                replies.put(broker.id(), relay.ask(broker.id(), QUESTION, wanted));
+                asked.add(broker.id());
             }
         }
         Map<Integer, LatencyReport> reports = new TreeMap<>();
-        replies.forEach((broker, reply) -> {
+        relay.askAll(asked, QUESTION, wanted).forEach((broker, reply) -> {
             try {
                 reports.put(broker, reply.await(patienceMs));
             } catch (IOException e) {

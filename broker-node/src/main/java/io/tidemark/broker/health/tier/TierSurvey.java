@@ -1,11 +1,10 @@
 package io.tidemark.broker.health.tier;
 
 import com.google.common.collect.HashBasedTable;
-import com.google.common.collect.Maps;
 import io.tidemark.broker.net.relay.Question;
+import io.tidemark.broker.net.relay.QuestionId;
 import io.tidemark.broker.net.relay.Relay;
 import io.tidemark.model.PartitionId;
-import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.PartitionState;
@@ -16,7 +15,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
@@ -29,7 +28,7 @@ import java.util.function.Supplier;
  */
 public record TierSurvey(String store, String clusterId, Supplier<ClusterImage> image, Relay relay, Executor workers) {
     /** Takes an empty text. */
-    public static final Question<String, Answer> QUESTION = new Question<>(-11, String.class, Answer.class);
+    public static final Question<String, Answer> QUESTION = new Question<>(QuestionId.TIER, String.class, Answer.class);
 
     /** A broker whose store fails answers only once that has lasted. */
     private static final long PATIENCE_MS = TieredReplica.LASTING_MS + 4_000;
@@ -42,29 +41,19 @@ public record TierSurvey(String store, String clusterId, Supplier<ClusterImage> 
 
     /** @param parameters {@code topic} and {@code partition} select, and {@code leaders=false} asks no broker */
     public CompletableFuture<TierView> view(Map<String, String> parameters) {
-        Map<Integer, CompletableFuture<Answer>> answers = new TreeMap<>();
-        for (BrokerState broker : image.get().brokers().values()) {
-            if (!broker.fenced()
-                    && !"false".equals(parameters.get("leaders"))
-                    && image.get().level() >= MetadataLevel.TIER) {
-                answers.put(
-                        broker.id(),
-                        relay.ask(broker.id(), QUESTION, "")
-                                .within(PATIENCE_MS, workers)
-                                .thenApply(
-                                        answer -> answer.orElse(new Answer(List.of(), List.of("it does not answer")))));
-            }
-        }
-        return CompletableFuture.allOf(answers.values().toArray(CompletableFuture[]::new))
-                .thenApplyAsync(
-                        done -> joined(parameters, Maps.transformValues(answers, CompletableFuture::join)), workers);
+        CompletableFuture<Map<Integer, Optional<Answer>>> answers =
+                "false".equals(parameters.get("leaders")) || image.get().level() < MetadataLevel.TIER
+                        ? CompletableFuture.completedFuture(Map.of())
+                        : relay.survey(QUESTION, "", PATIENCE_MS, workers);
+        return answers.thenApplyAsync(all -> joined(parameters, all), workers);
     }
 
-    private TierView joined(Map<String, String> wanted, Map<Integer, Answer> answers) {
+    private TierView joined(Map<String, String> wanted, Map<Integer, Optional<Answer>> answers) {
         ClusterImage now = image.get();
         List<String> problems = new ArrayList<>();
         HashBasedTable<PartitionId, Integer, TierView.Local> reports = HashBasedTable.create();
-        answers.forEach((broker, answer) -> {
+        answers.forEach((broker, reply) -> {
+            Answer answer = reply.orElse(new Answer(List.of(), List.of("it does not answer")));
             answer.problems.forEach(line -> problems.add("broker " + broker + ": " + line));
             answer.replicas.forEach(row -> reports.put(row.id, broker, row.local));
         });

@@ -5,6 +5,7 @@ import io.tidemark.broker.core.mirror.driver.Driver;
 import io.tidemark.broker.core.mirror.driver.LocalCluster;
 import io.tidemark.broker.mirror.SourceFiles;
 import io.tidemark.broker.net.relay.Question;
+import io.tidemark.broker.net.relay.QuestionId;
 import io.tidemark.model.MonoTime;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.Mirror;
@@ -24,7 +25,8 @@ import org.slf4j.LoggerFactory;
  * status after each one's last round for the other brokers, {@code health} and the metrics. Thread-safe.
  */
 public final class Drivers implements AutoCloseable {
-    public static final Question<Wanted, Told> QUESTION = new Question<>(-21, Wanted.class, Told.class);
+    public static final Question<Wanted, Told> QUESTION =
+            new Question<>(QuestionId.MIRROR_DRIVER, Wanted.class, Told.class);
 
     private static final Logger LOG = LoggerFactory.getLogger(Drivers.class);
     private static final long ROUND_MS = 1_000;

@@ -13,6 +13,7 @@ import io.tidemark.broker.core.mirror.driver.GroupCommit.Result;
 import io.tidemark.broker.core.mirror.driver.LocalCluster;
 import io.tidemark.broker.mirror.ProgressSurvey;
 import io.tidemark.broker.net.relay.Question;
+import io.tidemark.broker.net.relay.QuestionId;
 import io.tidemark.broker.net.relay.Relay;
 import io.tidemark.broker.net.relay.Reply;
 import io.tidemark.model.MonoTime;
@@ -61,7 +62,7 @@ public record OwnCluster(
         implements LocalCluster {
     /** Takes offsets to the broker that coordinates their groups. */
     public static final Question<GroupCommit[], Result[]> COMMIT =
-            new Question<>(-22, GroupCommit[].class, Result[].class);
+            new Question<>(QuestionId.MIRROR_COMMITS, GroupCommit[].class, Result[].class);
 
     private static final long CONTROLLERS_MS = 30_000;
     /** Longer than the wait of a {@link CommitReceiver} for one group. */

@@ -1,7 +1,6 @@
 package io.tidemark.broker.net.relay;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.tidemark.json.Mappers;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -12,21 +11,15 @@ import org.apache.kafka.common.protocol.Errors;
  * A kind of query between brokers for which Kafka has no API, such as that for the lag of groups. {@link Relay} sends
  * it, and {@link Reception} answers it. It travels as JSON, and unknown fields are ignored, so a later version may add
  * some. An array of bytes travels as it is.
- *
- * @param id negative: it stands where a request has its API key
  */
-public record Question<Q, A>(int id, Class<Q> asked, Class<A> answer) {
-    /** Loads Jackson's classes only when JSON leaves or reaches this broker. */
-    private static final class Mapper {
-        static final ObjectMapper JSON = new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
-    }
-
+public record Question<Q, A>(QuestionId id, Class<Q> asked, Class<A> answer) {
     /** Encodes a question or its answer. */
     ByteBuffer write(Object value) {
         try {
-            byte[] content = value instanceof byte[] bytes ? bytes : Mapper.JSON.writeValueAsBytes(value);
+            byte[] content =
+                    value instanceof byte[] bytes ? bytes : Mappers.lenient().writeValueAsBytes(value);
             return ByteBuffer.allocate(Short.BYTES + content.length)
-                    .putShort((short) id)
+                    .putShort(id.number())
                     .put(content)
                     .flip();
         } catch (IOException e) {
@@ -36,7 +29,7 @@ public record Question<Q, A>(int id, Class<Q> asked, Class<A> answer) {
 
     /** Returns an answer as text, for a page that shows the same. */
     public static String json(Object answer) {
-        return Mapper.JSON.valueToTree(answer).toString();
+        return Mappers.lenient().valueToTree(answer).toString();
     }
 
     static <T> T read(byte[] written, Class<T> type) {
@@ -44,7 +37,7 @@ public record Question<Q, A>(int id, Class<Q> asked, Class<A> answer) {
             return type.cast(Arrays.copyOfRange(written, Short.BYTES, written.length));
         }
         try {
-            return Mapper.JSON.readValue(written, Short.BYTES, written.length - Short.BYTES, type);
+            return Mappers.lenient().readValue(written, Short.BYTES, written.length - Short.BYTES, type);
         } catch (IOException e) {
             throw Errors.INVALID_REQUEST.exception("no " + type.getSimpleName() + ": " + e.getMessage());
         }

@@ -28,7 +28,7 @@ public final class Reception {
     private final NetServer server;
     private final Envelopes envelopes;
     private final String interBroker;
-    private final Map<Integer, Answerer<?, ?>> answerers = new ConcurrentHashMap<>();
+    private final Map<Short, Answerer<?, ?>> answerers = new ConcurrentHashMap<>();
     private volatile CallHandler apis;
 
     private record Answerer<Q, A>(Question<Q, A> question, Function<Q, CompletableFuture<A>> work) {
@@ -52,7 +52,8 @@ public final class Reception {
     /** Registers the handler of a question. It may wait for the partition loops, and for another broker only below a second. */
     public <Q, A> void answer(Question<Q, A> question, Function<Q, CompletableFuture<A>> work) {
         Check.that(
-                answerers.put(question.id(), new Answerer<>(question, work)) == null, "each question has its own id");
+                answerers.put(question.id().number(), new Answerer<>(question, work)) == null,
+                "each question has its own id");
     }
 
     Envelopes envelopes() {
@@ -61,7 +62,7 @@ public final class Reception {
 
     <Q, A> CompletableFuture<A> ask(Question<Q, A> question, Q asked) {
         return CompletableFuture.completedFuture(asked)
-                .thenComposeAsync(answerers.get(question.id())::answer, server.workers())
+                .thenComposeAsync(answerers.get(question.id().number())::answer, server.workers())
                 .thenApply(question.answer()::cast);
     }
 
@@ -88,7 +89,7 @@ public final class Reception {
         if (content.length < Short.BYTES) {
             throw Errors.INVALID_REQUEST.exception();
         }
-        Answerer<?, ?> answerer = answerers.get((int) ByteBuffer.wrap(content).getShort());
+        Answerer<?, ?> answerer = answerers.get(ByteBuffer.wrap(content).getShort());
         if (answerer != null) {
             return answerer.answer(Question.read(content, answerer.question().asked()))
                     .thenApplyAsync(answerer.question()::write, server.workers());

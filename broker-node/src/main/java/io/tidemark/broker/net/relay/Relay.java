@@ -1,5 +1,6 @@
 package io.tidemark.broker.net.relay;
 
+import com.google.common.collect.Maps;
 import io.tidemark.broker.net.Caller;
 import io.tidemark.broker.net.peer.PeerCallback;
 import io.tidemark.broker.net.peer.PeerLink;
@@ -10,6 +11,11 @@ import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.MetadataLevel;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
@@ -61,6 +67,30 @@ public final class Relay {
         }
         EnvelopeRequest envelope = new EnvelopeRequest.Builder(question.write(asked), null, new byte[0]).build();
         return Reply.of(broker, post(broker, envelope), answer -> Question.read(answer, question.answer()));
+    }
+
+    /** Asks these brokers at once, and returns their replies in the order of their ids. */
+    public <Q, A> Map<Integer, Reply<A>> askAll(Collection<Integer> brokers, Question<Q, A> question, Q asked) {
+        Map<Integer, Reply<A>> replies = new TreeMap<>();
+        brokers.forEach(broker -> replies.put(broker, ask(broker, question, asked)));
+        return replies;
+    }
+
+    /**
+     * Asks all brokers that are in service, without blocking. The result has an entry for each of them, in the order of
+     * their ids; it is empty for a broker that has not answered within {@code patienceMs}.
+     */
+    public <Q, A> CompletableFuture<Map<Integer, Optional<A>>> survey(
+            Question<Q, A> question, Q asked, long patienceMs, Executor decoder) {
+        List<Integer> inService = image.get().brokers().values().stream()
+                .filter(broker -> !broker.fenced())
+                .map(BrokerState::id)
+                .toList();
+        Map<Integer, CompletableFuture<Optional<A>>> answers = new TreeMap<>();
+        askAll(inService, question, asked)
+                .forEach((broker, reply) -> answers.put(broker, reply.within(patienceMs, decoder)));
+        return CompletableFuture.allOf(answers.values().toArray(CompletableFuture<?>[]::new))
+                .thenApply(done -> Maps.transformValues(answers, CompletableFuture::join));
     }
 
     private CompletableFuture<byte[]> post(int broker, EnvelopeRequest envelope) {

@@ -109,7 +109,7 @@ class EnvelopeTest {
                 return 0;
             }
         }
-        ByteBuffer question = new Question<>(-999, String.class, String.class).write("");
+        ByteBuffer question = ByteBuffer.allocate(Short.BYTES).putShort(0, (short) -999);
         CompletableFuture<byte[]> outcome = new CompletableFuture<>();
         new Relay.Opener(outcome, true)
                 .answered(new Received(
