@@ -1,7 +1,6 @@
 package io.tidemark.backup;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.tidemark.json.Mappers;
 import io.tidemark.model.Cut;
 import io.tidemark.model.metadata.OwnResource;
 import io.tidemark.node.OwnAdmin;
@@ -13,9 +12,6 @@ import org.apache.kafka.common.errors.TopicAuthorizationException;
 
 /** Asks any broker for a {@link Cut}. That broker leads the others through it, and repeats it if necessary. */
 public final class CutCall {
-    private static final ObjectMapper JSON =
-            new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
-
     private CutCall() {}
 
     /**
@@ -25,7 +21,8 @@ public final class CutCall {
      */
     public static Cut take(Admin admin) throws IOException {
         try {
-            return JSON.readValue(new OwnAdmin(admin).describe(OwnResource.CUT).get(), Cut.class);
+            return Mappers.lenient()
+                    .readValue(new OwnAdmin(admin).describe(OwnResource.CUT).get(), Cut.class);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("the backup was interrupted", e);

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tidemark.config.SchemaRegistryConfig;
+import io.tidemark.json.Mappers;
 import io.tidemark.tls.Certificates;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -29,7 +30,8 @@ final class RegistryClient {
     /** A schema of 1 MB grows when its quotes are escaped. */
     private static final int MOST_ANSWER_BYTES = 2 << 20;
 
-    private static final ObjectMapper JSON = new ObjectMapper();
+    /** Loads with this class, so that the time for it does not count against the deadline of a lookup. */
+    private static final ObjectMapper JSON = Mappers.strict();
 
     /** After these statuses the next address is asked, as by Confluent's clients. */
     private static final Set<Integer> PASSING = Set.of(408, 429, 500, 502, 503, 504);

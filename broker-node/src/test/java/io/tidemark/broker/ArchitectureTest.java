@@ -60,6 +60,7 @@ class ArchitectureTest {
                     DRILL,
                     CONSOLE,
                     ALL + "cli",
+                    ALL + "json",
                     ALL + "junit",
                     ALL + "schema",
                     ALL + "store",
@@ -440,7 +441,19 @@ class ArchitectureTest {
 
     @Test
     void commandIsOnlyAClientAndTheTestLibraryNeedsOnlyJunit() {
-        usesBelow(ALL, "cli", "config", "model", "node", "tls", "store", "backup", "mirror", "schema", "defaults")
+        usesBelow(
+                        ALL,
+                        "cli",
+                        "config",
+                        "model",
+                        "node",
+                        "tls",
+                        "store",
+                        "backup",
+                        "mirror",
+                        "schema",
+                        "defaults",
+                        "json")
                 .check(brokerClasses);
         usesBelow(ALL, "defaults", "model", "node").check(brokerClasses);
         usesBelow(ALL, "mirror", "model", "node", "backup").check(brokerClasses);
@@ -467,8 +480,9 @@ class ArchitectureTest {
     }
 
     @Test
-    void schemasStandAlone() {
-        usesBelow(ALL, "schema", "config", "model", "tls").check(brokerClasses);
+    void schemasAndMappersStandAlone() {
+        usesBelow(ALL, "json").check(brokerClasses);
+        usesBelow(ALL, "schema", "config", "model", "tls", "json").check(brokerClasses);
         onlyIn("org.apache.avro..", ALL + "schema").check(brokerClasses);
         onlyIn("com.squareup..", ALL + "schema").check(brokerClasses);
     }

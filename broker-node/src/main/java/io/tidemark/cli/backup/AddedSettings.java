@@ -1,8 +1,8 @@
 package io.tidemark.cli.backup;
 
-import io.tidemark.cli.common.Table;
 import io.tidemark.cli.common.Text;
 import io.tidemark.config.Keys;
+import io.tidemark.model.codec.Json;
 import io.tidemark.model.metadata.BrokerDefaults;
 import io.tidemark.model.metadata.ClusterDefaults;
 import java.util.ArrayList;
@@ -40,6 +40,8 @@ final class AddedSettings {
         }
     }
 
+    record Added(String type, List<String> names, String key, String value, boolean canDelete) implements Json.Output {}
+
     /** The names of the resources that get each setting. */
     private final Map<Setting, Set<String>> names = new TreeMap<>(
             Comparator.comparing(Setting::type).thenComparing(Setting::key).thenComparing(Setting::value));
@@ -72,18 +74,13 @@ final class AddedSettings {
                 .toList();
     }
 
-    List<Map<String, Object>> json() {
+    List<Added> json() {
         return names.entrySet().stream()
-                .map(one -> Table.object(
-                        "type",
+                .map(one -> new Added(
                         one.getKey().type.name().toLowerCase(Locale.ROOT),
-                        "names",
                         List.copyOf(one.getValue()),
-                        "key",
                         one.getKey().key,
-                        "value",
                         one.getKey().shownValue(),
-                        "canDelete",
                         one.getKey().canDelete()))
                 .toList();
     }

@@ -4,9 +4,9 @@ import io.tidemark.backup.format.Backups;
 import io.tidemark.backup.upkeep.Host;
 import io.tidemark.backup.upkeep.Pruner;
 import io.tidemark.cli.common.Progress;
-import io.tidemark.cli.common.Table;
 import io.tidemark.cli.common.Text;
 import io.tidemark.model.Quantities;
+import io.tidemark.model.codec.Json;
 import io.tidemark.store.Store;
 import java.io.IOException;
 import java.time.Duration;
@@ -29,6 +29,9 @@ final class BackupPrune extends StoreCommand {
     @Option(names = "--dry-run", description = "only names the backups that would be deleted")
     private boolean dryRun;
 
+    private record Pruned(List<String> deleted, int kept, long freedBytes, boolean keptAsVersions, boolean dryRun)
+            implements Json.Output {}
+
     @Override
     protected void run(Backups backups, Host host) throws IOException {
         Pruner pruner = new Pruner(backups, host, terminal::note);
@@ -40,16 +43,11 @@ final class BackupPrune extends StoreCommand {
         Store.Versioning versioning = backups.store().versioning();
         versioning.warning(backups.store()).ifPresent(line -> terminal.note("warning: " + line));
         print(
-                Table.object(
-                        "deleted",
+                new Pruned(
                         result.deleted(),
-                        "kept",
                         result.kept(),
-                        "freedBytes",
                         result.freedBytes(),
-                        "keptAsVersions",
                         versioning != Store.Versioning.NONE,
-                        "dryRun",
                         dryRun),
                 dryRun
                         ? Stream.concat(

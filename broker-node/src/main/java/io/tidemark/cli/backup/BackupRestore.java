@@ -27,6 +27,7 @@ import io.tidemark.cli.common.Progress;
 import io.tidemark.cli.common.Table;
 import io.tidemark.cli.common.Text;
 import io.tidemark.model.Quantities;
+import io.tidemark.model.codec.Json;
 import io.tidemark.model.metadata.BackupOrder;
 import io.tidemark.model.metadata.BackupOrder.Target;
 import io.tidemark.model.metadata.Tiering;
@@ -144,6 +145,24 @@ final class BackupRestore extends ClientCommand {
     /** The records that the options have chosen, in a backup or in a cold tier. */
     private record Origin(
             Archive archive, String key, RestorePoint.Choice choice, Catalog catalog, List<Source> sources) {}
+
+    private record Restored(
+            String backup,
+            long timeMs,
+            boolean dryRun,
+            List<Map<String, Object>> topics,
+            long bytes,
+            int groups,
+            long users,
+            int acls,
+            int quotas,
+            List<String> replaced,
+            List<AddedSettings.Added> addedSettings,
+            List<String> differing,
+            List<String> expiring,
+            List<String> warnings,
+            long tookMs)
+            implements Json.Output {}
 
     /** @param replaced the names of the topics that the restore deletes */
     private record Plan(
@@ -418,36 +437,21 @@ final class BackupRestore extends ClientCommand {
                     + "; 'tidemark topic config' changes the retention");
         }
         print(
-                Table.object(
-                        "backup",
+                new Restored(
                         plan.choice.backup().id(),
-                        "timeMs",
                         plan.choice.timeMs(),
-                        "dryRun",
                         dryRun,
-                        "topics",
                         table.rows(),
-                        "bytes",
                         bytes,
-                        "groups",
                         plan.groups.count(),
-                        "users",
                         users,
-                        "acls",
                         acls,
-                        "quotas",
                         quotas,
-                        "replaced",
                         List.copyOf(plan.replaced),
-                        "addedSettings",
                         plan.settings.added().json(),
-                        "differing",
                         List.copyOf(differing),
-                        "expiring",
                         expiring,
-                        "warnings",
                         List.copyOf(warnings),
-                        "tookMs",
                         tookMs),
                 lines);
     }

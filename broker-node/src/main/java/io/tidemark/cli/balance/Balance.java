@@ -5,6 +5,7 @@ import io.tidemark.cli.common.ClientCommand;
 import io.tidemark.cli.common.Cluster;
 import io.tidemark.cli.common.Failure;
 import io.tidemark.cli.common.OwnCalls;
+import io.tidemark.json.Mappers;
 import io.tidemark.model.metadata.BalanceReport;
 import io.tidemark.model.metadata.BalanceSettings;
 import io.tidemark.model.metadata.OwnResource;
@@ -80,7 +81,7 @@ public final class Balance extends ClientCommand {
             act(calls);
             report = calls.balance();
         }
-        print(OwnCalls.JSON.convertValue(report, Map.class), BalanceText.lines(report));
+        print(Mappers.lenient().convertValue(report, Map.class), BalanceText.lines(report));
     }
 
     private void act(OwnCalls calls) {

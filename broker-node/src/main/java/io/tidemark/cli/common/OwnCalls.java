@@ -1,8 +1,8 @@
 package io.tidemark.cli.common;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.tidemark.json.Mappers;
 import io.tidemark.model.LatencySummary;
 import io.tidemark.model.metadata.BackupOrder;
 import io.tidemark.model.metadata.BalanceReport;
@@ -31,8 +31,8 @@ import org.apache.kafka.common.errors.UnknownTopicIdException;
  * as a config change. All calls block.
  */
 public record OwnCalls(Cluster cluster) {
-    public static final ObjectMapper JSON =
-            new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+    /** Loads with this class, so that the time for it does not count against the deadline of a call. */
+    private static final ObjectMapper JSON = Mappers.lenient();
 
     /** Returns the restorable topics, newest first; none if the cluster cannot restore topics. */
     public List<DeletedTopic> deleted() throws IOException {

@@ -18,7 +18,10 @@ public final class Table {
         this.fields = List.of(fields);
     }
 
-    /** Returns a JSON object of names and values that alternate. */
+    /**
+     * Returns a JSON object of names and values that alternate. This suits a few fields, or fields that vary; otherwise
+     * write a record that implements {@code Json.Output}.
+     */
     public static Map<String, Object> object(Object... namesAndValues) {
         Map<String, Object> object = new LinkedHashMap<>();
         for (int i = 0; i < namesAndValues.length; i += 2) {

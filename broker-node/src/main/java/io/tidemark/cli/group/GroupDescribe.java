@@ -5,9 +5,11 @@ import io.tidemark.cli.common.Cluster;
 import io.tidemark.cli.common.Group;
 import io.tidemark.cli.common.Table;
 import io.tidemark.cli.common.Text;
+import io.tidemark.model.codec.Json;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import org.apache.kafka.clients.admin.ConsumerGroupDescription;
 import org.apache.kafka.clients.admin.MemberDescription;
 import picocli.CommandLine.Command;
@@ -18,6 +20,15 @@ import picocli.CommandLine.Parameters;
 final class GroupDescribe extends ClientCommand {
     @Parameters(index = "0", paramLabel = "GROUP", description = "the group's name")
     private String name;
+
+    private record Described(
+            String group,
+            String state,
+            String type,
+            int coordinator,
+            List<Map<String, Object>> members,
+            List<Map<String, Object>> offsets)
+            implements Json.Output {}
 
     @Override
     protected void run(Cluster cluster) {
@@ -47,18 +58,12 @@ final class GroupDescribe extends ClientCommand {
             }
         }
         print(
-                Table.object(
-                        "group",
+                new Described(
                         name,
-                        "state",
                         facts.groupState().toString(),
-                        "type",
                         facts.type().toString(),
-                        "coordinator",
                         facts.coordinator().id(),
-                        "members",
                         members.rows(),
-                        "offsets",
                         offsets.rows()),
                 lines);
     }

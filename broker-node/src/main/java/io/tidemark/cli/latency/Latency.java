@@ -4,6 +4,7 @@ import io.tidemark.cli.common.ClientCommand;
 import io.tidemark.cli.common.Cluster;
 import io.tidemark.cli.common.Failure;
 import io.tidemark.cli.common.OwnCalls;
+import io.tidemark.json.Mappers;
 import io.tidemark.model.LatencySummary;
 import io.tidemark.model.Quantities;
 import io.tidemark.node.Durations;
@@ -59,7 +60,7 @@ public final class Latency extends ClientCommand {
     protected void run(Cluster cluster) throws IOException {
         LatencySummary summary = new OwnCalls(cluster)
                 .latency("since=" + seconds + "s" + parameter("topic", topic) + parameter("client", client));
-        print(OwnCalls.JSON.convertValue(summary, Map.class), lines(summary));
+        print(Mappers.lenient().convertValue(summary, Map.class), lines(summary));
     }
 
     /** Brokers keep only the start of a long client id, and no topic has so long a name. */

@@ -4,7 +4,7 @@ import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
-import io.tidemark.cli.common.OwnCalls;
+import io.tidemark.json.Mappers;
 import io.tidemark.mirror.Fence;
 import io.tidemark.mirror.Leaders;
 import io.tidemark.mirror.Patience;
@@ -73,11 +73,11 @@ record KafkaFence(LiveSite source) implements Fence {
      */
     record Note(Map<String, String> limits, List<String> denied) {
         static Note of(Mirror mirror) throws IOException {
-            return OwnCalls.JSON.readValue(mirror.fence(), Note.class);
+            return Mappers.lenient().readValue(mirror.fence(), Note.class);
         }
 
         String text() throws IOException {
-            return OwnCalls.JSON.writeValueAsString(this);
+            return Mappers.lenient().writeValueAsString(this);
         }
 
         List<AclBinding> acls() {

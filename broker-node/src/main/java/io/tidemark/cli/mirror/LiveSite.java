@@ -11,6 +11,7 @@ import io.tidemark.cli.common.OwnCalls;
 import io.tidemark.defaults.DefaultsSurvey;
 import io.tidemark.drill.judge.Promises.Reader;
 import io.tidemark.drill.plan.Layout;
+import io.tidemark.json.Mappers;
 import io.tidemark.mirror.Fence;
 import io.tidemark.mirror.Leaders;
 import io.tidemark.mirror.MirrorException;
@@ -225,7 +226,8 @@ final class LiveSite implements Site, AutoCloseable {
 
     @Override
     public void give(MirrorOrder order) {
-        new OwnCalls(cluster).order(OwnResource.MIRROR, order.verb(), OwnCalls.JSON.valueToTree(order));
+        new OwnCalls(cluster)
+                .order(OwnResource.MIRROR, order.verb(), Mappers.lenient().valueToTree(order));
     }
 
     @Override

@@ -8,9 +8,9 @@ import io.tidemark.backup.upkeep.LocalHost;
 import io.tidemark.cli.common.ClientCommand;
 import io.tidemark.cli.common.Cluster;
 import io.tidemark.cli.common.Failure;
-import io.tidemark.cli.common.OwnCalls;
 import io.tidemark.cli.common.Table;
 import io.tidemark.cli.common.Text;
+import io.tidemark.json.Mappers;
 import io.tidemark.mirror.MirrorHandle;
 import io.tidemark.mirror.Patience;
 import io.tidemark.model.Quantities;
@@ -94,7 +94,7 @@ final class ShowMirrors extends ClientCommand {
             String phase = status.phase().name().toLowerCase(Locale.ROOT);
             hindered |= !status.obstacles().isEmpty();
             ObjectNode object = json(status);
-            objects.add(OwnCalls.JSON.convertValue(object.put("phase", phase), Map.class));
+            objects.add(Mappers.lenient().convertValue(object.put("phase", phase), Map.class));
             if (name != null && !status.partitions().isEmpty()) {
                 lines.addAll(topics(status).lines());
             }
@@ -113,7 +113,7 @@ final class ShowMirrors extends ClientCommand {
     }
 
     private static ObjectNode json(MirrorStatus status) {
-        ObjectNode object = OwnCalls.JSON.valueToTree(status);
+        ObjectNode object = Mappers.lenient().valueToTree(status);
         for (int i = 0; i < status.partitions().size(); i++) {
             MirrorProgress row = status.partitions().get(i);
             if (object.get("partitions").get(i).get("source") instanceof ObjectNode source) {

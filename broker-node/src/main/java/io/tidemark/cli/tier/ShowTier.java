@@ -6,6 +6,7 @@ import io.tidemark.cli.common.Failure;
 import io.tidemark.cli.common.Table;
 import io.tidemark.config.TierConfig;
 import io.tidemark.model.Quantities;
+import io.tidemark.model.codec.Json;
 import io.tidemark.model.metadata.TierPointer;
 import io.tidemark.model.metadata.TierView;
 import io.tidemark.model.metadata.TierView.Local;
@@ -15,7 +16,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
@@ -27,6 +27,25 @@ import picocli.CommandLine.Command;
         description = "Shows what is in the store, what is on the leaders' disks, and why uploads wait.",
         footer = "%nExits with 1 if it names a problem.")
 final class ShowTier extends TierCommand {
+    private record Status(String store, String clusterId, List<PartitionStatus> partitions, List<String> problems)
+            implements Json.Output {}
+
+    private record PartitionStatus(
+            String topic,
+            String topicId,
+            int partition,
+            boolean hidden,
+            int leader,
+            long remoteStart,
+            Long localStart,
+            long remoteEnd,
+            Long logEnd,
+            long remoteBytes,
+            Long localBytes,
+            Long waitingBytes,
+            Long waitingOffset)
+            implements Json.Output {}
+
     @Override
     protected void run(Cluster cluster) throws IOException {
         TierView view = view(cluster, true);
@@ -50,14 +69,10 @@ final class ShowTier extends TierCommand {
         }
         lines.addAll(first(problems));
         print(
-                Table.object(
-                        "store",
+                new Status(
                         view.store(),
-                        "clusterId",
                         view.clusterId(),
-                        "partitions",
                         view.partitions().stream().map(ShowTier::json).toList(),
-                        "problems",
                         problems),
                 lines);
         if (!problems.isEmpty()) {
@@ -114,33 +129,20 @@ final class ShowTier extends TierCommand {
         return table;
     }
 
-    private static Map<String, Object> json(Partition row) {
-        return Table.object(
-                "topic",
+    private static PartitionStatus json(Partition row) {
+        return new PartitionStatus(
                 row.topic(),
-                "topicId",
                 row.id().topicId().toString(),
-                "partition",
                 row.id().partition(),
-                "hidden",
                 row.hidden(),
-                "leader",
                 row.leader(),
-                "remoteStart",
                 row.pointer().remoteStart(),
-                "localStart",
                 local(row, Local::start),
-                "remoteEnd",
                 row.pointer().remoteEnd(),
-                "logEnd",
                 local(row, Local::end),
-                "remoteBytes",
                 row.pointer().sizeBytes(),
-                "localBytes",
                 local(row, Local::bytes),
-                "waitingBytes",
                 local(row, Local::waitingBytes),
-                "waitingOffset",
                 local(row, Local::waitingOffset));
     }
 

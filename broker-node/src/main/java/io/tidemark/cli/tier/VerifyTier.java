@@ -8,9 +8,9 @@ import io.tidemark.backup.tier.StoredPartition;
 import io.tidemark.cli.common.Cluster;
 import io.tidemark.cli.common.Failure;
 import io.tidemark.cli.common.Progress;
-import io.tidemark.cli.common.Table;
 import io.tidemark.cli.common.Text;
 import io.tidemark.model.Quantities;
+import io.tidemark.model.codec.Json;
 import io.tidemark.model.metadata.TierView;
 import io.tidemark.node.MonoClock;
 import io.tidemark.store.Store;
@@ -29,6 +29,9 @@ final class VerifyTier extends TierCommand {
 
     @Option(names = "--quick", description = "reads no records: checks only that each file exists with its size")
     private boolean quick;
+
+    private record Verified(int partitions, long objects, long bytes, long deadFiles, List<String> problems)
+            implements Json.Output {}
 
     @Override
     protected void run(Cluster cluster) throws IOException {
@@ -68,19 +71,7 @@ final class VerifyTier extends TierCommand {
                 + Quantities.bytes(bytes) + " in " + Text.count(verdicts.size(), "partition") + ": "
                 + (problems.isEmpty() ? "no problem" : Text.count(problems.size(), "problem"))
                 + (dead == 0 ? "" : "; the brokers will delete " + Text.count(dead, "unused file")));
-        print(
-                Table.object(
-                        "partitions",
-                        verdicts.size(),
-                        "objects",
-                        objects,
-                        "bytes",
-                        bytes,
-                        "deadFiles",
-                        dead,
-                        "problems",
-                        problems),
-                lines);
+        print(new Verified(verdicts.size(), objects, bytes, dead, problems), lines);
         if (!problems.isEmpty()) {
             throw new Failure(
                     "put lost files back from a copy of the store, or give their records up with 'tidemark tier skip'; see docs/operating/tier.md");

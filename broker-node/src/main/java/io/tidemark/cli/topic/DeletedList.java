@@ -4,6 +4,7 @@ import io.tidemark.cli.common.ClientCommand;
 import io.tidemark.cli.common.Cluster;
 import io.tidemark.cli.common.OwnCalls;
 import io.tidemark.cli.common.Table;
+import io.tidemark.json.Mappers;
 import io.tidemark.model.Quantities;
 import io.tidemark.model.metadata.OwnResource.DeletedTopic;
 import java.io.IOException;
@@ -17,7 +18,7 @@ final class DeletedList extends ClientCommand {
     protected void run(Cluster cluster) throws IOException {
         List<DeletedTopic> topics = new OwnCalls(cluster).deleted();
         print(
-                OwnCalls.JSON.convertValue(topics, List.class),
+                Mappers.lenient().convertValue(topics, List.class),
                 topics.isEmpty() ? List.of("the cluster keeps no deleted topic") : lines(topics));
         topics.forEach(topic -> topic.warnings().forEach(line -> terminal.note("warning: " + line)));
     }

@@ -6,6 +6,7 @@ import io.tidemark.cli.common.Cluster;
 import io.tidemark.cli.common.Logs;
 import io.tidemark.cli.common.Table;
 import io.tidemark.cli.common.Text;
+import io.tidemark.model.codec.Json;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +30,9 @@ import picocli.CommandLine.Parameters;
 final class TopicDescribe extends ClientCommand {
     @Parameters(index = "0", paramLabel = "TOPIC", description = "the topic's name")
     private String name;
+
+    private record Described(String topic, String id, Map<String, String> config, List<Map<String, Object>> partitions)
+            implements Json.Output {}
 
     @Override
     protected void run(Cluster cluster) {
@@ -60,16 +64,6 @@ final class TopicDescribe extends ClientCommand {
         own.forEach((key, value) -> lines.add("  " + key + "=" + value));
         lines.add("");
         lines.addAll(table.lines());
-        print(
-                Table.object(
-                        "topic",
-                        name,
-                        "id",
-                        topic.topicId().toString(),
-                        "config",
-                        config.isPresent() ? own : null,
-                        "partitions",
-                        table.rows()),
-                lines);
+        print(new Described(name, topic.topicId().toString(), config.isPresent() ? own : null, table.rows()), lines);
     }
 }

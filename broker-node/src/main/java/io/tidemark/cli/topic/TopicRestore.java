@@ -4,8 +4,8 @@ import io.tidemark.cli.common.ClientCommand;
 import io.tidemark.cli.common.Cluster;
 import io.tidemark.cli.common.Failure;
 import io.tidemark.cli.common.OwnCalls;
-import io.tidemark.cli.common.Table;
 import io.tidemark.cli.common.Text;
+import io.tidemark.model.codec.Json;
 import io.tidemark.model.metadata.OwnResource;
 import io.tidemark.model.metadata.OwnResource.DeletedTopic;
 import java.io.IOException;
@@ -34,6 +34,9 @@ final class TopicRestore extends ClientCommand {
             description = "deletes a topic that has the name now; that one can be restored in turn")
     private boolean replace;
 
+    private record Restored(String restored, String id, int partitions, List<Integer> lostPartitions)
+            implements Json.Output {}
+
     @Override
     protected void run(Cluster cluster) throws IOException {
         OwnCalls calls = new OwnCalls(cluster);
@@ -56,15 +59,7 @@ final class TopicRestore extends ClientCommand {
                     "another topic has the name " + name + " now; add --as NAME, or --replace to delete that one");
         }
         print(
-                Table.object(
-                        "restored",
-                        name,
-                        "id",
-                        topic.id(),
-                        "partitions",
-                        topic.partitions(),
-                        "lostPartitions",
-                        topic.lostPartitions()),
+                new Restored(name, topic.id(), topic.partitions(), topic.lostPartitions()),
                 List.of("restored " + topic.name() + (as == null ? "" : " as " + as) + " with "
                         + Text.count(topic.partitions(), "partition")));
         topic.warnings().forEach(line -> terminal.note("warning: " + line));

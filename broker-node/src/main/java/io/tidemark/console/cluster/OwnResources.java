@@ -1,6 +1,6 @@
 package io.tidemark.console.cluster;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.tidemark.json.Mappers;
 import io.tidemark.model.metadata.OwnResource;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -25,8 +25,6 @@ import org.apache.kafka.common.requests.IncrementalAlterConfigsRequest;
  * throw a Refusal on failure.
  */
 public record OwnResources(KafkaCalls kafka) {
-    private static final ObjectMapper JSON = new ObjectMapper();
-
     public <T> T read(User user, String resource, Class<T> type, String deed) {
         DescribeConfigsRequestData data = new DescribeConfigsRequestData()
                 .setResources(List.of(new DescribeConfigsResource()
@@ -41,11 +39,12 @@ public record OwnResources(KafkaCalls kafka) {
                 .get(0);
         KafkaCalls.check(deed, result.errorCode(), result.errorMessage());
         try {
-            return JSON.readValue(
-                    result.configs().stream()
-                            .map(DescribeConfigsResourceResult::value)
-                            .collect(Collectors.joining()),
-                    type);
+            return Mappers.strict()
+                    .readValue(
+                            result.configs().stream()
+                                    .map(DescribeConfigsResourceResult::value)
+                                    .collect(Collectors.joining()),
+                            type);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

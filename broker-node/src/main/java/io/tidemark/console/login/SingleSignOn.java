@@ -3,7 +3,6 @@ package io.tidemark.console.login;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.base.Joiner;
 import com.google.common.base.Suppliers;
 import com.google.common.collect.Maps;
@@ -12,6 +11,7 @@ import io.tidemark.broker.security.login.Login;
 import io.tidemark.config.OidcConfig;
 import io.tidemark.console.http.Refusal;
 import io.tidemark.console.http.Request;
+import io.tidemark.json.Mappers;
 import io.tidemark.node.ScramSecrets;
 import java.io.IOException;
 import java.net.URI;
@@ -40,7 +40,6 @@ import javax.net.ssl.SSLException;
 public final class SingleSignOn {
     private static final Duration PATIENCE = Duration.ofSeconds(10);
     private static final int MOST_CALLS = 32;
-    private static final ObjectMapper JSON = new ObjectMapper();
     private static final Base64.Encoder BASE64_URL = Base64.getUrlEncoder().withoutPadding();
 
     /** The browser goes to {@code url}, and keeps the other two values for its return. */
@@ -172,7 +171,7 @@ public final class SingleSignOn {
                 throw trouble("fails with the status " + response.statusCode() + "; try again later");
             }
             try {
-                return JSON.readValue(response.body(), JsonNode.class);
+                return Mappers.strict().readValue(response.body(), JsonNode.class);
             } catch (IOException e) {
                 throw trouble("answers with the status " + response.statusCode() + " and no JSON; check "
                         + OidcConfig.ISSUER);

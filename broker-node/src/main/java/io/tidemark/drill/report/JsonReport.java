@@ -1,7 +1,6 @@
 package io.tidemark.drill.report;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tidemark.drill.judge.Change;
 import io.tidemark.drill.judge.Fault;
 import io.tidemark.drill.judge.PartitionStateView;
@@ -9,6 +8,7 @@ import io.tidemark.drill.plan.Drill;
 import io.tidemark.drill.plan.Measure;
 import io.tidemark.drill.report.DrillOutcome.Line;
 import io.tidemark.drill.report.DrillOutcome.Partition;
+import io.tidemark.json.Mappers;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,8 +16,6 @@ import java.util.TreeSet;
 
 /** Shows the outcome of a drill as JSON, for programs; docs/reference/drill-reports.md describes the fields. */
 public final class JsonReport {
-    private static final ObjectMapper JSON = new ObjectMapper();
-
     private JsonReport() {}
 
     /** Returns the fields with which the report of every drill begins. */
@@ -64,7 +62,7 @@ public final class JsonReport {
 
     static String write(Map<String, Object> root) {
         try {
-            return JSON.writerWithDefaultPrettyPrinter().writeValueAsString(root);
+            return Mappers.strict().writerWithDefaultPrettyPrinter().writeValueAsString(root);
         } catch (JsonProcessingException e) {
             throw new IllegalStateException(e);
         }

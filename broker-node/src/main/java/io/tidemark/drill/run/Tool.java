@@ -2,8 +2,8 @@ package io.tidemark.drill.run;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tidemark.drill.DrillException;
+import io.tidemark.json.Mappers;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,7 +18,6 @@ import java.util.stream.Stream;
 /** Runs a command and returns its output. */
 public final class Tool {
     private static final int LIMIT_S = 180;
-    private static final ObjectMapper JSON = new ObjectMapper();
     private static final Pattern LAUNCHER = Pattern.compile("setsid|env|[A-Z0-9_]+=.*");
 
     private Tool() {}
@@ -103,7 +102,7 @@ public final class Tool {
     /** Parses the output of a command; throws DrillException if it is not JSON. */
     public static JsonNode json(String output) {
         try {
-            return JSON.readTree(output);
+            return Mappers.strict().readTree(output);
         } catch (JsonProcessingException e) {
             throw new DrillException("a script printed no JSON: " + output, e);
         }

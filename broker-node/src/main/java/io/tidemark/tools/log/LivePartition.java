@@ -1,9 +1,9 @@
 package io.tidemark.tools.log;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.util.concurrent.RateLimiter;
 import io.tidemark.config.QuorumVoter;
+import io.tidemark.json.Mappers;
 import io.tidemark.model.OffsetRange;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
@@ -104,8 +104,6 @@ final class LivePartition {
     @Parameters(index = "1", paramLabel = "PARTITION")
     private int partition;
 
-    private final ObjectMapper json = new ObjectMapper();
-
     /** Returns the partition as the commands take it. */
     String arguments() {
         return topic + " " + partition;
@@ -198,12 +196,13 @@ final class LivePartition {
                 throw new IOException("cannot ask broker " + reply.node().id() + ": " + reply.problem());
             }
             if (reply.answered() && reply.status() == HttpURLConnection.HTTP_OK) {
-                pages.put(reply.node().id(), json.readTree(reply.body()));
+                pages.put(reply.node().id(), Mappers.strict().readTree(reply.body()));
             }
         }
         pages.values().removeIf(page -> !page.path("outOfService").isNull());
         return replicas.stream()
-                .map(broker -> new Answer(broker, pages.getOrDefault(broker, json.missingNode())))
+                .map(broker -> new Answer(
+                        broker, pages.getOrDefault(broker, Mappers.strict().missingNode())))
                 .toList();
     }
 }

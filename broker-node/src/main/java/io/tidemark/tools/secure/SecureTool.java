@@ -1,7 +1,7 @@
 package io.tidemark.tools.secure;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tidemark.config.HostPort;
+import io.tidemark.json.Mappers;
 import io.tidemark.node.ClientSettings;
 import io.tidemark.node.Durations;
 import io.tidemark.node.ProcessStart;
@@ -151,7 +151,7 @@ public final class SecureTool {
 
     private void print(boolean json, Object result, Consumer<PrintStream> text) throws IOException {
         if (json) {
-            out.println(new ObjectMapper().writeValueAsString(result));
+            out.println(Mappers.strict().writeValueAsString(result));
         } else {
             text.accept(out);
         }

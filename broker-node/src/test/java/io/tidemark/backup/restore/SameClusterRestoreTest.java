@@ -16,7 +16,7 @@ import io.tidemark.broker.app.BrokerCluster;
 import io.tidemark.broker.app.GroupClients;
 import io.tidemark.broker.app.TransactionClients;
 import io.tidemark.broker.partition.traffic.CopyRequest;
-import io.tidemark.cli.common.OwnCalls;
+import io.tidemark.json.Mappers;
 import io.tidemark.model.metadata.BackupOrder;
 import io.tidemark.model.metadata.OwnResource;
 import io.tidemark.node.OwnAdmin;
@@ -402,7 +402,8 @@ class SameClusterRestoreTest {
         @Override
         public void give(BackupOrder order) throws IOException {
             watcher.accept(order);
-            Host.await(admin.order(OwnResource.BACKUP, order.verb(), OwnCalls.JSON.writeValueAsString(order)));
+            Host.await(admin.order(
+                    OwnResource.BACKUP, order.verb(), Mappers.lenient().writeValueAsString(order)));
         }
 
         @Override

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.broker.app.BrokerCluster;
 import io.tidemark.cli.CliMain;
-import io.tidemark.cli.common.OwnCalls;
 import io.tidemark.cli.common.Terminal;
+import io.tidemark.json.Mappers;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -21,7 +21,7 @@ import java.util.Map;
 public record Shell(Map<String, Object> client) {
     public record Result(String out, String err) {
         public JsonNode json() throws IOException {
-            return OwnCalls.JSON.readTree(out);
+            return Mappers.lenient().readTree(out);
         }
     }
 

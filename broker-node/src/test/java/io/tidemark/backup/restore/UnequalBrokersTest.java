@@ -8,7 +8,7 @@ import io.tidemark.backup.format.Backups;
 import io.tidemark.backup.tier.TierArchive;
 import io.tidemark.broker.app.BrokerCluster;
 import io.tidemark.broker.app.TieredCluster;
-import io.tidemark.cli.common.OwnCalls;
+import io.tidemark.json.Mappers;
 import io.tidemark.model.metadata.ConfigResource;
 import io.tidemark.model.metadata.Mirror;
 import io.tidemark.model.metadata.MirrorOrder;
@@ -132,7 +132,7 @@ class UnequalBrokersTest {
                 new Mirror.Settings(source.brokers().quorum().clusterId(), List.of("orders"), 0, 2, Map.of(), false));
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", target.bootstrap()))) {
             new OwnAdmin(admin)
-                    .order(OwnResource.MIRROR, start.verb(), OwnCalls.JSON.valueToTree(start))
+                    .order(OwnResource.MIRROR, start.verb(), Mappers.lenient().valueToTree(start))
                     .get();
         }
         await().atMost(PATIENCE).until(() -> target.image().topic("orders") != null);

@@ -7,9 +7,9 @@ import static org.awaitility.Awaitility.await;
 import io.tidemark.broker.app.BrokerCluster;
 import io.tidemark.broker.app.GroupClients;
 import io.tidemark.cli.CliMain;
-import io.tidemark.cli.common.OwnCalls;
 import io.tidemark.cli.common.Terminal;
 import io.tidemark.config.DiskConfig;
+import io.tidemark.json.Mappers;
 import io.tidemark.node.NodeDirectory;
 import io.tidemark.node.OwnAdmin;
 import io.tidemark.quorum.ratis.QuorumHarness;
@@ -71,7 +71,7 @@ class DiskCommandsTest {
     }
 
     private List<String> column(String field) throws IOException {
-        return OwnCalls.JSON.readTree(run(0, "disk list --json")).findValuesAsText(field);
+        return Mappers.lenient().readTree(run(0, "disk list --json")).findValuesAsText(field);
     }
 
     private void awaitColumn(String field, String... values) {

@@ -10,8 +10,8 @@ import io.tidemark.backup.restore.Shell;
 import io.tidemark.broker.app.BrokerCluster;
 import io.tidemark.broker.coordinator.share.QueueClients;
 import io.tidemark.cli.common.Cluster;
-import io.tidemark.cli.common.OwnCalls;
 import io.tidemark.cli.common.Terminal;
+import io.tidemark.json.Mappers;
 import io.tidemark.mirror.Site;
 import io.tidemark.model.metadata.ConfigResource;
 import io.tidemark.model.metadata.MirrorOrder;
@@ -435,7 +435,7 @@ class MirrorRemediesTest {
         var order = new MirrorOrder.BeginSwitch(
                 name, west.cluster.image().mirrors().named(name).version(), note);
         new OwnAdmin(west.admin)
-                .order(OwnResource.MIRROR, order.verb(), OwnCalls.JSON.valueToTree(order))
+                .order(OwnResource.MIRROR, order.verb(), Mappers.lenient().valueToTree(order))
                 .get();
         for (String topic : topics) {
             east.add("* DENY WRITE TOPIC " + topic);

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.tidemark.broker.app.BrokerCluster;
-import io.tidemark.cli.common.OwnCalls;
+import io.tidemark.json.Mappers;
 import io.tidemark.model.metadata.CopyState;
 import io.tidemark.model.metadata.MirrorView;
 import io.tidemark.model.metadata.OwnResource;
@@ -68,7 +68,7 @@ class SecuredMirrorTest {
                 .contains("Describe on all topics")
                 .doesNotContain("guarded");
         try (Admin viewer = Admin.create(west.as("viewer").client())) {
-            assertThat(OwnCalls.JSON
+            assertThat(Mappers.lenient()
                             .readValue(
                                     new OwnAdmin(viewer)
                                             .describe(OwnResource.MIRROR)

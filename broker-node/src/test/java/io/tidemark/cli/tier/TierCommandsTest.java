@@ -8,9 +8,9 @@ import io.tidemark.backup.restore.Shell;
 import io.tidemark.broker.app.BrokerCluster;
 import io.tidemark.broker.app.Scrape;
 import io.tidemark.broker.app.TieredCluster;
-import io.tidemark.cli.common.OwnCalls;
 import io.tidemark.console.ConsoleClient;
 import io.tidemark.docs.MetricsPage;
+import io.tidemark.json.Mappers;
 import io.tidemark.model.Quantities;
 import io.tidemark.model.metadata.OwnResource;
 import io.tidemark.model.metadata.QuorumCommand;
@@ -136,7 +136,7 @@ class TierCommandsTest {
                 .containsPattern("waits-0: " + waiting));
         assertThat(page("/problems")).isEmpty();
         assertThat(page("/why?topic=waits&partition=0")).containsPattern(waiting);
-        assertThat(OwnCalls.JSON
+        assertThat(Mappers.lenient()
                         .readTree(page("/why?topic=waits&partition=0&format=json"))
                         .at("/tier/waitingOffset")
                         .asLong())

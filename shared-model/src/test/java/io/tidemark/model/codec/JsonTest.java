@@ -15,6 +15,17 @@ import org.junit.jupiter.api.Test;
 
 @Tag("core")
 class JsonTest {
+    private record Row(String topic, Long end, boolean hidden, List<Row> copies) implements Json.Output {}
+
+    private record Unmarked(int id) {}
+
+    @Test
+    void outputRecordHasItsComponentsInOrderAndKeepsNulls() {
+        assertThat(Json.of(new Row("t", null, true, List.of(new Row("u", 7L, false, List.of())))))
+                .isEqualTo("{\"topic\":\"t\",\"end\":null,\"hidden\":true,\"copies\":["
+                        + "{\"topic\":\"u\",\"end\":7,\"hidden\":false,\"copies\":[]}]}");
+    }
+
     @Test
     void everyTypeOfJsonIsFormatted() {
         assertThat(Json.of(Map.of(7, Arrays.asList("a\"", 1L, new BigDecimal("0.5"), true, null))))
@@ -23,7 +34,7 @@ class JsonTest {
 
     @Test
     void otherTypesAreRefusedAtAnyDepth() {
-        for (Object other : List.of(Set.of("a"), DayOfWeek.MONDAY, Optional.empty(), 'c')) {
+        for (Object other : List.of(Set.of("a"), DayOfWeek.MONDAY, Optional.empty(), 'c', new Unmarked(1))) {
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> Json.of(Map.of("rows", List.of(other))))
                     .withMessageContaining(other.getClass().getName());

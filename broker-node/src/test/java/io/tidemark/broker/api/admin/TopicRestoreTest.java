@@ -8,7 +8,7 @@ import io.tidemark.broker.app.BrokerCluster;
 import io.tidemark.broker.app.GroupClients;
 import io.tidemark.broker.coordinator.share.QueueClients;
 import io.tidemark.broker.security.access.Rights;
-import io.tidemark.cli.common.OwnCalls;
+import io.tidemark.json.Mappers;
 import io.tidemark.model.Cut;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.BackupOrder;
@@ -350,13 +350,13 @@ class TopicRestoreTest {
 
     private static void order(BackupOrder order) throws Exception {
         new OwnAdmin(admin)
-                .order(OwnResource.BACKUP, order.verb(), OwnCalls.JSON.writeValueAsString(order))
+                .order(OwnResource.BACKUP, order.verb(), Mappers.lenient().writeValueAsString(order))
                 .get();
         cluster.awaitSameMetadata();
     }
 
     private static BackupOrder.Target target() throws Exception {
-        return OwnCalls.JSON
+        return Mappers.lenient()
                 .readValue(new OwnAdmin(admin).describe(OwnResource.BACKUP).get(), BackupOrder.Target[].class)[0];
     }
 
@@ -408,13 +408,13 @@ class TopicRestoreTest {
 
     private static void give(MirrorOrder order) throws Exception {
         new OwnAdmin(admin)
-                .order(OwnResource.MIRROR, order.verb(), OwnCalls.JSON.writeValueAsString(order))
+                .order(OwnResource.MIRROR, order.verb(), Mappers.lenient().writeValueAsString(order))
                 .get();
         cluster.awaitSameMetadata();
     }
 
     private static long mirrorVersion() throws Exception {
-        return OwnCalls.JSON
+        return Mappers.lenient()
                 .readValue(new OwnAdmin(admin).describe(OwnResource.MIRROR).get(), MirrorView.class)
                 .named("west")
                 .version();

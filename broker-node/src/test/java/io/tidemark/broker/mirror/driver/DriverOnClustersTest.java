@@ -8,9 +8,9 @@ import io.tidemark.broker.app.BrokerCluster;
 import io.tidemark.broker.app.GroupClients;
 import io.tidemark.broker.coordinator.share.QueueClients;
 import io.tidemark.broker.net.RawClient;
-import io.tidemark.cli.common.OwnCalls;
 import io.tidemark.console.ConsoleClient;
 import io.tidemark.console.ConsoleCluster;
+import io.tidemark.json.Mappers;
 import io.tidemark.model.metadata.AccessState;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.Mirror;
@@ -254,7 +254,7 @@ class DriverOnClustersTest {
         String token = UUID.randomUUID().toString();
         return await().atMost(BrokerCluster.PATIENCE)
                 .until(
-                        () -> OwnCalls.JSON
+                        () -> Mappers.lenient()
                                 .readValue(
                                         new OwnAdmin(copy.admin)
                                                 .describe(MirrorStatus.RESOURCE + "?name=old&sync=" + token)
@@ -266,7 +266,7 @@ class DriverOnClustersTest {
 
     private void order(MirrorOrder order) throws Exception {
         new OwnAdmin(copy.admin)
-                .order(OwnResource.MIRROR, order.verb(), OwnCalls.JSON.valueToTree(order))
+                .order(OwnResource.MIRROR, order.verb(), Mappers.lenient().valueToTree(order))
                 .get();
         copy.brokers.awaitSameMetadata();
     }
