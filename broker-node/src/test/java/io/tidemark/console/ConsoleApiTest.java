@@ -270,6 +270,18 @@ class ConsoleApiTest {
                                 .anyMatch(JsonNode::isNull)));
     }
 
+    /** While the coordinator of that name reads its groups, nobody knows whether the group exists. */
+    @Test
+    void unknownGroupIsExplainedOnceItsCoordinatorHasReadItsGroups() {
+        ConsoleClient.Answer answer = Awaitility.await()
+                .atMost(BrokerCluster.PATIENCE)
+                .until(
+                        () -> console.call("GET", "groups/none", ""),
+                        last -> !last.text().contains("is still reading its groups"));
+        assertThat(answer.text()).contains("does not exist");
+        assertThat(answer.status()).isEqualTo(404);
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             GET    | topics?limit=-1                   |                                    | 400 | limit must be a number
@@ -281,7 +293,6 @@ class ConsoleApiTest {
             GET    | topics/orders/records/0/9999      |                                    | 404 | no value at offset
             GET    | charts?of=group                   |                                    | 400 | must be one of
             GET    | brokers/9/partitions              |                                    | 404 | not registered
-            GET    | groups/none                       |                                    | 404 | does not exist
             GET    | state?at=-1M                      |                                    | 400 | minutes or months
             POST   | access/quotas | {'parts':{'user':'a'},'name':'producer_byte_rate','value':'1,5G'} | 400 | has a comma
             POST   | access/quotas | {'parts':{'user':'a'},'name':'producer_byte_rate','value':-5} | 400 | cannot change the quota
