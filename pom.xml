@@ -29,6 +29,8 @@
     <rings>core|cluster|machine</rings>
     <!-- Two JVMs run tests at the same time, because most tests of clusters wait more than they work. -->
     <tests.forks>2</tests.forks>
+    <!-- The profile "quick" sets this. -->
+    <quick.build>false</quick.build>
     <!-- The profile "error-prone" sets a real phase. -->
     <errorprone.phase>none</errorprone.phase>
     <!-- One of Ratis' assertions ends a controller that applies a command whose first attempt it had refused as a leader.
@@ -62,6 +64,7 @@
     <assertj.version>3.27.7</assertj.version>
     <jqwik.version>1.10.1</jqwik.version>
     <archunit.version>1.5.1</archunit.version>
+    <asm.version>9.10.1</asm.version>
     <commonmark.version>0.27.1</commonmark.version>
     <jazzer.version>0.30.0</jazzer.version>
     <errorprone.version>2.42.0</errorprone.version>
@@ -446,6 +449,26 @@
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>
           <execution>
+            <!-- A quick build leaves classes that do not follow a changed constant or signature, and Maven would take
+                 them for current. So it leaves a mark, and the next usual build begins without classes. -->
+            <id>after-quick-builds</id>
+            <inherited>false</inherited>
+            <phase>initialize</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target xmlns:if="ant:if" xmlns:unless="ant:unless">
+                <available property="quick.before" file="${project.build.directory}/quick"/>
+                <touch if:true="${quick.build}" file="${project.build.directory}/quick" mkdirs="true" verbose="false"/>
+                <delete if:set="quick.before" unless:true="${quick.build}" includeemptydirs="true">
+                  <fileset dir="${project.basedir}" includes="*/target/classes/**,*/target/test-classes/**,*/target/generated-test-sources/**"/>
+                  <fileset dir="${project.build.directory}" includes="quick"/>
+                </delete>
+              </target>
+            </configuration>
+          </execution>
+          <execution>
             <!-- Random tests draw from the commit's id (TestSeed), so a second run of a commit gets the same input. -->
             <id>seed</id>
             <phase>process-test-classes</phase>
@@ -478,10 +501,10 @@
             </goals>
             <configuration>
               <target>
-                <fail message="-Drings=${rings}: expected core, cluster, machine or long, or several of them as in 'core|cluster'">
+                <fail message="-Drings=${rings}: expected core, cluster, machine or long, several of them as in 'core|cluster', or repository">
                   <condition>
                     <not>
-                      <matches string="${rings}" pattern="^(core|cluster|machine|long)([|](core|cluster|machine|long))*$"/>
+                      <matches string="${rings}" pattern="^(repository|(core|cluster|machine|long)([|](core|cluster|machine|long))*)$"/>
                     </not>
                   </condition>
                 </fail>
@@ -520,6 +543,16 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- Compiles only the files that have changed, where Maven would compile their module and all modules after it. -->
+      <id>quick</id>
+      <properties>
+        <quick.build>true</quick.build>
+        <maven.compiler.useIncrementalCompilation>false</maven.compiler.useIncrementalCompilation>
+        <!-- Only the benchmarks of JMH need an annotation processor. -->
+        <maven.compiler.proc>none</maven.compiler.proc>
+      </properties>
+    </profile>
     <profile>
       <id>error-prone</id>
       <properties>

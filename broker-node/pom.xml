@@ -346,6 +346,12 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.ow2.asm</groupId>
+      <artifactId>asm</artifactId>
+      <version>${asm.version}</version>
+      <scope>test</scope>
+    </dependency>
     <!-- scripts/dev/jmh.sh runs what it makes of the benchmarks among the tests. -->
     <dependency>
       <groupId>org.openjdk.jmh</groupId>

@@ -1,33 +1,30 @@
 package io.tidemark.broker;
 
-import static com.tngtech.archunit.base.DescribedPredicate.not;
-import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
-import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.name;
-import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
-import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static io.tidemark.broker.UseRule.in;
+import static io.tidemark.broker.UseRule.noCall;
+import static io.tidemark.broker.UseRule.noUse;
+import static java.util.function.Predicate.not;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.tngtech.archunit.core.domain.JavaClasses;
-import com.tngtech.archunit.core.domain.JavaPackage;
-import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
-import com.tngtech.archunit.lang.ArchRule;
 import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.partition.Turn;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 
 /**
  * Checks which package may use which, and that the replica and the rules of transactions are pure: no I/O, thread,
  * clock, random number, logger or vendor's type.
  */
-@Tag("cluster")
+@Tag("core")
+@Tag("repository")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ArchitectureTest {
     private static final String ALL = "io.tidemark.";
     private static final String BROKER = ALL + "broker.";
@@ -48,34 +45,16 @@ class ArchitectureTest {
         "org.organicdesign.fp.."
     };
 
-    /** Also leaves out tests in jars, which ArchUnit's own option does not recognize: Maven packs the modules. */
-    private static final ImportOption NO_TESTS =
-            location -> new ImportOption.DoNotIncludeTests().includes(location) && !location.contains("-tests.jar");
+    private static final Predicate<String> IN_SHARED_MODULE =
+            in(ALL + "config..", ALL + "model..", ALL + "node..", ALL + "tls..");
 
-    private static JavaClasses brokerClasses = new ClassFileImporter()
-            .withImportOption(NO_TESTS)
-            .importPackages(
-                    "io.tidemark.broker",
-                    TOOLS,
-                    DRILL,
-                    CONSOLE,
-                    ALL + "cli",
-                    ALL + "json",
-                    ALL + "junit",
-                    ALL + "schema",
-                    ALL + "store",
-                    ALL + "mirror",
-                    ALL + "defaults",
-                    ALL + "backup");
+    private final List<CompiledClass> brokerClasses = productClasses(not(IN_SHARED_MODULE.or(in(QUORUM + "."))));
 
     /** Leaves out the name under which the first release started {@code FormatMain}. */
-    private static JavaClasses sharedClasses = new ClassFileImporter()
-            .withImportOption(location -> !location.contains("/model/config/FormatMain"))
-            .withImportOption(NO_TESTS)
-            .importPackages(ALL + "config", ALL + "model", ALL + "node", ALL + "tls");
+    private final List<CompiledClass> sharedClasses =
+            productClasses(IN_SHARED_MODULE.and(not((ALL + "model.config.FormatMain")::equals)));
 
-    private static JavaClasses controllerClasses =
-            new ClassFileImporter().withImportOption(NO_TESTS).importPackages("io.tidemark.quorum");
+    private final List<CompiledClass> controllerClasses = productClasses(in(QUORUM + "."));
 
     /** The packages of a broker. Each uses only those after it. */
     private static final List<String> LAYERS = List.of(
@@ -118,107 +97,83 @@ class ArchitectureTest {
         return Stream.concat(packages.stream(), Stream.of(others)).toArray(String[]::new);
     }
 
+    private static List<CompiledClass> productClasses(Predicate<String> wanted) {
+        return CompiledClass.ALL.values().stream()
+                .filter(type -> !type.isTest() && wanted.test(type.name()))
+                .toList();
+    }
+
+    private static Predicate<String> matching(String regex) {
+        return Pattern.compile(regex).asMatchPredicate();
+    }
+
+    /** Returns the names of the packages directly below {@code root}, which ends with a dot. */
+    private List<String> packagesBelow(String root) {
+        return brokerClasses.stream()
+                .map(type -> CompiledClass.packageOf(type.name()))
+                .distinct()
+                .filter(name -> name.startsWith(root))
+                .map(name -> name.substring(root.length()).split("\\.", -1)[0])
+                .distinct()
+                .toList();
+    }
+
     /** The parts of that door's package hang on what lies below them and do not know the door. */
-    private static ArchRule noPartKnows(Class<?> door) {
-        return noClasses()
-                .that()
-                .resideInAPackage(door.getPackageName())
-                .and()
-                .doNotBelongToAnyOf(door)
-                .should()
-                .dependOnClassesThat()
-                .belongToAnyOf(door);
+    private static UseRule noPartKnows(Class<?> door) {
+        Predicate<String> ofDoor = name -> name.equals(door.getName()) || name.startsWith(door.getName() + "$");
+        return noUse(in(door.getPackageName()).and(not(ofDoor)), ofDoor);
     }
 
     /** A core uses only itself, {@link #PURE} and the cores below it. */
-    private static void isPure(String core, String... below) {
-        classes()
-                .that()
-                .resideInAPackage(BROKER + core)
-                .should()
-                .onlyDependOnClassesThat()
-                .resideInAnyPackage(with(List.of(with(List.of(PURE), below)), BROKER + core))
+    private void isPure(String core, String... below) {
+        noUse(in(BROKER + core), not(in(with(List.of(with(List.of(PURE), below)), BROKER + core))))
                 .check(brokerClasses);
         nothingImpureOfTheBasics(BROKER + core).check(brokerClasses);
     }
 
-    private static ArchRule nothingImpureOfTheBasics(String from) {
-        return noClasses()
-                .that()
-                .resideInAPackage(from)
-                .should()
-                .dependOnClassesThat()
-                .haveNameMatching("java\\.lang\\.(Thread.*|Process.*|Runtime|InheritableThreadLocal)")
-                .orShould()
-                .dependOnClassesThat()
-                .haveNameMatching("java\\.util\\.(Random|SplittableRandom|UUID|Timer.*|Date|Calendar|Scanner)")
-                .orShould()
-                .callMethod(Math.class, "random")
-                .orShould()
-                .callMethod(System.class, "currentTimeMillis")
-                .orShould()
-                .callMethod(System.class, "nanoTime");
+    private static UseRule nothingImpureOfTheBasics(String from) {
+        String classes = "java\\.lang\\.(Thread.*|Process.*|Runtime|InheritableThreadLocal)"
+                + "|java\\.util\\.(Random|SplittableRandom|UUID|Timer.*|Date|Calendar|Scanner)";
+        String methods = "java\\.lang\\.(Math\\.random|System\\.(currentTimeMillis|nanoTime))";
+        return noUse(in(from), matching(classes)).and(noCall(in(from), matching(methods)));
     }
 
     /** Among the broker's own packages, {@code from} uses only {@code allowed} (and itself). No name includes subpackages. */
-    private static ArchRule uses(String from, String... allowed) {
+    private static UseRule uses(String from, String... allowed) {
         String[] packages = Stream.of(with(List.of(allowed), from))
                 .map(name -> BROKER + name)
                 .toArray(String[]::new);
-        return noClasses()
-                .that()
-                .resideInAPackage(BROKER + from)
-                .should()
-                .dependOnClassesThat(resideInAPackage(BROKER + "*..").and(not(resideInAnyPackage(packages))));
+        return noUse(in(BROKER + from), in(BROKER + "*..").and(not(in(packages))));
     }
 
     /**
      * Among the packages below {@code root}, which ends with a dot, {@code from} uses only {@code allowed} (and
      * itself).
      */
-    private static ArchRule usesBelow(String root, String from, String... allowed) {
+    private static UseRule usesBelow(String root, String from, String... allowed) {
         List<String> packages = new ArrayList<>(List.of(root + from + ".."));
         for (String name : allowed) {
             packages.add(root + name + "..");
         }
-        return noClasses()
-                .that()
-                .resideInAPackage(root + from + "..")
-                .should()
-                .dependOnClassesThat(
-                        resideInAPackage(root + "*..").and(not(resideInAnyPackage(packages.toArray(String[]::new)))));
+        return noUse(in(root + from + ".."), in(root + "*..").and(not(in(packages.toArray(String[]::new)))));
     }
 
     /** Classes directly in that package use none of the packages below it. */
-    private static ArchRule usesNothingBelow(String name) {
-        return noClasses()
-                .that()
-                .resideInAPackage(name)
-                .should()
-                .dependOnClassesThat()
-                .resideInAPackage(name + ".*..");
+    private static UseRule usesNothingBelow(String name) {
+        return noUse(in(name), in(name + ".*.."));
     }
 
-    private static ArchRule onlyIn(String used, String... packages) {
-        return noClasses()
-                .that()
-                .resideOutsideOfPackages(packages)
-                .should()
-                .dependOnClassesThat()
-                .resideInAPackage(used);
+    private static UseRule onlyIn(String used, String... packages) {
+        return noUse(not(in(packages)), in(used));
     }
 
     /** An interrupt during a read closes the segment's file for all threads, and its partition fails. */
     @Test
     void onlyThreadsThatReadNoServedLogAreInterrupted() {
-        noClasses()
-                .that()
-                .resideInAPackage(BROKER + ".")
-                .and()
-                .haveNameNotMatching(".*\\.(Authorization|GrpcTransport|HostedCoordinator|LagSampler|NettyTransport"
-                        + "|OpenDirectory|PolicyWiring|TierWiring)")
-                .should()
-                .callMethodWhere(target(name("shutdownNow")))
+        Predicate<String> mayInterrupt =
+                matching(".*\\.(Authorization|GrpcTransport(\\$Stream)?|HostedCoordinator|LagSampler"
+                        + "|NettyTransport|OpenDirectory|PolicyWiring|TierWiring)");
+        noCall(in(BROKER + ".").and(not(mayInterrupt)), method -> method.endsWith(".shutdownNow"))
                 .check(brokerClasses);
     }
 
@@ -272,9 +227,7 @@ class ArchitectureTest {
 
     @Test
     void everyPackageOfTheBrokerBelongsToALayer() {
-        assertThat(brokerClasses.getPackage("io.tidemark.broker").getSubpackages())
-                .extracting(JavaPackage::getRelativeName)
-                .containsExactlyInAnyOrder(with(LAYERS, with(ENTRY_POINTS)));
+        assertThat(packagesBelow(BROKER)).containsExactlyInAnyOrder(with(LAYERS, with(ENTRY_POINTS)));
     }
 
     @Test
@@ -366,20 +319,10 @@ class ArchitectureTest {
     void toolsUseOnlyTheStorageOfABroker() {
         onlyIn(TOOLS + "..", TOOLS + "..", BROKER + "inspect", BROKER + "secure")
                 .check(brokerClasses);
-        noClasses()
-                .that()
-                .resideInAPackage(TOOLS + "..")
-                .should()
-                .dependOnClassesThat(resideInAPackage(BROKER + "*..").and(not(resideInAPackage(BROKER + "storage.."))))
+        noUse(in(TOOLS + ".."), in(BROKER + "*..").and(not(in(BROKER + "storage.."))))
                 .check(brokerClasses);
         // Reaches a cluster only as a client does.
-        noClasses()
-                .that()
-                .resideInAPackage(TOOLS + ".secure")
-                .should()
-                .dependOnClassesThat()
-                .resideInAPackage(BROKER + "*..")
-                .check(brokerClasses);
+        noUse(in(TOOLS + ".secure"), in(BROKER + "*..")).check(brokerClasses);
     }
 
     @Test
@@ -425,12 +368,7 @@ class ArchitectureTest {
     @Test
     void onlyTheAppKnowsTheConsoleWhichReachesRecordsOnlyByRequests() {
         onlyIn(CONSOLE + "..", CONSOLE + "..", BROKER + "app").check(brokerClasses);
-        noClasses()
-                .that()
-                .resideInAPackage(CONSOLE + "..")
-                .should()
-                .dependOnClassesThat()
-                .resideInAnyPackage(BROKER + "app", BROKER + "partition..", BROKER + "storage..")
+        noUse(in(CONSOLE + ".."), in(BROKER + "app", BROKER + "partition..", BROKER + "storage.."))
                 .check(brokerClasses);
         List<String> layers = List.of("api", "records", "cluster", "login", "http");
         for (int i = 0; i < layers.size(); i++) {
@@ -460,22 +398,17 @@ class ArchitectureTest {
         onlyIn(ALL + "cli..", ALL + "cli..").check(brokerClasses);
         onlyIn(ALL + "junit..", ALL + "junit..").check(brokerClasses);
         onlyIn("org.junit..", ALL + "junit").check(brokerClasses);
-        classes()
-                .that()
-                .resideInAPackage(ALL + "junit")
-                .should()
-                .onlyDependOnClassesThat()
-                .resideInAnyPackage(ALL + "junit", "java..", "org.junit..", "org.opentest4j")
+        noUse(in(ALL + "junit"), not(in(ALL + "junit", "java..", "org.junit..", "org.opentest4j")))
                 .check(brokerClasses);
     }
 
     /** No subject uses another one or a main class, and neither does {@code common}, so there is no circle. */
     @Test
     void subjectsOfTheCommandShareOnlyCommon() {
-        assertThat(brokerClasses.getPackage(ALL + "cli").getSubpackages())
+        assertThat(packagesBelow(ALL + "cli."))
                 .isNotEmpty()
-                .allSatisfy(subject -> usesBelow(ALL + "cli.", subject.getRelativeName(), "common")
-                        .check(brokerClasses));
+                .allSatisfy(
+                        subject -> usesBelow(ALL + "cli.", subject, "common").check(brokerClasses));
         onlyIn(ALL + "cli", ALL + "cli").check(brokerClasses);
     }
 
@@ -513,23 +446,59 @@ class ArchitectureTest {
 
     @Test
     void rulesFindViolations() {
-        JavaClasses impure = new ClassFileImporter().importClasses(Impure.class);
+        List<CompiledClass> impure = List.of(CompiledClass.of(Impure.class));
         String here = Impure.class.getPackageName();
-        assertThat(nothingImpureOfTheBasics(here).evaluate(impure).hasViolation())
-                .isTrue();
-        assertThat(onlyIn("org.rocksdb..", BROKER + "storage.disk..")
-                        .evaluate(impure)
-                        .hasViolation())
-                .isTrue();
-        assertThat(onlyIn(DRILL + "..", DRILL + "..").evaluate(impure).hasViolation())
-                .isTrue();
-        assertThat(uses("app").evaluate(brokerClasses).hasViolation()).isTrue();
-        assertThat(noPartKnows(Turn.class).evaluate(brokerClasses).hasViolation())
+        assertThat(nothingImpureOfTheBasics(here).violations(impure)).isNotEmpty();
+        assertThat(onlyIn("org.rocksdb..", BROKER + "storage.disk..").violations(impure))
+                .isNotEmpty();
+        assertThat(onlyIn(DRILL + "..", DRILL + "..").violations(impure)).isNotEmpty();
+        assertThat(uses("app").violations(brokerClasses)).isNotEmpty();
+        assertThat(noPartKnows(Turn.class).violations(brokerClasses))
                 .as("the door knows its parts")
-                .isTrue();
-        assertThat(usesNothingBelow(here).evaluate(impure).hasViolation()).isTrue();
-        assertThat(usesBelow(ALL, "node").evaluate(sharedClasses).hasViolation())
-                .isTrue();
+                .isNotEmpty();
+        assertThat(usesNothingBelow(here).violations(impure)).isNotEmpty();
+        assertThat(usesBelow(ALL, "node").violations(sharedClasses)).isNotEmpty();
+        assertThatThrownBy(() -> uses("renamed").check(brokerClasses)).hasMessageContaining("binds any class");
+    }
+
+    @Test
+    void everyWayToUseAClassIsSeen() {
+        CompiledClass compiled = CompiledClass.of(ManyUses.class);
+        assertThat(compiled.uses())
+                .contains(
+                        "java.lang.Cloneable",
+                        "java.lang.Deprecated",
+                        "java.util.Calendar",
+                        "java.util.Date",
+                        "java.io.IOException",
+                        "java.util.Timer",
+                        "java.util.Scanner",
+                        "java.util.Locale",
+                        "java.util.BitSet",
+                        "java.lang.ArithmeticException");
+        assertThat(compiled.calls()).contains("java.util.UUID.randomUUID", "java.lang.System.nanoTime");
+    }
+
+    /** Names each class in another way. */
+    private abstract static class ManyUses implements Cloneable {
+        List<java.util.Calendar> generic;
+
+        @Deprecated
+        List<Object> all(java.util.Date[] array, Object any) throws java.io.IOException {
+            try {
+                java.util.function.Supplier<Object> reference = java.util.UUID::randomUUID;
+                java.util.function.LongSupplier lambda = () -> System.nanoTime() + 1;
+                return List.of(
+                        reference,
+                        lambda,
+                        any instanceof java.util.Timer,
+                        java.util.Scanner.class,
+                        java.util.Locale.ROOT,
+                        new java.util.BitSet[0]);
+            } catch (ArithmeticException e) {
+                return List.of();
+            }
+        }
     }
 
     /** A class that breaks the rules. */
@@ -540,13 +509,5 @@ class ArchitectureTest {
                 io.tidemark.broker.api.ApiHandler handler) {
             return options.hashCode() + verdict.hashCode() + handler.hashCode() + System.nanoTime();
         }
-    }
-
-    /** The classes take hundreds of megabytes, which the next tests in this JVM need. */
-    @AfterAll
-    static void releaseClasses() {
-        brokerClasses = null;
-        sharedClasses = null;
-        controllerClasses = null;
     }
 }

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
  * scenarios cite.
  */
 @Tag("core")
+@Tag("repository")
 class CitedRulesTest {
     private static final List<String> FILES =
             List.of("RULES.md", "RULES-MIRRORS.md", "RULES-TIER.md", "RULES-BACKUPS.md");

@@ -1,22 +1,9 @@
 package io.tidemark.broker;
 
-import static java.util.Comparator.comparingInt;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.tngtech.archunit.core.domain.AccessTarget;
-import com.tngtech.archunit.core.domain.JavaAccess;
-import com.tngtech.archunit.core.domain.JavaClass;
-import com.tngtech.archunit.core.domain.JavaClasses;
-import com.tngtech.archunit.core.domain.JavaMethod;
-import com.tngtech.archunit.core.importer.ClassFileImporter;
-import io.tidemark.broker.app.BrokerMain;
-import io.tidemark.broker.sim.SimMain;
-import io.tidemark.node.FormatMain;
 import io.tidemark.node.ProcessStart;
-import io.tidemark.quorum.status.StatusMain;
 import java.util.List;
-import java.util.Optional;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -24,44 +11,28 @@ import org.junit.jupiter.api.Test;
  * Checks that every process of Tidemark, including tools and drills, first of all refuses foreign Java objects, and
  * ends if its main thread fails (R10.5, R10.6).
  */
-@Tag("cluster")
+@Tag("core")
+@Tag("repository")
 class MainsTest {
-    /** Classes of all modules, with tests, but without the generated messages, which are most of them. */
-    private static JavaClasses imported = new ClassFileImporter()
-            .withImportOption(location -> !location.contains("/codec/proto/"))
-            .importPackages("io.tidemark");
-
-    private static List<JavaMethod> mains() {
-        return imported.stream()
-                .map(type -> type.tryGetMethod("main", String[].class))
-                .flatMap(Optional::stream)
-                .toList();
-    }
-
-    /** Returns the first call or construction in the source. */
-    private static AccessTarget first(JavaMethod main) {
-        return main.getAccessesFromSelf().stream()
-                .min(comparingInt(JavaAccess::getLineNumber))
-                .orElseThrow()
-                .getTarget();
-    }
+    /** {@code .ci/run} starts this class before the build, with nothing but the JDK. */
+    private static final String BEFORE_THE_BUILD = "io.tidemark.ci.plan.PlanMain";
 
     @Test
     void everyMainBeginsWithProcessStart() {
-        assertThat(mains().stream().map(JavaMethod::getOwner).map(JavaClass::getName))
+        List<CompiledClass> mains = CompiledClass.ALL.values().stream()
+                .filter(type -> type.firstOfMain() != null && !type.name().equals(BEFORE_THE_BUILD))
+                .toList();
+        assertThat(mains)
+                .extracting(CompiledClass::name)
                 .contains(
-                        BrokerMain.class.getName(),
-                        StatusMain.class.getName(),
-                        FormatMain.class.getName(),
-                        SimMain.class.getName());
-        assertThat(mains())
-                .allSatisfy(main ->
-                        assertThat(first(main).getFullName()).isEqualTo(ProcessStart.class.getName() + ".begin()"));
-    }
-
-    /** The classes take hundreds of megabytes, which the next tests in this JVM need. */
-    @AfterAll
-    static void releaseClasses() {
-        imported = null;
+                        "io.tidemark.broker.app.BrokerMain",
+                        "io.tidemark.quorum.status.StatusMain",
+                        "io.tidemark.node.FormatMain",
+                        "io.tidemark.broker.sim.SimMain");
+        assertThat(mains)
+                .filteredOn(main -> !main.firstOfMain().equals(ProcessStart.class.getName() + ".begin"))
+                .extracting(CompiledClass::name)
+                .as("the classes whose main method does not begin with ProcessStart.begin()")
+                .isEmpty();
     }
 }

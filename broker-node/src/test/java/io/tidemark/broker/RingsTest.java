@@ -6,23 +6,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.platform.commons.support.AnnotationSupport.findRepeatableAnnotations;
 import static org.junit.platform.commons.support.AnnotationSupport.isAnnotated;
 
-import com.tngtech.archunit.core.domain.Dependency;
-import com.tngtech.archunit.core.domain.JavaClass;
-import com.tngtech.archunit.core.domain.JavaClasses;
-import com.tngtech.archunit.core.importer.ClassFileImporter;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import net.jqwik.api.Property;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.platform.commons.annotation.Testable;
@@ -33,12 +31,10 @@ import org.junit.platform.commons.support.ReflectionSupport;
  * Checks that every test class is in one ring, which its tag names (CONTRIBUTING.md). Classes of the ring "core" start
  * no process, use no socket and do not wait.
  */
-@Tag("cluster")
+@Tag("core")
+@Tag("repository")
 class RingsTest {
     private static final Set<String> RINGS = Set.of("core", "cluster", "machine", "long");
-
-    /** A folder or a jar: "mvn verify" packs the tests of a module before it runs those of the next one. */
-    private static final Pattern TESTS = Pattern.compile(".*(/test-classes/|-tests\\.jar!).*");
 
     private static final Pattern NOT_IN_THE_CORE = Pattern.compile("java\\.lang\\.ProcessBuilder"
             + "|java\\.net\\.(Server|Datagram)?Socket|java\\.net\\.(HttpURLConnection|http\\..*)"
@@ -47,17 +43,36 @@ class RingsTest {
             + "|org\\.awaitility\\..*"
             + "|io\\.tidemark\\..*\\.(QuorumHarness|BrokerCluster|DrillCluster|TestSoftware)");
 
-    /**
-     * Classes of all modules, without the generated messages, which are most of them, and without the examples below.
-     */
-    private static JavaClasses imported = new ClassFileImporter()
-            .withImportOption(location -> !location.contains("/codec/proto/") && !location.contains("/RingsTest$"))
-            .importPackages("io.tidemark");
+    /** Whether each name matches {@link #NOT_IN_THE_CORE}; most tests use the same classes. */
+    private static final Map<String, Boolean> FORBIDDEN = new HashMap<>();
 
-    private static boolean isTest(JavaClass type) {
-        return type.getSource()
-                .filter(source -> TESTS.matcher(source.getUri().toString()).matches())
-                .isPresent();
+    /** The rings of each class that has tests, without the examples below. */
+    private static final Map<CompiledClass, Set<Set<String>>> OF_CLASSES = new IdentityHashMap<>();
+
+    @BeforeAll
+    static void findRings() throws ClassNotFoundException {
+        for (CompiledClass compiled : CompiledClass.ALL.values()) {
+            if (compiled.isTest() && !isExample(compiled)) {
+                Class<?> type = Class.forName(compiled.name(), false, RingsTest.class.getClassLoader());
+                if (!Modifier.isAbstract(type.getModifiers()) && mayHaveTests(type)) {
+                    OF_CLASSES.put(compiled, rings(type));
+                }
+            }
+        }
+        OF_CLASSES.values().removeIf(Set::isEmpty);
+    }
+
+    private static boolean isExample(CompiledClass type) {
+        return type.name().startsWith(RingsTest.class.getName() + "$");
+    }
+
+    /** Spares most classes the search for annotated methods, which loads every class that their signatures name. */
+    private static boolean mayHaveTests(Class<?> type) {
+        CompiledClass compiled = type == null ? null : CompiledClass.of(type);
+        return compiled != null
+                && (compiled.uses().stream().anyMatch(used -> used.contains("junit.") || used.contains("jqwik."))
+                        || mayHaveTests(type.getSuperclass())
+                        || Stream.of(type.getInterfaces()).anyMatch(RingsTest::mayHaveTests));
     }
 
     /**
@@ -84,60 +99,47 @@ class RingsTest {
      * Returns the path from a test to something that is forbidden in the core, or null. The path may lead through other
      * test classes, and through a product class that one of them uses.
      */
-    private static String wayOutOfTheCore(JavaClass test) {
-        Map<JavaClass, String> ways = new HashMap<>(Map.of(test, test.getSimpleName()));
-        Deque<JavaClass> next = new ArrayDeque<>(List.of(test));
+    private static String wayOutOfTheCore(CompiledClass test) {
+        Map<String, String> ways = new HashMap<>(Map.of(test.name(), test.name()));
+        Deque<CompiledClass> next = new ArrayDeque<>(List.of(test));
         while (!next.isEmpty()) {
-            JavaClass type = next.remove();
-            if (sleeps(type)) {
-                return ways.get(type) + " > Thread.sleep";
+            CompiledClass type = next.remove();
+            String way = ways.get(type.name());
+            if (type.calls().contains("java.lang.Thread.sleep")) {
+                return way + " > Thread.sleep";
             }
-            for (Dependency dependency : type.getDirectDependenciesFromSelf()) {
-                JavaClass used = dependency.getTargetClass();
-                String way = ways.get(type) + " > " + used.getSimpleName();
-                if (NOT_IN_THE_CORE.matcher(used.getName()).matches()) {
-                    return way;
+            for (String name : type.uses()) {
+                if (FORBIDDEN.computeIfAbsent(
+                        name, any -> NOT_IN_THE_CORE.matcher(name).matches())) {
+                    return way + " > " + name;
                 }
-                if (isTest(type)
-                        && imported.contain(used.getName())
-                        && ways.putIfAbsent(imported.get(used.getName()), way) == null) {
-                    next.add(imported.get(used.getName()));
+                CompiledClass used = CompiledClass.ALL.get(name);
+                if (type.isTest() && used != null && !isExample(used) && !ways.containsKey(name)) {
+                    ways.put(name, way + " > " + name);
+                    next.add(used);
                 }
             }
         }
         return null;
     }
 
-    private static boolean sleeps(JavaClass type) {
-        return type.getMethodCallsFromSelf().stream()
-                .anyMatch(call -> call.getTargetOwner().isEquivalentTo(Thread.class)
-                        && call.getName().equals("sleep"));
-    }
-
     @Test
     void everyTestClassIsInOneRing() {
-        Map<String, Set<Set<String>>> rings = new HashMap<>();
-        for (JavaClass type : imported) {
-            if (isTest(type) && !Modifier.isAbstract(type.reflect().getModifiers())) {
-                rings.put(type.getName(), rings(type.reflect()));
-            }
-        }
-        rings.values().removeIf(Set::isEmpty);
-        assertThat(RINGS).allSatisfy(ring -> assertThat(rings).containsValue(Set.of(Set.of(ring))));
-        assertThat(rings)
-                .allSatisfy((name, ring) -> assertThat(ring)
-                        .as("@Tag of %s: one of %s", name, RINGS)
-                        .singleElement()
-                        .satisfies(one -> assertThat(one).hasSize(1)));
+        assertThat(RINGS).allSatisfy(ring -> assertThat(OF_CLASSES.values()).contains(Set.of(Set.of(ring))));
+        OF_CLASSES.forEach((type, rings) -> assertThat(rings)
+                .as("@Tag of %s: one of %s", type.name(), RINGS)
+                .singleElement()
+                .satisfies(one -> assertThat(one).hasSize(1)));
     }
 
     @Test
     void coreStartsNoProcessUsesNoSocketAndDoesNotWait() {
-        List<JavaClass> core = imported.stream()
-                .filter(type -> isTest(type) && rings(type.reflect()).contains(Set.of("core")))
+        List<CompiledClass> core = OF_CLASSES.keySet().stream()
+                .filter(type -> OF_CLASSES.get(type).contains(Set.of("core")))
                 .toList();
-        assertThat(core).hasSizeGreaterThan(50);
-        assertThat(core).extracting(RingsTest::wayOutOfTheCore).containsOnlyNulls();
+        assertThat(core.size()).isGreaterThan(50);
+        assertThat(core.stream().map(RingsTest::wayOutOfTheCore).filter(Objects::nonNull))
+                .isEmpty();
     }
 
     @Test
@@ -145,8 +147,9 @@ class RingsTest {
         assertThat(rings(InNoRing.class)).containsExactly(Set.of());
         assertThat(rings(InTwoRings.class)).containsExactly(Set.of("core", "cluster"));
         assertThat(rings(OfTwoEngines.class)).containsExactlyInAnyOrder(Set.of("core"), Set.of());
-        JavaClasses slow = new ClassFileImporter().importClasses(Sleeps.class, Starts.class, Serves.class);
-        assertThat(slow).hasSize(3).extracting(RingsTest::wayOutOfTheCore).doesNotContainNull();
+        assertThat(List.of(Sleeps.class, Starts.class, Serves.class))
+                .extracting(slow -> wayOutOfTheCore(CompiledClass.of(slow)))
+                .doesNotContainNull();
     }
 
     private static class InNoRing {
@@ -178,11 +181,5 @@ class RingsTest {
     /** Starts a broker through another class. */
     private static final class Serves {
         static final Class<?> BROKER = io.tidemark.broker.api.TestBroker.class;
-    }
-
-    /** The classes take hundreds of megabytes, which the next tests in this JVM need. */
-    @AfterAll
-    static void releaseClasses() {
-        imported = null;
     }
 }

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Checks the links of all Markdown files, and the pages that code, scripts and configuration files name. */
 @Tag("core")
+@Tag("repository")
 class LinksTest {
     private static final Links LINKS = new Links(Tree.SOURCES);
 

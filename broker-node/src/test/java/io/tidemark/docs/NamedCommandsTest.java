@@ -17,6 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Checks that pages and messages name only commands and options that exist, and spell them {@code tidemark ...}. */
 @Tag("core")
+@Tag("repository")
 class NamedCommandsTest {
     private static final Tree TREE = Tree.SOURCES;
     private static final Commands COMMANDS = new Commands();

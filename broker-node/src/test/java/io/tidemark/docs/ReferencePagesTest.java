@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks the index of docs/reference, and that its generated parts agree with the code, or rewrites them. */
 @Tag("core")
+@Tag("repository")
 class ReferencePagesTest {
     private static final String REWRITE = "tidemark.docs.rewrite";
     private static final Tree REFERENCE = new Tree(Tree.SOURCES.root().resolve("docs/reference"));

@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks that the pages for users are short, are free of developers' words, and can be found from the README. */
 @Tag("core")
+@Tag("repository")
 class UserPagesTest {
     private static final Tree TREE = Tree.SOURCES;
     private static final Path README = TREE.root().resolve("README.md");

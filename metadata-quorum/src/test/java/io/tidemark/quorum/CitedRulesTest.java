@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** Every rule, requirement, invariant or scenario that this module's sources cite is in RULES.md under that number. */
 @Tag("core")
+@Tag("repository")
 class CitedRulesTest {
     private static final Pattern NUMBER = Pattern.compile("\\b(R\\d+\\.\\d+|[BHMW]\\d+|I\\d+|S\\d+[a-c]?)\\b");
     /** A test is named after its scenario: "s14bTheLast...". */

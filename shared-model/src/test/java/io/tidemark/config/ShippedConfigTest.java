@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /** The files in {@code config/} contain every key, with the defaults of the code. */
 @Tag("core")
+@Tag("repository")
 class ShippedConfigTest {
     private static final Path CONFIG = Path.of("..", "config");
 

@@ -17,6 +17,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * fault is found.
  */
 @Tag("core")
+@Tag("repository")
 class PlantedFaultsTest {
     /** Tests run in their module's folder. */
     private static final Path ROOT = Path.of("..");

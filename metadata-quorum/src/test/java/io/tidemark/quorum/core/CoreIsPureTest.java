@@ -18,7 +18,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The core has no I/O, threads, clock, randomness, logger or third-party types, and no static state. */
-@Tag("cluster")
+@Tag("core")
+@Tag("repository")
 class CoreIsPureTest {
     private static final String[] ALLOWED = {
         "io.tidemark.quorum.core..",
