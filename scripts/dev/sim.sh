@@ -11,28 +11,35 @@
 #   --seed N      runs this seed; prints its trace if a check fails
 #   --count N     number of seeds (100)
 #   --minutes M   runs seeds for M minutes
-#   --from N      the first seed (1); from 800000000 to 899999999, one broker stops in order and the others lose power;
-#                 from 1000000000 on, the topics are compacted; from 2000000000 on, bits flip;
-#                 from 3000000000 on, machines become slow instead; from 4000000000 on, clients use transactions in
-#                 short runs; from 5000000000 on, in runs of the usual length beside the usual clients;
-#                 from 6000000000 on, one plot of transactions is the only fault; from 7000000000 on, each seed draws
-#                 slow machines, transactions, compaction and snapshots of running brokers independently; from 8000000000 on,
-#                 all of these seeds compact, and remove tombstones and markers from the start; from 9000000000 on,
-#                 the balancer moves replicas, and deleted topics are restored; from 10000000000 on, brokers also have
-#                 several disks; from 11000000000 on, these are of unequal size and fill up; from 12000000000 on, the
-#                 clusters of the last five ranges are backed up, and topics are restored from the backups;
-#                 from 13000000000 on, such a cluster mirrors a model of Kafka (even seeds) or a twin (odd seeds)
-#                 from 14000000000 on, such a cluster has a cold tier, and some have backups or mirrors;
-#                 from 15000000000 on, each cluster has all these features together
+#   --with NAME   runs seeds of this kind. Each kind is a range of numbers, whose first seed is in brackets:
+#                   plain (1)                       crashes, losses of power and faults of the network
+#                   stops (800000000)               one broker stops in order, and the others lose power
+#                   late-epochs (900000000)         brokers store new leader epochs late, as in a large failover
+#                   compaction (1000000000)         the topics are compacted
+#                   bit-flips (2000000000)          bits flip in cold segments
+#                   slow-machines (3000000000)      machines become slow instead
+#                   transactions (4000000000)       clients use transactions, in short runs
+#                   long-transactions (5000000000)  the same in runs of the usual length, beside the usual clients
+#                   transaction-plots (6000000000)  one plot of transactions is the only fault
+#                   mixed (7000000000)              each seed draws slow machines, transactions, compaction and snapshots
+#                   tombstones (8000000000)         all such seeds compact, and remove tombstones and markers early
+#                   moves (9000000000)              the balancer moves replicas, and deleted topics are restored
+#                   disks (10000000000)             brokers also have several disks
+#                   full-disks (11000000000)        these are of unequal size, and fill up
+#                   backups (12000000000)           clusters of the last five kinds are backed up and restored
+#                   mirrors (13000000000)           such a cluster mirrors a model of Kafka (even seeds) or a twin (odd)
+#                   tier (14000000000)              such a cluster has a cold tier, and some have backups or mirrors
+#                   everything (15000000000)        each cluster has all these features together
+#                 With --strict or --loss, it runs only their seeds that have this feature, such as queues or tier
+#   --from N      the first seed (1); with --with NAME, also the Nth seed of that kind
 #   --strict      the same as --from 16000000000: one machine may lose power, disks and files, and a judge that knows only
 #                 what clients sent and were answered accepts no loss (docs/internals/simulation-strict.md)
 #   --loss        the same as --from 17000000000: in each seed a log loses its committed end
-#   --with F      runs only those seeds of --strict or --loss that have this feature, such as queues or tier
 #   --judge-alone ignores the violations that other checks than that judge find
 #   --schedule S  runs the saved schedule of faults with this name, or this file, with its own seed and the next ones
 #   --shrink NAME shrinks the failure of one --seed of --strict or --loss, or of a --schedule, and saves it as a test
-#   --transactions  the same as --from 4000000000
-#   --mixed       the same as --from 7000000000
+#   --transactions  the same as --with transactions
+#   --mixed       the same as --with mixed
 #   --threads N   runs N seeds at a time (1); that is faster than N commands, which each compile the product
 #   --each        prints a line for each seed
 #   --events N    events to show of a failed seed's trace (60)

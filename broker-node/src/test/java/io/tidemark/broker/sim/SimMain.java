@@ -39,7 +39,9 @@ public final class SimMain {
     private long nextSeed;
     private long begun;
 
-    private SimMain(String[] arguments) {
+    SimMain(String[] arguments) {
+        String with = null;
+        long from = 0;
         for (int i = 0; i + 1 < arguments.length; i += 2) {
             String value = arguments[i + 1];
             switch (arguments[i]) {
@@ -47,7 +49,10 @@ public final class SimMain {
                     first = Long.parseLong(value);
                     single = true;
                 }
-                case "--from" -> first = Long.parseLong(value);
+                case "--from" -> {
+                    from = Long.parseLong(value);
+                    first = from;
+                }
                 case "--count" -> count = Long.parseLong(value);
                 case "--minutes" -> minutes = Long.parseLong(value);
                 case "--failures" -> failures = Integer.parseInt(value);
@@ -56,7 +61,7 @@ public final class SimMain {
                 case "--events" -> lastEvents = Integer.parseInt(value);
                 case "--judge-alone" -> judgeAlone = Boolean.parseBoolean(value);
                 case "--schedule" -> scheduleName = value;
-                case "--with" -> wanted = Schedule.constant(Feature.class, value);
+                case "--with" -> with = value;
                 case "--shrink" -> shrinkTo = SavedSchedules.newFile(value);
                 default -> throw new IllegalArgumentException("unknown option " + arguments[i]);
             }
@@ -72,9 +77,14 @@ public final class SimMain {
             count = 1;
             minutes = 0;
         }
-        if (wanted != null && (single || schedule != null || first < Schedule.Mode.STRICT.firstSeed)) {
-            throw new IllegalArgumentException("--with needs --strict or --loss, and no --seed or --schedule");
+        if (with != null && (single || schedule != null)) {
+            throw new IllegalArgumentException("--with excludes --seed and --schedule");
+        } else if (with != null && first >= Schedule.Mode.STRICT.firstSeed) {
+            wanted = SeedRange.named(Feature.values(), with);
+        } else if (with != null) {
+            first = Math.max(1, SeedRange.named(SeedRange.values(), with).seed(from));
         }
+        nextSeed = first;
         if (shrinkTo != null && scheduleOf(first) == null) {
             throw new IllegalArgumentException("--shrink needs --schedule, or a --seed of --strict or --loss");
         }
@@ -102,7 +112,6 @@ public final class SimMain {
 
     /** Runs the seeds on several threads of one JVM, which then compiles the product only once. */
     private int run(ErrorLog errors) {
-        nextSeed = first;
         ExecutorService pool = Executors.newFixedThreadPool(threads);
         CompletableFuture.allOf(Stream.generate(() -> CompletableFuture.runAsync(() -> runSeeds(errors), pool))
                         .limit(threads)
@@ -120,7 +129,7 @@ public final class SimMain {
     }
 
     /** Returns the next seed to run; -1 if enough have begun or failed. */
-    private synchronized long takeSeed() {
+    synchronized long takeSeed() {
         if (summary.failed.size() >= failures || (minutes > 0 ? summary.seconds() >= 60 * minutes : begun >= count)) {
             return -1;
         }
