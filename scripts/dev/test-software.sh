@@ -4,6 +4,7 @@
 # them at the end.
 #
 # usage: scripts/dev/test-software.sh install        installs all of it but Kubernetes (Debian, as root)
+#        scripts/dev/test-software.sh install NAME...  installs only this software
 #        scripts/dev/test-software.sh kubernetes     installs Kubernetes too, which takes 700 MB
 #        scripts/dev/test-software.sh check NAME     exit status 0 if it is installed, 1 if not, 2 if a right is missing
 #        scripts/dev/test-software.sh list           each name, and whether it is installed
@@ -13,7 +14,7 @@ source "$(dirname "$0")/../lib.sh"
 
 NAMES=(git kcat kafka-python confluent-kafka kafkajs oidc-provider java-3 hosts sshd slow-disks small-disks faketime
   browser browser-driver prometheus sslscan prlimit containers images cgroups shells loop-devices helm kubernetes
-  seaweedfs s3proxy power-cuts)
+  seaweedfs s3proxy power-cuts node python)
 KAFKAJS_VERSION=2.2.4
 OIDC_PROVIDER_VERSION=8.8.1
 JAVA_3_VERSION=3.9.1
@@ -72,6 +73,8 @@ check() {
     kcat) command -v kcat >/dev/null || return $MISSING ;;
     kafka-python) /usr/bin/python3 -c 'import kafka' 2>/dev/null || return $MISSING ;;
     confluent-kafka) /usr/bin/python3 -c 'import confluent_kafka' 2>/dev/null || return $MISSING ;;
+    node) hash node npm 2>/dev/null || return $MISSING ;;
+    python) /usr/bin/python3 -c 'import socket' 2>/dev/null || return $MISSING ;;
     kafkajs) has_kafkajs || return $MISSING ;;
     oidc-provider) command -v node >/dev/null && [[ -d $CACHE/$1/node_modules/$1 ]] || return $MISSING ;;
     java-3) [[ -s $CLIENTS/java-3/kafka-clients.jar ]] || return $MISSING ;;
@@ -156,53 +159,70 @@ install_kubernetes() {
   [[ -x $CACHE/kubernetes/bin/kubelet ]] || install_from_conda_forge kubernetes kubernetes-{server,client}=1.34 etcd
 }
 
-install_all() {
+# The names to install, with a space before and after each; without a name, all are installed.
+chosen=
+
+# Succeeds unless one of these names is to be installed.
+spare() {
+  local name
+  for name in "$@"; do
+    [[ -n ${chosen// /} && $chosen != *" $name "* ]] || return 1
+  done
+}
+
+install_chosen() {
   local packages=()
-  check git || packages+=(git)
-  check kcat || packages+=(kcat)
-  check kafka-python || packages+=(python3-kafka)
-  check confluent-kafka || packages+=(python3-confluent-kafka)
-  command -v node >/dev/null || packages+=(nodejs)
-  command -v npm >/dev/null || packages+=(npm)
-  command -v ip >/dev/null || packages+=(iproute2)
-  /usr/bin/python3 -c 'import socket' 2>/dev/null || packages+=(python3-minimal)
-  check sshd || packages+=(openssh-server openssh-client)
-  has_fusepy || packages+=(python3-fusepy)
-  command -v debugfs >/dev/null || packages+=(e2fsprogs)
-  command -v xfs_io >/dev/null || packages+=(xfsprogs)
-  has_faketime || packages+=(libfaketime)
+  spare git || check git || packages+=(git)
+  spare kcat || check kcat || packages+=(kcat)
+  spare kafka-python || check kafka-python || packages+=(python3-kafka)
+  spare confluent-kafka || check confluent-kafka || packages+=(python3-confluent-kafka)
+  spare node kafkajs oidc-provider || check node || packages+=(nodejs npm)
+  spare hosts containers || command -v ip >/dev/null || packages+=(iproute2)
+  spare hosts python || check python || packages+=(python3-minimal)
+  spare sshd || check sshd || packages+=(openssh-server openssh-client)
+  spare slow-disks || has_fusepy || packages+=(python3-fusepy)
+  spare loop-devices power-cuts || command -v debugfs >/dev/null || packages+=(e2fsprogs)
+  spare power-cuts || command -v xfs_io >/dev/null || packages+=(xfsprogs)
+  spare faketime || has_faketime || packages+=(libfaketime)
   local program
   for program in buildah containerd runc docker-compose; do
-    command -v "$program" >/dev/null || packages+=("$program")
+    spare images || command -v "$program" >/dev/null || packages+=("$program")
   done
-  check prlimit || packages+=(util-linux)
-  check sslscan || packages+=(sslscan)
-  command -v debootstrap >/dev/null || packages+=(debootstrap)
-  check shells || packages+=(zsh fish)
-  has_browser || packages+=(chromium)
-  check browser-driver || packages+=(chromium-driver)
+  spare prlimit || check prlimit || packages+=(util-linux)
+  spare sslscan || check sslscan || packages+=(sslscan)
+  spare containers || command -v debootstrap >/dev/null || packages+=(debootstrap)
+  spare shells || check shells || packages+=(zsh fish)
+  spare browser browser-driver || has_browser || packages+=(chromium)
+  spare browser-driver || check browser-driver || packages+=(chromium-driver)
   if [[ ${#packages[@]} -gt 0 ]]; then
     need_apt "${packages[@]}"
     DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends "${packages[@]}"
   fi
-  check prometheus || install_prometheus
-  if ! has_kafkajs; then
+  spare prometheus || check prometheus || install_prometheus
+  if ! spare kafkajs && ! has_kafkajs; then
     mkdir -p "$CLIENTS"
     npm install --silent --no-audit --no-fund --no-package-lock --prefix "$CLIENTS" "kafkajs@$KAFKAJS_VERSION"
   fi
-  check oidc-provider || npm install --silent --no-audit --no-fund --no-package-lock --prefix "$CACHE/oidc-provider" \
-    "oidc-provider@$OIDC_PROVIDER_VERSION"
+  spare oidc-provider || check oidc-provider || npm install --silent --no-audit --no-fund --no-package-lock \
+    --prefix "$CACHE/oidc-provider" "oidc-provider@$OIDC_PROVIDER_VERSION"
   # Kafka's last Java client whose transactions all have one epoch.
-  check java-3 || install_from_maven "$CLIENTS/java-3" "org.apache.kafka:kafka-clients:$JAVA_3_VERSION"
-  check s3proxy || install_from_maven "$CACHE/s3proxy" "org.gaul:s3proxy:$S3PROXY_VERSION:jar:jar-with-dependencies"
-  check seaweedfs || install_from_conda_forge seaweedfs seaweedfs=4.18
-  check helm || install_from_conda_forge helm kubernetes-helm=4
+  spare java-3 || check java-3 || install_from_maven "$CLIENTS/java-3" "org.apache.kafka:kafka-clients:$JAVA_3_VERSION"
+  spare s3proxy || check s3proxy \
+    || install_from_maven "$CACHE/s3proxy" "org.gaul:s3proxy:$S3PROXY_VERSION:jar:jar-with-dependencies"
+  spare seaweedfs || check seaweedfs || install_from_conda_forge seaweedfs seaweedfs=4.18
+  spare helm || check helm || install_from_conda_forge helm kubernetes-helm=4
 }
 
 case ${1:-} in
   -h | --help) usage; exit 0 ;;
-  install) install_all ;;
-  kubernetes) install_all; install_kubernetes ;;
+  install)
+    shift
+    for name in "$@"; do check "$name" || true; done
+    chosen=" $* "
+    install_chosen
+    [[ $chosen != *" kubernetes "* ]] || exec "$0" kubernetes
+    ;;
+  kubernetes) install_chosen; install_kubernetes ;;
   check)
     [[ $# -eq 2 ]] || die "check needs a name (--help explains)"
     check "$2"

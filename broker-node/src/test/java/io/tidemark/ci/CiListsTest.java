@@ -2,24 +2,28 @@ package io.tidemark.ci;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.ci.plan.Catalog;
+import io.tidemark.ci.plan.Entry;
+import io.tidemark.ci.plan.TestSources;
 import io.tidemark.drill.plan.Drill;
 import io.tidemark.drill.plan.DrillReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** Checks the lists that {@code .ci/run} reads: the parts of the ring long, and the tests that may run again. */
+/** Checks the lists that {@code .ci/run} reads: the parts of the ring long, the subjects, and unsteady tests. */
 @Tag("core")
+@Tag("repository")
 class CiListsTest {
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
     private static final int MOST_UNSTEADY = 5;
@@ -30,34 +34,21 @@ class CiListsTest {
             "(?i)los[est]|duplicat|once|surviv|identical|diverg|acknowledg|damage|unclean|failover|faults|upgrade"
                     + "|idempot|transaction|txn|compact|eligible");
 
-    /** The source of every test class, by its simple name. Classes of several modules may share a name. */
-    private static final Map<String, String> SOURCES = new HashMap<>();
+    private static TestSources sources;
+    private static Catalog catalog;
 
     @BeforeAll
     static void readSources() throws IOException {
-        for (String module : List.of("shared-model", "metadata-quorum", "broker-node")) {
-            try (Stream<Path> files = Files.walk(ROOT.resolve(module).resolve("src/test/java"))) {
-                for (Path file : files.filter(Files::isRegularFile).toList()) {
-                    String name = file.getFileName().toString().replace(".java", "");
-                    SOURCES.merge(name, Files.readString(file), String::concat);
-                }
-            }
-        }
+        sources = new TestSources(ROOT);
+        catalog = new Catalog(ROOT);
     }
 
     private static boolean isIn(String ring, String name) {
-        return SOURCES.get(name)
-                .lines()
-                .anyMatch(line -> line.startsWith("@") && line.endsWith("Tag(\"" + ring + "\")"));
+        return sources.ringsOf(name).contains(ring);
     }
 
-    /** Returns the words of each line that is not a comment. */
     private static List<List<String>> entries(String list) throws IOException {
-        return Files.readAllLines(ROOT.resolve(list)).stream()
-                .map(String::strip)
-                .filter(line -> !line.isEmpty() && !line.startsWith("#"))
-                .map(line -> List.of(line.split("\\s+")))
-                .toList();
+        return Entry.linesOf(ROOT.resolve(list));
     }
 
     /** Returns the entries of that kind in all parts, without part and kind. */
@@ -72,7 +63,7 @@ class CiListsTest {
     void everyLongClassIsInOnePart() throws IOException {
         assertThat(inParts("test"))
                 .as("the classes in .ci/parts.txt")
-                .containsExactlyInAnyOrderElementsOf(SOURCES.keySet().stream()
+                .containsExactlyInAnyOrderElementsOf(sources.names().stream()
                         .filter(name -> isIn("long", name))
                         .toList());
     }
@@ -118,6 +109,52 @@ class CiListsTest {
     }
 
     @Test
+    void everyEntryAndEveryJavaFileHasASubject() throws IOException {
+        assertThat(catalog.entries())
+                .filteredOn(entry -> catalog.subjectsOf(entry).isEmpty())
+                .isEmpty();
+        for (String module : List.of("shared-model", "metadata-quorum", "broker-node")) {
+            try (Stream<Path> files = Files.walk(ROOT.resolve(module).resolve("src"))) {
+                assertThat(files.map(file -> ROOT.relativize(file).toString())
+                                .filter(file -> file.endsWith(".java")
+                                        && catalog.subjects().of(file).isEmpty()))
+                        .as("the files that no pattern of .ci/subjects.txt finds")
+                        .isEmpty();
+            }
+        }
+    }
+
+    @Test
+    void noSubjectHidesTheNameOfAnEntry() {
+        assertThat(catalog.entries())
+                .noneMatch(entry -> catalog.subjects().named(entry.name()).isPresent());
+    }
+
+    @Test
+    void subjectHasItsTestsOfAllRingsAndItsDrills() {
+        Catalog.Selection mirror = catalog.select("mirror");
+        assertThat(mirror.shortTests())
+                .contains("MirrorDecisionsTest", "SourceFetchersTest")
+                .doesNotContain("MirrorSeedsTest");
+        assertThat(mirror.entries())
+                .extracting(Entry::name)
+                .contains("MirrorSeedsTest", "KafkaSourceTest", "move-in", "twin-switch")
+                .doesNotContain("leader-killed", "TierSeedsTest");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "IsrRulesTest, git",
+        "leader-killed, git",
+        "store-down, git seaweedfs",
+        "HelmChartTest, git helm",
+        "DisksInBrowserTest, browser browser-driver git"
+    })
+    void onlyTheNeededSoftwareIsInstalled(String name, String software) {
+        assertThat(String.join(" ", catalog.softwareOf(catalog.select(name)))).isEqualTo(software);
+    }
+
+    @Test
     void fewTestsMayRunAgain() throws IOException {
         List<List<String>> unsteady = entries(".ci/unsteady.txt");
         assertThat(unsteady).hasSizeLessThanOrEqualTo(MOST_UNSTEADY);
@@ -129,10 +166,10 @@ class CiListsTest {
     @Test
     void onlyAnExistingTestWithAReasonAndNotAboutDataMayRunAgain() throws IOException {
         String reason = " the machine may pause for longer";
-        assertThat(objection("RingsTest#everyTestClassIsInOneRing" + reason)).isNull();
+        assertThat(objection("CiRunTest#optionsSelectWhatRuns" + reason)).isNull();
         assertThat(objection("org.apache.kafka.tools.TopicCommandTest" + reason))
                 .isNull();
-        assertThat(objection("RingsTest#everyTestClassIsInOneRing unsteady")).isEqualTo("no reason");
+        assertThat(objection("CiRunTest#optionsSelectWhatRuns unsteady")).isEqualTo("no reason");
         assertThat(objection("RingsTest#unknown" + reason)).isEqualTo("no such test");
         assertThat(objection("RingsTest" + reason)).isEqualTo("no such test");
         assertThat(objection("CiListsTest#fewTestsMayRunAgain" + reason)).isEqualTo("in the ring core");
@@ -149,7 +186,7 @@ class CiListsTest {
         String test = words.get(0);
         String[] parts = test.split("#");
         boolean exists = parts.length == 2
-                ? SOURCES.getOrDefault(parts[0], "").contains(" " + parts[1] + "(")
+                ? sources.textOf(parts[0]).contains(" " + parts[1] + "(")
                 : entries("scripts/dev/conformance/ci.txt").contains(List.of(test));
         if (!exists) {
             return "no such test";

@@ -10,7 +10,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -18,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs a copy of {@code .ci/run} among stand-ins for Maven, the clock and the scripts, which note their calls. */
-@Tag("cluster")
+@Tag("long")
 class CiRunTest {
     private static final String INSTALL = "test-software.sh install";
     private static final String VERIFY = "mvn -B verify -Dstyle.color=never -Dreleases.required=true";
@@ -63,18 +62,34 @@ class CiRunTest {
         write(
                 ".ci/parts.txt",
                 "# a comment",
+                "0 script junit-sample.sh",
                 "1 test SlowTest",
                 "1 test SlowerTest",
                 "",
                 "2 drill plain",
                 "2 drill cut hosts",
                 "3 script conformance.sh --ci");
+        write(".ci/subjects.txt", "network cut ^b/", "slow ^a/");
+        write("module/src/test/java/io/tidemark/a/SlowTest.java", "@Tag(\"long\")", "Helper");
+        write("module/src/test/java/io/tidemark/a/SlowerTest.java", "@Tag(\"long\")");
+        write("module/src/test/java/io/tidemark/a/Helper.java", "TestSoftware.require(TestSoftware.JAVA_3)");
+        write("module/src/test/java/io/tidemark/b/FastTest.java", "@Tag(\"core\")");
+        // The classes that choose the parts are compiled already.
         program("bin/javac", "echo javac 17.0.1");
+        Files.createSymbolicLink(
+                Files.createDirectories(root.resolve("target")).resolve("ci-plan"),
+                Path.of("target/test-classes").toAbsolutePath());
+        program("bin/date", "cat now");
+        changed();
         itIs("1970-01-02T00:00:00Z");
         standIn("bin/mvn", MAVEN);
         standIn("scripts/dev/test-software.sh", "");
-        for (String script :
-                List.of(".ci/lint", "scripts/drill.sh", "scripts/dev/build.sh", "scripts/dev/conformance.sh")) {
+        for (String script : List.of(
+                ".ci/lint",
+                "scripts/drill.sh",
+                "scripts/dev/build.sh",
+                "scripts/dev/conformance.sh",
+                "scripts/dev/junit-sample.sh")) {
             standIn(script, "");
         }
     }
@@ -94,7 +109,20 @@ class CiRunTest {
     }
 
     private void itIs(String time) throws IOException {
-        program("bin/date", "echo " + Instant.parse(time).getEpochSecond());
+        write("now", String.valueOf(Instant.parse(time).getEpochSecond()));
+    }
+
+    /** The stand-in for git has one commit, 1, and the change since an older one has these files. */
+    private void changed(String... files) throws IOException {
+        write("changed", files);
+        program("bin/git", "case $1 in diff) cat changed ;; *) [[ $* != *unknown* ]] && echo 1 ;; esac");
+    }
+
+    private List<String> drills() throws IOException {
+        return calls().stream()
+                .filter(call -> call.startsWith("drill.sh"))
+                .map(call -> call.split(" ")[2])
+                .toList();
     }
 
     private int run(String... arguments) throws IOException, InterruptedException {
@@ -123,29 +151,29 @@ class CiRunTest {
     }
 
     @Test
-    void everyFourHoursOfUtcTheNextPairOfPartsHasItsTurn() throws Exception {
+    void changedSubjectsComeFirstAndOthersFillTheHour() throws Exception {
         write(
                 ".ci/parts.txt",
                 IntStream.rangeClosed(0, 7)
                         .mapToObj(part -> part + " drill " + "abcdefgh".charAt(part))
                         .toArray(String[]::new));
-        Map<String, String> drills = Map.of(
-                "1970-01-01T00:00:00Z", "abc",
-                "1970-01-01T03:59:59Z", "abc",
-                "1970-01-01T04:00:00Z", "ade",
-                "1970-01-01T12:00:00Z", "ah",
-                "1970-01-01T16:00:00Z", "abc",
-                "1970-01-02T00:00:00Z", "afg");
-        for (Map.Entry<String, String> block : drills.entrySet()) {
-            itIs(block.getKey());
-            passes();
-            assertThat(calls()).startsWith(INSTALL, "lint", VERIFY);
-            assertThat(calls().stream()
-                            .filter(call -> call.startsWith("drill.sh"))
-                            .map(call -> call.split(" ")[2]))
-                    .as(block.getKey())
-                    .containsExactly(block.getValue().split(""));
-        }
+        write(".ci/subjects.txt", "last /[h]\\.yaml ^last/", "many /[c-g]\\.yaml ^many/");
+        standIn("scripts/drill.sh", "echo $(($(cat now) + 15 * 60)) >now");
+        itIs("1970-01-01T04:00:00Z");
+        changed("module/src/main/java/io/tidemark/last/Any.java");
+        passes();
+        assertThat(calls()).startsWith(INSTALL, "lint", VERIFY);
+        assertThat(drills()).containsExactly("a", "h", "d", "e");
+        assertThat(output)
+                .containsSubsequence("part 7 (changed: last)", "part 3 (in turn)")
+                .doesNotContain("no room");
+
+        standIn("scripts/drill.sh", "echo $(($(cat now) + 50 * 60)) >now");
+        itIs("1970-01-01T00:00:00Z");
+        changed("module/src/main/java/io/tidemark/many/Any.java");
+        passes("--since", "1");
+        assertThat(drills()).as("a slow machine still takes one part").containsExactly("a", "c");
+        assertThat(output).contains("no room for these parts of changed subjects: 3 4 5 6");
     }
 
     /** A server of CI may keep only the end of the output. */
@@ -181,14 +209,26 @@ class CiRunTest {
     @Test
     void optionsSelectWhatRuns() throws Exception {
         passes("--part", "3");
-        assertThat(calls()).containsExactly(INSTALL, "lint", VERIFY, "build.sh", "conformance.sh --ci");
+        assertThat(calls())
+                .containsExactly(
+                        INSTALL, "lint", VERIFY, "build.sh", "junit-sample.sh", "build.sh", "conformance.sh --ci");
         passes("--only", "1");
-        assertThat(calls()).containsExactly(INSTALL, LONG_TESTS);
+        assertThat(calls()).containsExactly(INSTALL + " git java-3", LONG_TESTS);
         passes("--only", "plain");
-        assertThat(calls()).containsExactly(INSTALL, "build.sh", "drill.sh run plain --seed 1");
+        assertThat(calls()).containsExactly(INSTALL + " git", "build.sh", "drill.sh run plain --seed 1");
+        passes("--only", "network");
+        assertThat(calls())
+                .containsExactly(
+                        INSTALL + " git hosts",
+                        VERIFY + " -Dsurefire.includes=**/FastTest.java",
+                        "build.sh",
+                        "test-software.sh check hosts",
+                        "drill.sh run cut --seed 1");
+        assertThat(output).containsSubsequence("network needs this software", "git hosts", "== software");
         passes("-Drings=core");
         assertThat(calls()).containsExactly(INSTALL, VERIFY + " -Drings=core");
-        for (String wrong : List.of("--part 4", "--only nothing", "--only", "--all --part 1")) {
+        for (String wrong : List.of(
+                "--part 4", "--only nothing", "--only", "--all --part 1", "--since unknown", "--since 1 --all")) {
             assertThat(run(wrong.split(" "))).as(wrong).isEqualTo(2);
             assertThat(calls()).isEmpty();
         }

@@ -32,7 +32,7 @@ import org.openqa.selenium.By;
 import org.openqa.selenium.Keys;
 
 /** Drives Chromium through every page of a plain and a secured cluster. Leaves pictures in target/console. */
-@Tag("machine")
+@Tag("long")
 class ConsoleInBrowserTest {
     private static final String MARKUP = "<img src=x onerror=alert(1)>";
     private static final String LONGEST = "long-" + "n".repeat(244);

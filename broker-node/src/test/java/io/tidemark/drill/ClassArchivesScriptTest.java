@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests how an installation records its class archives, and when its nodes use them. */
-@Tag("cluster")
+@Tag("long")
 class ClassArchivesScriptTest {
     private static final Path SCRIPTS =
             Path.of("..").toAbsolutePath().normalize().resolve("scripts");

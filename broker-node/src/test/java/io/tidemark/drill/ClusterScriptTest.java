@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 
 /** Runs the tests of cluster.sh with the script itself. */
-@Tag("cluster")
+@Tag("long")
 class ClusterScriptTest extends ClusterScriptCases {
     @Override
     String entrance() {

@@ -42,7 +42,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Decodes records against a registry on loopback: every format and type, and every limit. */
-@Tag("cluster")
+@Tag("long")
 class DecoderTest {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
 

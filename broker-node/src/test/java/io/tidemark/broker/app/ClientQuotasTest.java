@@ -48,7 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Real brokers hold Kafka's clients to their quotas. All the while, clients without a quota of their own may fetch one
  * byte a second, so every write with acks=all shows that followers are exempt (U5.6).
  */
-@Tag("cluster")
+@Tag("long")
 class ClientQuotasTest {
     private static final int RECORD_BYTES = 10_000;
     private static final double BYTES_PER_SECOND = 200_000;

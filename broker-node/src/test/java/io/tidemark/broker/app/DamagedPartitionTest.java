@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The disk of a broker has changed the content of a segment, and reads it without an error (R6.40, R6.41). */
-@Tag("cluster")
+@Tag("long")
 class DamagedPartitionTest {
     /** A client for each request would leave its connection open, and a health port accepts only 64. */
     private static final HttpClient HTTP = HttpClient.newHttpClient();

@@ -35,7 +35,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Consumer groups of both protocols with unmodified clients, over the faults a group is to outlive. */
-@Tag("cluster")
+@Tag("long")
 class GroupTest {
     private static final String TOPIC = "orders";
     private static final String OFFSETS = "__consumer_offsets";

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Lints and renders the Helm chart, and puts the variables of its pods through the check of a starting node. */
-@Tag("machine")
+@Tag("long")
 class HelmChartTest {
     private static final String SECURED = "tls.secret=tls,adminPassword.secret=admin";
     private static final String HOSTS = "external.hosts.1=a:1,external.hosts.2=b:2,external.hosts.3=c:3";

@@ -47,7 +47,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Logins with SCRAM and PLAIN on real sockets. Also holds Kafka's internal authenticators to their use here (U2.1). */
-@Tag("cluster")
+@Tag("long")
 class LoginTest {
     private static final String SCRAM = "SCRAM-SHA-512";
     private static final String PLAIN_JAAS = OneListener.PREFIX + "plain.sasl.jaas.config";

@@ -37,7 +37,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** U4.5: real brokers replicate over each secured protocol, with Kafka's clients on the same listener. */
-@Tag("cluster")
+@Tag("long")
 class SecuredReplicationTest {
     private static final TestIssuer NODES = new TestIssuer("nodes");
     private static final String PREFIX = "listener.name.inner.";

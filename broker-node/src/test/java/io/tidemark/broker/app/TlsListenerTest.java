@@ -38,7 +38,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Handshakes, principals and renewals of a listener with TLS, on real sockets and with both engines. */
-@Tag("cluster")
+@Tag("long")
 class TlsListenerTest {
     private static final String AUTH = "ssl.client.auth";
     private static final List<String> VERSIONS = List.of("TLSv1.3", "TLSv1.2");

@@ -61,7 +61,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Checks the failure, return, addition and drain of disks on real brokers. Broker 1 has several disks, and the others
  * one. A disk fails by being unmounted.
  */
-@Tag("cluster")
+@Tag("long")
 class SeveralDisksTest {
     private static final String TOPIC = "t".repeat(249);
     private static final int PARTITIONS = 6;

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@Tag("cluster")
+@Tag("long")
 @Tag("simulation")
 class ExplorerTest {
     private static final long ALL = 1_000_000;

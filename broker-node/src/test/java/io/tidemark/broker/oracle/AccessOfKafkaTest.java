@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * answers field by field (U3.5, U8.2). {@code differences.txt} lists the deliberate differences;
  * {@code scripts/dev/record-access.sh} records Kafka's answers anew.
  */
-@Tag("cluster")
+@Tag("long")
 class AccessOfKafkaTest {
     private static Map<String, Map<String, JsonNode>> kafka;
     private static Map<String, Map<String, JsonNode>> tidemark;

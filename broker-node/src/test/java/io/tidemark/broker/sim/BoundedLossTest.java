@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** All machines lose power again and again. Only the records of the last moments before a cut may be lost (G2.9). */
-@Tag("cluster")
+@Tag("long")
 @Tag("simulation")
 class BoundedLossTest {
     private static final long LOOK_MICROS = 50_000;

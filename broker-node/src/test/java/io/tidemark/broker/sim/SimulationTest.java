@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs a few seeds, to find gross errors quickly. {@link PlainSeedsTest} and scripts/dev/sim.sh run more of them. */
-@Tag("core")
+@Tag("cluster")
 class SimulationTest {
     static final int LAST_EVENTS = 60;
 

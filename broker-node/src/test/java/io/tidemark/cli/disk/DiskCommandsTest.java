@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The commands for disks, against a broker with the disks a, b and c and one partition on each. */
-@Tag("cluster")
+@Tag("long")
 class DiskCommandsTest {
     @TempDir
     private Path root;

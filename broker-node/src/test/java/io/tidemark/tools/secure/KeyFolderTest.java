@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 /** Tests the commands that need only the folder of secrets: no node listens on the ports of this cluster. */
-@Tag("cluster")
+@Tag("long")
 class KeyFolderTest {
     private static final List<String> NODES = List.of(
             "controller-101@127.0.0.1,CONTROLLER://127.0.0.1:1",

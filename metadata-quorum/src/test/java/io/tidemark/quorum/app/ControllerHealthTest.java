@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The pages of a controller's health port. */
-@Tag("cluster")
+@Tag("long")
 class ControllerHealthTest {
     /** R9.14. */
     private static final List<String> BEANS = Stream.concat(

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The commands with which an operator shows and changes the quorum. */
-@Tag("cluster")
+@Tag("long")
 class QuorumMainTest {
     @TempDir
     private Path folder;

@@ -44,7 +44,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Compares the past images that {@link HistoryWindow} rebuilds with those that the metadata log had when it was
  * written. The log has keyframes and void entries.
  */
-@Tag("core")
+@Tag("cluster")
 class HistoryWindowTest {
     private static final int SEGMENTS = 4;
     private static final int ENTRIES = 1_300;

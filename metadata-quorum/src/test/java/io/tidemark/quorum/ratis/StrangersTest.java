@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Checks that a client which is not a node of the cluster cannot stop anything on a controller's port (R10.1, R10.2).
  */
-@Tag("cluster")
+@Tag("long")
 class StrangersTest {
     @TempDir
     private Path folder;

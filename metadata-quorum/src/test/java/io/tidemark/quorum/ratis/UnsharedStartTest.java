@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A controller that led for a moment while its cluster was formed kept a first entry that no other controller had. It
  * could never follow the others, and a broker that asked it for metadata stayed out of service.
  */
-@Tag("cluster")
+@Tag("long")
 class UnsharedStartTest {
     private static final byte[] HEADER = "RaftLog1".getBytes(StandardCharsets.US_ASCII);
 

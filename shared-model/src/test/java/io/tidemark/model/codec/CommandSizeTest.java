@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The limits grow with the heap, so the sizes here are computed from them. */
-@Tag("core")
+@Tag("cluster")
 class CommandSizeTest {
     private static final int REGISTER_BROKER = 1;
     private static final int REPORTS = 5;

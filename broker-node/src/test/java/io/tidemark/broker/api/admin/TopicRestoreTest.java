@@ -60,7 +60,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * A deleted topic is invisible to clients, and a restore brings back its records and offsets (R7.84 to R7.88). The
  * tests use real brokers and Kafka's clients.
  */
-@Tag("cluster")
+@Tag("long")
 class TopicRestoreTest {
     private static BrokerCluster cluster;
     private static Admin admin;

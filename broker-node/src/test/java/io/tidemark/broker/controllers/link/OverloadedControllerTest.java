@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A broker does not add to the load of a controller that is late, and gets its requests through (B5). */
-@Tag("cluster")
+@Tag("long")
 class OverloadedControllerTest {
     private static final Duration PATIENCE = Duration.ofSeconds(15);
     private static final int TIMEOUT_MS = 500;

@@ -11,7 +11,7 @@ import net.jqwik.api.Tag;
  * ends of logs: committed records survive clean elections and lie below every floor, the invariants I1 to I9 and I11
  * hold, and in the end all logs are equal. {@link HistoryCheckerTest} shows that the checker can fail.
  */
-@Tag("core")
+@Tag("cluster")
 class ReplicationPropertyTest {
     @Property(tries = 3000, shrinking = ShrinkingMode.OFF, edgeCases = EdgeCasesMode.NONE)
     void invariantsHoldInEveryHistory(@ForAll long seed) {

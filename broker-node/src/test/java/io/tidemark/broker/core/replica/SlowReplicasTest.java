@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** B24, B25: a leader under a steady load, millisecond by millisecond, with controllers that accept everything. */
-@Tag("cluster")
+@Tag("long")
 class SlowReplicasTest {
     private static final PartitionId ID = new PartitionId(new TopicId(1, 1), 0);
 

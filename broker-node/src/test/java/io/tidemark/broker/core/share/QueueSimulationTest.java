@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Checks in random histories of {@link QueueSimulation} that delivery is safe, complete and fair (Q7.1 to Q7.7), and
  * that planted bugs are found. {@code -Dqueue.seeds=N} runs more histories.
  */
-@Tag("cluster")
+@Tag("long")
 class QueueSimulationTest {
     private static final int SEEDS = Integer.getInteger("queue.seeds", 3_000);
 

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * No reachable state of a small compacted partition brings a deleted or aborted value back (G1.36). The search must
  * find a breach as soon as one rule is left out.
  */
-@Tag("cluster")
+@Tag("long")
 @Tag("simulation")
 class SettlementExplorerTest {
     @ParameterizedTest

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs small explorations to their end. The larger ones and the faults planted in the rules run by sim.sh. */
-@Tag("cluster")
+@Tag("long")
 @Tag("simulation")
 class TransactionExplorerTest {
     private static TransactionExplorer.Outcome explore(String bounds) {

@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Compares the measured lag with a ledger of all records, across transactions, trimming, an idle partition and failovers. */
-@Tag("cluster")
+@Tag("long")
 class LagDrillTest {
     private static final int PARTITIONS = 12;
     private static final int ROUNDS = 6;

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The logs of a deleted topic share one thread, one sync, and the writes of the files that list all logs. */
-@Tag("core")
+@Tag("cluster")
 class ManyRemovalsTest {
     private static final Path ROOT = Path.of("/data");
     private static final TopicId TOPIC = new TopicId(7, 7);

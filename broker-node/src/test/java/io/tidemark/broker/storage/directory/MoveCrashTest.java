@@ -40,7 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * A crash at any operation of a move between two disks leaves exactly one complete log, in whichever order the disks
  * come back (D9).
  */
-@Tag("core")
+@Tag("cluster")
 class MoveCrashTest {
     /** With this partition, even the plain name of the folder is cut. */
     private static final LogName NAME = new LogName("a".repeat(249), 100_000);

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Ends the process before each disk operation of a round, of its swaps, and of the start after that (G1.53, G6.1). */
-@Tag("core")
+@Tag("cluster")
 class CompactionCrashTest {
     private static final LogName NAME = new LogName("keyed", 0);
     private static final PartitionId ID = new PartitionId(new TopicId(4, 4), 0);

@@ -19,7 +19,7 @@ import net.jqwik.api.Tag;
  * After a power loss at any time, a log is a prefix of what it was, with everything that was synced, and without bytes
  * that a truncation had removed.
  */
-@Tag("core")
+@Tag("cluster")
 class PowerLossTest {
     private static final Path ROOT = Path.of("/sim");
     private static final Path DIRECTORY = ROOT.resolve("t-3");
