@@ -120,7 +120,7 @@ final class LoginQueue {
             return connection == null ? failure == null : connection.usable();
         }
 
-        /** The wait in the queue is no silence of the source. */
+        /** Reports progress while the link waits in the queue, so that the wait does not count as a silent source. */
         @Override
         public long reads() {
             return connection == null ? ++looks : looks + connection.reads();

@@ -76,7 +76,10 @@ public record ProgressSurvey(
                 .toList();
     }
 
-    /** A shortage may fail only some fetches, which is too brief to be reported as a stop. */
+    /**
+     * Names this broker's shortage of memory as the reason why a partition lags. A shortage may fail only some fetches,
+     * which is too brief to be reported as a stop.
+     */
     private MirrorProgress withShortage(MirrorProgress row) {
         boolean lags = row.source() != null && !(row.caughtUp() && row.knowsDelay());
         return !lags || row.stop() != null || row.source().waitsFor() != null

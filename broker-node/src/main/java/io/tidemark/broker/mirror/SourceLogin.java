@@ -24,10 +24,16 @@ import org.apache.kafka.common.utils.Utils;
  * Kafka client, so a file that works for a consumer works for a mirror. Key stores are read again when they change.
  */
 record SourceLogin(List<Endpoint> bootstrap, PeerSettings settings) implements AutoCloseable {
-    /** Leaves time for one repeated SYN. A new attempt notices the return of a link sooner than further ones. */
+    /**
+     * The timeout of a connection attempt. It leaves time for one repeated SYN. A new attempt notices the return of a
+     * link sooner than further SYNs would.
+     */
     private static final int CONNECT_TIMEOUT_MS = 2_000;
 
-    /** Bounds a large answer on a slow link. A silent link ends much earlier. */
+    /**
+     * The timeout of a request, which a large answer on a slow link may need. A connection without any bytes ends much
+     * earlier.
+     */
     private static final int REQUEST_TIMEOUT_MS = 120_000;
 
     /** The source decides how large a batch may be, so no local limit applies. */

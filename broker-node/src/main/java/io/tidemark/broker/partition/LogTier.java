@@ -21,8 +21,8 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Connects a leader's log with the broker's tier, whose calls it moves to the partition loop. Only a partition that has led
- * with the tier has one. Any thread may call it, except for {@link #look}.
+ * Connects a leader's log with the broker's cold tier, and runs the tier's calls on the partition loop. A partition
+ * gets one when it first leads with the tier turned on. Any thread may call it, except for {@link #look}.
  */
 public final class LogTier {
 

@@ -3,9 +3,12 @@ package io.tidemark.broker.partition;
 import io.tidemark.broker.core.mirror.CopyLimits;
 import io.tidemark.model.metadata.ClusterImage;
 
-/** Puts the questions of one loop's mirrored partitions to other clusters. Called on the partition loop only. */
+/**
+ * Sends the fetches and other requests of one loop's mirrored partitions to their source clusters. Called on the
+ * partition loop only.
+ */
 public interface MirrorSources {
-    /** Asks for this partition from now on, and calls {@link MirroredPartition#review} each second. */
+    /** Begins to send this partition's requests, and calls {@link MirroredPartition#review} each second. */
     void start(MirroredPartition partition);
 
     void stop(MirroredPartition partition);

@@ -79,7 +79,7 @@ record AccessEdits(KafkaCalls kafka) {
         return new Done("removed the ACL for " + acl.entry().principal());
     }
 
-    /** Returns their number. */
+    /** Removes the ACLs that match the filter, and returns how many these were. */
     private int removeAcls(User user, AclBindingFilter filter) {
         DeleteAclsRequestData data =
                 new DeleteAclsRequestData().setFilters(List.of(DeleteAclsRequest.deleteAclsFilter(filter)));

@@ -31,7 +31,7 @@ import java.util.TreeMap;
  * a restore (W9). Such a topic stays hidden while the tool fills it, so no client sees a part of it. Lives for one command.
  */
 final class BackupDecisions {
-    /** Leaves half of the leader epochs to the copy. */
+    /** The highest leader epoch that a source may have. It leaves half of the leader epochs to the restored topic. */
     static final int MAX_SOURCE_EPOCH = Integer.MAX_VALUE / 2;
 
     /** This much text takes the {@link #room} of one partition, because an entry is limited in bytes too (R7.98). */

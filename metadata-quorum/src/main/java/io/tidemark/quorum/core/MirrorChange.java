@@ -126,7 +126,11 @@ final class MirrorChange {
         require(named.size() <= MAX_TOPICS, "an order has at most %s topics or partitions", MAX_TOPICS);
     }
 
-    /** @param deed completes "cannot" */
+    /**
+     * Refuses the order if the topic has deletion protection.
+     *
+     * @param deed the words that follow "cannot" in the message, such as "be dropped"
+     */
     void requireUnprotected(TopicState topic, String deed) {
         require(
                 !Protection.covers(image, topic.name()),
@@ -136,10 +140,12 @@ final class MirrorChange {
     }
 
     boolean has(TopicState topic) {
-        return topic != null && tie(topic) != null && tie(topic).mirror().equals(name);
+        return topic != null
+                && mirrored(topic) != null
+                && mirrored(topic).mirror().equals(name);
     }
 
-    MirroredTopic tie(TopicState topic) {
+    MirroredTopic mirrored(TopicState topic) {
         return image.mirrors().topic(topic.id());
     }
 
@@ -152,12 +158,12 @@ final class MirrorChange {
 
     List<TopicState> topics() {
         return image.mirrors().topicsOf(name).stream()
-                .map(tie -> image.topic(tie.id()))
+                .map(mirrored -> image.topic(mirrored.id()))
                 .toList();
     }
 
-    void set(MirroredTopic tie) {
-        records.add(new MetadataRecord.TopicMirrored(tie));
+    void set(MirroredTopic mirrored) {
+        records.add(new MetadataRecord.TopicMirrored(mirrored));
     }
 
     void set(TopicState topic, Mode mode) {

@@ -143,7 +143,7 @@ public final class MirrorDecisions {
                     fork.offsets().size() == topic.partitions().size(),
                     "the order needs one fork for each partition of %s",
                     topic.name());
-            change.set(change.tie(topic).withForks(fork.offsets()));
+            change.set(change.mirrored(topic).withForks(fork.offsets()));
         }
         if (forced) {
             change.enter(Phase.FORCED);
@@ -177,7 +177,8 @@ public final class MirrorDecisions {
             case BEGIN_UNDO -> beginUndo();
             case UNDO -> {
                 change.requirePhase(Phase.UNDOING);
-                change.topics().forEach(topic -> change.set(change.tie(topic).withForks(List.of())));
+                change.topics()
+                        .forEach(topic -> change.set(change.mirrored(topic).withForks(List.of())));
                 enter(Phase.COPYING, Mode.COPIED);
             }
             case FINISH -> {
@@ -200,7 +201,7 @@ public final class MirrorDecisions {
                 MirrorChange.refuse(MirroredTopicRules.unlessWritable(change.image, topic, "be copied again"));
             }
             require(
-                    change.tie(topic).forks().size() == topic.partitions().size(),
+                    change.mirrored(topic).forks().size() == topic.partitions().size(),
                     "the topic %s has got more partitions since the switch; delete it, or keep the switch",
                     topic.name());
         }

@@ -101,7 +101,7 @@ final class MirrorFollowing {
                 "this cluster has another topic %s; delete it, or drop the name from the mirror",
                 copy.name());
         require(
-                change.tie(copy).sourceId().equals(sourceId),
+                change.mirrored(copy).sourceId().equals(sourceId),
                 ErrorCode.INCONSISTENT_TOPIC_ID,
                 "the source has created %s anew; rewind or drop its copy",
                 copy.name());
@@ -158,29 +158,30 @@ final class MirrorFollowing {
         MirrorChange.refuse(ProtectionRules.problem(image, source.name(), before, after));
         ConfigChanges.differing(before, after)
                 .forEach(key -> change.records.add(new MetadataRecord.ConfigSet(resource, key, after.get(key))));
-        keepLate(change.tie(image.topic(source.name())), before.get(TOMBSTONES_MS), after.get(TOMBSTONES_MS));
+        keepLate(change.mirrored(image.topic(source.name())), before.get(TOMBSTONES_MS), after.get(TOMBSTONES_MS));
     }
 
     /**
-     * A longer delete.retention.ms brings back no tombstone, so a copy that may be late stays so until it has caught
-     * up.
+     * Keeps a compacted copy marked as late, that is, as one that may have missed a tombstone, when delete.retention.ms
+     * grows. The longer time brings back no tombstone, so the mark stays until the copy has caught up (M20).
      */
-    private void keepLate(MirroredTopic tie, String before, String after) {
+    private void keepLate(MirroredTopic mirrored, String before, String after) {
         if (image.level() >= MetadataLevel.LATE_COPIES
                 && !Objects.equals(before, after)
-                && (before == null || change.context.now().ms() - tie.caughtUpMs() > Long.parseLong(before.trim()))) {
-            change.set(tie.withCaughtUp(MirroredTopic.LATE, tie.caughtUpEnds()));
+                && (before == null
+                        || change.context.now().ms() - mirrored.caughtUpMs() > Long.parseLong(before.trim()))) {
+            change.set(mirrored.withCaughtUp(MirroredTopic.LATE, mirrored.caughtUpEnds()));
         }
     }
 
     static void note(MirrorChange change, MirrorOrder.CaughtUp order) {
-        // A driver whose clock is ahead must not make a late copy look fresh.
+        // A driver whose clock is ahead must not hide that a copy has been behind for too long.
         long timeMs = Math.min(order.timeMs(), change.context.now().ms());
         for (MirrorOrder.Reached reached : order.topics()) {
             change.requireOnce(reached.topic());
-            MirroredTopic tie = change.tie(change.topic(reached.topic()));
-            if (timeMs > tie.caughtUpMs()) {
-                change.set(tie.withCaughtUp(timeMs, reached.ends()));
+            MirroredTopic mirrored = change.mirrored(change.topic(reached.topic()));
+            if (timeMs > mirrored.caughtUpMs()) {
+                change.set(mirrored.withCaughtUp(timeMs, reached.ends()));
             }
         }
     }
@@ -190,8 +191,8 @@ final class MirrorFollowing {
         TopicState topic = change.topic(name);
         findings.forEach(one ->
                 require(topic.partition(one.partition()) != null, "%s has no partition %s", name, one.partition()));
-        MirroredTopic noted = change.tie(topic).withFindings(findings);
-        if (!noted.equals(change.tie(topic))) {
+        MirroredTopic noted = change.mirrored(topic).withFindings(findings);
+        if (!noted.equals(change.mirrored(topic))) {
             change.set(noted);
         }
     }

@@ -37,7 +37,7 @@ final class MirrorRewinds {
 
     /** The new names that this entry gives. */
     private final Set<String> given = new HashSet<>();
-    /** By topic, the findings that replace the divergences which this entry truncates. */
+    /** By topic, the findings without a divergence that replace those of the partitions which this entry truncates. */
     private final Map<String, List<MirroredTopic.Finding>> mended = new TreeMap<>();
 
     private final Seeded aclIds;

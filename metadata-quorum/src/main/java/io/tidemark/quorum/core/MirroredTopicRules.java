@@ -14,7 +14,7 @@ final class MirroredTopicRules {
     /**
      * Returns null for a writable topic.
      *
-     * @param deed completes "cannot"
+     * @param deed the words that follow "cannot" in the message
      */
     static Problem unlessWritable(ClusterImage image, TopicState topic, String deed) {
         if (topic.mode() == Mode.WRITABLE) {

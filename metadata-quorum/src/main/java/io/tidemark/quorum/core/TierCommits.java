@@ -26,8 +26,8 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * Decides the commands of the cold tier. The store has no conditional write, so this is the only place that fences a former
- * leader: whatever it has uploaded stays garbage (H7). Lives for one command.
+ * Decides the commands of the cold tier. The store has no conditional write, so this is the only place that fences a
+ * former leader: its commit is refused, and no pointer ever leads to its uploads (H7). Lives for one command.
  */
 final class TierCommits {
     private final ClusterImage image;
@@ -87,7 +87,7 @@ final class TierCommits {
         return Decision.of(records, new QuorumReply.Rows(results), cause);
     }
 
-    /** The first id stays for the life of the cluster (H5). */
+    /** Records the id by which brokers recognize the store. The first id stays for the life of the cluster (H5). */
     private Problem useStore(String id) {
         String known = image.tier().storeId();
         if (image.level() < MetadataLevel.TIER) {
@@ -114,7 +114,10 @@ final class TierCommits {
         return replace(state, before, commit.pointer());
     }
 
-    /** The new leader epoch makes the leader compare its log with the adopted records (H8, H15). */
+    /**
+     * Replaces a partition's pointer for {@code tidemark tier}, and begins a leader epoch. That makes the leader
+     * compare its log with the adopted records (H8, H15).
+     */
     private Problem adopt(Adoption adoption) {
         PartitionState state = image.partition(adoption.id());
         TierPointer before = image.tier().pointer(adoption.id());

@@ -24,15 +24,15 @@ final class MirrorWords {
             fields.putAll(fields(set.mirror()));
         } else if (record instanceof MetadataRecord.MirrorRemoved removed) {
             fields.put("mirror", removed.name());
-        } else if (record instanceof MetadataRecord.TopicMirrored tie) {
-            fields.put("mirror", tie.topic().mirror());
-            fields.put("sourceId", tie.topic().sourceId().toString());
-            fields.put("caughtUpMs", tie.topic().caughtUpMs());
-            fields.put("caughtUpEnds", tie.topic().caughtUpEnds());
-            fields.put("forks", tie.topic().forks());
+        } else if (record instanceof MetadataRecord.TopicMirrored mirrored) {
+            fields.put("mirror", mirrored.topic().mirror());
+            fields.put("sourceId", mirrored.topic().sourceId().toString());
+            fields.put("caughtUpMs", mirrored.topic().caughtUpMs());
+            fields.put("caughtUpEnds", mirrored.topic().caughtUpEnds());
+            fields.put("forks", mirrored.topic().forks());
             fields.put(
                     "findings",
-                    tie.topic().findings().stream().map(Object::toString).toList());
+                    mirrored.topic().findings().stream().map(Object::toString).toList());
         } else if (record instanceof MetadataRecord.ModeSet set) {
             fields.put("mode", word(set.mode()));
             fields.put("leastEpoch", set.leastEpoch());

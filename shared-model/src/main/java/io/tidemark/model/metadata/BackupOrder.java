@@ -18,7 +18,9 @@ public sealed interface BackupOrder {
     /** The most partitions in one order. It keeps a wrong number from filling the heap of every node, entry after entry. */
     int MAX_PARTITIONS = 200_000;
 
-    /** How long retention rests after {@link Name}. A replaced topic without an undo retention stays as long. */
+    /**
+     * How long retention deletes nothing after {@link Name}. A replaced topic without an undo retention stays as long.
+     */
     long REST_MS = 24 * 60 * 60 * 1000L;
 
     default String verb() {
@@ -28,7 +30,7 @@ public sealed interface BackupOrder {
     /** Tells the cluster of a backup; see {@link LastBackup}. */
     record Note(long timeMs, long intervalMs, boolean complete) implements BackupOrder {}
 
-    /** Is a {@link Note} with the numbers of topics. Brokers know it from {@link MetadataLevel#BACKUP_TOPICS} on. */
+    /** A {@link Note} with the numbers of topics. Brokers know it from {@link MetadataLevel#BACKUP_TOPICS} on. */
     record CountedNote(Note note, int topics, int clusterTopics) implements BackupOrder {}
 
     /**
@@ -108,7 +110,7 @@ public sealed interface BackupOrder {
      */
     record Target(
             String key, String name, String id, boolean named, List<Integer> leaders, List<Integer> leaderEpochs) {
-        /** Grows with every leader epoch that a partition begins. */
+        /** Returns the sum of the partitions' leader epochs, which grows whenever one of them begins a new epoch. */
         public long epochSum() {
             return leaderEpochs.stream().mapToLong(Integer::longValue).sum();
         }

@@ -7,7 +7,7 @@ package io.tidemark.model.metadata;
  *
  * @param firstOwnEpoch the leader epoch in which the partition became writable; batches of lower epochs are copied
  *     (M23). 0 while the partition is copied, and if it never was
- * @param retentionFromMs the wall-clock time until which retention rests after the copy (W10)
+ * @param retentionFromMs the wall-clock time until which retention deletes nothing after the copy (W10)
  * @param foreign true if the log may have batches from the producers of another cluster (M21)
  * @param mirrored true if a mirror made the last copy, and not a restore; stays true after the switch
  * @param rewoundEpoch the leader epoch that the last rewind began, or 0 (M18)
@@ -34,7 +34,10 @@ public record CopyState(
 
     public static final long NO_TRUNCATION = -1;
 
-    /** The distance of a copy's leader epoch from the source's. Consumers ignore a leader of a lower epoch (M11). */
+    /**
+     * A copy's leader epoch is set this far above the source's, because consumers ignore a leader of a lower epoch
+     * (M11).
+     */
     public static final int EPOCH_LEAD = 1_000;
 
     /** The state of a partition that a mirror has created. */

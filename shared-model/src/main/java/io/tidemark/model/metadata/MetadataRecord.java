@@ -247,7 +247,7 @@ public sealed interface MetadataRecord {
     /** Creates or replaces a mirror. */
     record MirrorSet(Mirror mirror) implements OfMirror {}
 
-    /** Removes a mirror, and the ties of its topics. */
+    /** Removes a mirror, and the {@link MirroredTopic} of each of its topics. The topics stay. */
     record MirrorRemoved(String name) implements OfMirror {}
 
     /** The records of mirrors that are about one topic. */
@@ -255,7 +255,7 @@ public sealed interface MetadataRecord {
         TopicId topicId();
     }
 
-    /** Creates or replaces the tie of a topic to its mirror. */
+    /** Records that a topic belongs to a mirror, or replaces that record. */
     record TopicMirrored(MirroredTopic topic) implements OfMirrorTopic {
         @Override
         public TopicId topicId() {

@@ -19,7 +19,8 @@ import java.util.regex.Pattern;
  * @param id random; tells this mirror from an earlier one with the same name, and marks the ACLs that it has created
  * @param version rises whenever this value changes or a topic leaves the mirror, so that a late order changes nothing
  * @param sinceMs the wall-clock time at which the phase began
- * @param fence the tool's note on how it has fenced the source, from which any later run can lift the fence; or empty
+ * @param fence the tool's note on how it has made the source refuse writes, from which any later run can undo that; or
+ *     empty
  * @param dropped the names of topics that match, but that a user has taken out
  */
 public record Mirror(
@@ -34,7 +35,10 @@ public record Mirror(
     /** The version that an order names for a mirror that does not exist. */
     public static final long NO_VERSION = 0;
 
-    /** The {@link #fence} of a source of Tidemark, whose topics are sealed. */
+    /**
+     * The {@link #fence} of a source that is a Tidemark cluster. Its topics are sealed: they take only transaction
+     * markers.
+     */
     public static final String SEALED = "sealed";
 
     /** The {@link #fence} may name every topic, and must leave room in an entry for a record about each. */
@@ -124,7 +128,7 @@ public record Mirror(
             return new Settings(sourceClusterId, all, rate, replicationFactor, configs, acls);
         }
 
-        /** A regular expression with many stars could take hours. */
+        /** Matches without a regular expression, which could take hours for a pattern with many stars. */
         private static boolean matches(String pattern, String topic) {
             String[] parts = pattern.split("\\*", -1);
             int last = parts.length - 1;
@@ -188,7 +192,10 @@ public record Mirror(
         return settings.fits(topic) && !dropped.contains(topic);
     }
 
-    /** True while new topics, settings and ACLs are copied. They rest while a fence may stand, or it would be copied (M26). */
+    /**
+     * True while new topics, settings and ACLs are copied. They are not while the source may be fenced, because the
+     * fence consists of settings and ACLs, which would be copied too (M26).
+     */
     public boolean copiesSettings() {
         return phase == Phase.COPYING && fence.isEmpty();
     }

@@ -43,7 +43,10 @@ public sealed interface MirrorOrder {
      * @param configs all settings to copy; with the protection also {@link Protection#PINNED}
      */
     record SourceTopic(String name, String id, int partitions, int leaderEpoch, Map<String, String> configs) {
-        /** True if a partition of the copy has less than half of its lead in leader epochs left (M11). */
+        /**
+         * True if the leader epoch of a copied partition is less than half of {@link CopyState#EPOCH_LEAD} above the
+         * source's, so that it must be raised (M11).
+         */
         public boolean gainsOn(TopicState copy) {
             return copy.partitions().stream()
                     .anyMatch(state -> state.leaderEpoch() - CopyState.EPOCH_LEAD / 2 < leaderEpoch);

@@ -44,7 +44,8 @@ public record MirrorProgress(
                 "a second reading of the source, which shows whether compaction there has removed a tombstone too early";
 
         /**
-         * Returns the {@link #waitsFor} of a copy that may have missed a tombstone, and has this other reason or null.
+         * Returns the {@link #waitsFor} of a copy that is being compared with its source, because it may have missed a
+         * tombstone. {@code other} is a further reason for its wait, or null.
          */
         public static String withComparison(String other) {
             return other == null ? COMPARISON : other + ", and for " + COMPARISON;

@@ -43,11 +43,14 @@ public record MirrorStatus(
      */
     public static final String RESOURCE = "~mirrors";
 
-    /** The obstacle while a fence may stand before a copy that is not writable. A killed command leaves it so. */
+    /**
+     * The obstacle that is shown while the source may be fenced and the copy is not yet writable, so that neither
+     * cluster takes writes. A killed switch leaves this state.
+     */
     public static final String UNDER_WAY =
             "a switch or undo is under way, so both clusters may refuse writes; if its command has ended, repeat it";
 
-    /** Under load a copy is always a little behind. */
+    /** The delay up to which a mirror counts as caught up. Under load a copy is always a little behind. */
     private static final long CAUGHT_UP_MS = 5_000;
 
     private static final int NAMED = 5;
@@ -98,7 +101,7 @@ public record MirrorStatus(
             ClusterImage image, Mirror mirror, List<MirrorProgress> progress, DriverReport driver) {
         List<MirroredTopic> topics = image.mirrors().topicsOf(mirror.name());
         int count = topics.stream()
-                .mapToInt(tie -> image.anyTopic(tie.id()).partitions().size())
+                .mapToInt(mirrored -> image.anyTopic(mirrored.id()).partitions().size())
                 .sum();
         List<MirrorProgress> rows = progress == null ? List.of() : progress;
         List<MirrorProgress> copied =
@@ -172,10 +175,13 @@ public record MirrorStatus(
         return knowsDelay() ? records : recordsBehind == 0 ? "delay unknown" : "at least " + records;
     }
 
-    /** A team that gives each topic its own replication factor may never have changed the default of 1. */
+    /**
+     * Returns a note if copies have only one replica. A team that gives each topic its own replication factor may never
+     * have changed the default of 1.
+     */
     private static Optional<String> singleReplicas(ClusterImage image, Mirror mirror) {
         List<String> names = image.mirrors().topicsOf(mirror.name()).stream()
-                .map(tie -> image.anyTopic(tie.id()))
+                .map(mirrored -> image.anyTopic(mirrored.id()))
                 .filter(topic -> topic.partition(0).replicas().size() == 1)
                 .map(TopicState::name)
                 .toList();

@@ -29,7 +29,7 @@ public record MirrorView(int level, List<Mirror> mirrors, List<Topic> topics) {
             List<Integer> firstOwnEpochs,
             String sealedBy,
             long sealVersion) {
-        /** Grows with every leader epoch that a partition begins. */
+        /** Returns the sum of the partitions' leader epochs, which grows whenever one of them begins a new epoch. */
         public long epochSum() {
             return leaderEpochs.stream().mapToLong(Integer::longValue).sum();
         }
@@ -48,16 +48,16 @@ public record MirrorView(int level, List<Mirror> mirrors, List<Topic> topics) {
     }
 
     private static Topic topic(TopicState topic, Mirrors mirrors) {
-        MirroredTopic tie = mirrors.topic(topic.id());
+        MirroredTopic mirrored = mirrors.topic(topic.id());
         MetadataRecord.SealOrdered seal = mirrors.seal(topic.id());
         return new Topic(
                 topic.name(),
                 topic.id().toString(),
                 topic.mode(),
-                tie == null ? "" : tie.mirror(),
-                tie == null ? "" : tie.sourceId().toString(),
-                tie == null ? 0 : tie.caughtUpMs(),
-                tie == null ? List.of() : tie.forks(),
+                mirrored == null ? "" : mirrored.mirror(),
+                mirrored == null ? "" : mirrored.sourceId().toString(),
+                mirrored == null ? 0 : mirrored.caughtUpMs(),
+                mirrored == null ? List.of() : mirrored.forks(),
                 topic.partitions().stream().map(PartitionState::leaderEpoch).toList(),
                 topic.partitions().stream()
                         .map(state -> state.copy().firstOwnEpoch())
@@ -66,7 +66,7 @@ public record MirrorView(int level, List<Mirror> mirrors, List<Topic> topics) {
                 seal == null ? 0 : seal.version());
     }
 
-    /** The mirror with that name, or null. */
+    /** Returns the mirror with that name, or null. */
     public Mirror named(String name) {
         return mirrors.stream()
                 .filter(mirror -> mirror.name().equals(name))

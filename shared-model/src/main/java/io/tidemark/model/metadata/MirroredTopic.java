@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Ties a local topic to its mirror and to the topic that it copies. The tie outlasts the switch, and ends when the mirror
- * is finished or the topic is deleted. Both topics have the same name.
+ * Records that a local topic belongs to a mirror, and which topic of the source it copies. Both topics have the same
+ * name. The metadata keeps this after the switch, until the mirror is finished or the topic is deleted.
  *
  * @param caughtUpMs the last wall-clock time at which the copy is known to have had all records, or that of its creation (M20)
  * @param caughtUpEnds by partition, the offset that a compacted copy had reached by that time; else empty
@@ -24,7 +24,9 @@ public record MirroredTopic(
         List<Long> caughtUpEnds,
         List<Long> forks,
         List<Finding> findings) {
-    /** The {@link #caughtUpMs} of a copy that is late whatever its delete.retention.ms is. */
+    /**
+     * The {@link #caughtUpMs} of a copy that may have missed a tombstone, whatever its delete.retention.ms is (M20).
+     */
     public static final long LATE = 0;
 
     /**

@@ -39,28 +39,31 @@ public final class Mirrors {
         return mirrors.isEmpty();
     }
 
-    /** The mirrors in the order of their names. */
+    /** Returns the mirrors in the order of their names. */
     public List<Mirror> all() {
         return List.copyOf(new TreeMap<>(mirrors).values());
     }
 
-    /** The mirror with that name, or null. */
+    /** Returns the mirror with that name, or null. */
     public Mirror named(String name) {
         return mirrors.get(name);
     }
 
-    /** The tie of that local topic, or null. */
+    /**
+     * Returns the name of this local topic's mirror, the id of its source topic and its progress; null if no mirror has
+     * the topic.
+     */
     public MirroredTopic topic(TopicId id) {
         return topics.get(id);
     }
 
-    /** The mirror that has this local topic, or null. */
+    /** Returns the mirror that has this local topic, or null. */
     public Mirror of(TopicId id) {
         MirroredTopic topic = topics.get(id);
         return topic == null ? null : mirrors.get(topic.mirror());
     }
 
-    /** The topics of a mirror, in the order of their ids. */
+    /** Returns the topics of a mirror, in the order of their ids. */
     public List<MirroredTopic> topicsOf(String mirror) {
         return Streams.stream(topics)
                 .map(Map.Entry::getValue)
@@ -74,7 +77,7 @@ public final class Mirrors {
         return all().stream().anyMatch(mirror -> !mirror.phase().switched() && mirror.matches(topic));
     }
 
-    /** The last order of another cluster's tool to seal or unseal the topic, or null. */
+    /** Returns the last order of another cluster's tool to seal or unseal the topic, or null. */
     public SealOrdered seal(TopicId id) {
         return seals.get(id);
     }
@@ -98,8 +101,8 @@ public final class Mirrors {
                     topics,
                     seals,
                     digest + StateDigest.of(mirror) - StateDigest.of(named(mirror.name())));
-        } else if (record instanceof MetadataRecord.TopicMirrored tie) {
-            MirroredTopic topic = tie.topic();
+        } else if (record instanceof MetadataRecord.TopicMirrored mirrored) {
+            MirroredTopic topic = mirrored.topic();
             return new Mirrors(
                     mirrors,
                     topics.assoc(topic.id(), topic),

@@ -10,9 +10,9 @@ import org.organicdesign.fp.collections.ImMap;
 import org.organicdesign.fp.collections.PersistentHashMap;
 
 /**
- * The part of the cluster image about the cold tier: the id of the store, the pointers, and the notes of erased topics.
- * It lies beside the topics, so that a commit changes no partition's state, and nothing that brokers derive from the
- * topics. Immutable.
+ * The part of the cluster image about the cold tier: the id of the store, the {@link TierPointer} of each partition,
+ * and the erased topics whose files are yet to be deleted. It lies beside the topics, so that a commit changes no
+ * partition's state, and nothing that brokers derive from the topics. Immutable.
  */
 public final class TierState {
     static final TierState EMPTY = new TierState("", PersistentHashMap.empty(), PersistentHashMap.empty(), 0);

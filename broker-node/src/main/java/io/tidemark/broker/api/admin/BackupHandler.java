@@ -110,7 +110,7 @@ public record BackupHandler(Supplier<ClusterImage> images, long offsetsMs, boole
         Preconditions.checkArgument(rows <= MAX_ROWS, "it has more than %s rows", MAX_ROWS);
     }
 
-    /** Kafka's requests could neither set a longer text nor read it back. */
+    /** Refuses a text that is too long for Kafka's requests, which could neither set it nor read it back. */
     private static void checkText(String text) {
         Preconditions.checkArgument(
                 Utf8.encodedLength(text) <= Short.MAX_VALUE, "it has a text of more than 32,767 bytes");

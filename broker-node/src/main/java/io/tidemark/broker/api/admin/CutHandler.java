@@ -12,9 +12,12 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Answers the backup tool's request for a cut ({@link OwnResource#CUT}). */
+/** Answers the backup tool's request for a {@link Cut}, one moment of the whole cluster ({@link OwnResource#CUT}). */
 public record CutHandler(Supplier<ClusterImage> image, CutDriver driver) implements OwnHandler {
-    /** A cut delays commits, and names all groups. A client that may alter the cluster could grant itself any right. */
+    /**
+     * Needs ALTER on the cluster, because a cut delays commits and names all groups. A client with that right could
+     * grant itself any other.
+     */
     @Override
     public void authorize(Rights rights, AclOperation operation) {
         OwnHandler.super.authorize(rights, AclOperation.ALTER);

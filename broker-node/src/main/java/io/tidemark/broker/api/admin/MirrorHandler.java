@@ -20,8 +20,8 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;
 
 /**
- * Serves the resource {@link OwnResource#MIRROR}: passes the {@link MirrorOrder}s of the mirror tool to the controllers, and
- * describes the mirrors and topics on which the tool decides them.
+ * Serves the resource {@link OwnResource#MIRROR}. It passes the {@link MirrorOrder}s of the mirror tool to the
+ * controllers, and describes the mirrors and topics, so that the tool can choose its next order.
  */
 public record MirrorHandler(Supplier<ClusterImage> images, boolean hasStore) implements OwnHandler {
     @Override

@@ -8,7 +8,7 @@ final class ColdWait {
     /** The key of the last limit that has delayed the fetch. */
     private String limit = "";
 
-    /** The time spent on limits, less that spent on the store. */
+    /** The time that the fetch has waited for limits, minus the time that it has waited for the store. */
     private long limitedNanos;
 
     private long sinceNanos;
@@ -22,14 +22,14 @@ final class ColdWait {
         limit = reason.isEmpty() ? limit : reason;
     }
 
-    /** Starts the wait, after all partitions were looked at. */
+    /** Starts a wait. Call it after {@link #add} for each partition. */
     void begins(long nowNanos) {
         sinceNanos = nowNanos;
     }
 
     /**
-     * Ends the wait, and returns the main reason so far. The store is to blame while it is loading any of the
-     * partitions.
+     * Ends the wait, and returns the main reason so far: the key of a limit, or an empty text for the store. A wait
+     * counts for the store if that was loading any of the partitions.
      */
     String ends(long nowNanos) {
         if (sinceNanos != 0) {

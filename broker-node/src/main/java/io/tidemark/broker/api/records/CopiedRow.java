@@ -29,9 +29,9 @@ import org.apache.kafka.common.utils.internals.BufferSupplier;
  * the cleaner and the searches by time rely on that.
  */
 final class CopiedRow implements CopiedBatches {
-    /** The fillers for this many offsets take 2 MB. */
+    /** The most offsets that one row may cover. The empty batches that fill a gap of this size take 2 MB. */
     private static final long MOST_OFFSETS = 1L << 46;
-    /** No sum of an offset and a length overflows below it. */
+    /** The highest offset that a row may name. Below it, no sum of an offset and a length overflows. */
     private static final long HIGHEST_OFFSET = 1L << 62;
     /** The loop itself validates up to this many bytes of batches that need no decompression. */
     private static final int QUICK_BYTES = 4 << 20;
@@ -166,7 +166,7 @@ final class CopiedRow implements CopiedBatches {
             while (records.begin()) {
                 long offset = records.offset();
                 records.finish();
-                // A producer can write any deltas, so the broker reads only those of thinned batches.
+                // A producer can write any offset deltas, so they count only where compaction has removed records.
                 require(
                         !header.isThinned() || last < offset && offset <= header.lastOffset(),
                         header,

@@ -25,7 +25,10 @@ import java.util.function.Supplier;
 
 /** Takes cuts: carries out the actions of a {@link Cutter}, each with a timeout. Thread-safe, and never blocks. */
 public final class CutDriver {
-    /** Longer than a broker waits for its markers, or for the offsets of its groups. */
+    /**
+     * The time for a broker's answer. It is longer than the broker waits for its markers, or for the offsets of its
+     * groups.
+     */
     public static final long BROKER_PATIENCE_MS = 7_000;
 
     private static final long CONTROLLER_PATIENCE_MS = 4_000;
@@ -123,7 +126,7 @@ public final class CutDriver {
                 .thenApply(applied -> image.get());
     }
 
-    /** The result is empty if the work fails or takes longer. */
+    /** Returns the result of the work; empty if the work fails or takes longer than {@code ms}. */
     private <T> CompletableFuture<Optional<T>> within(long ms, CompletionStage<T> work) {
         CompletableFuture<Optional<T>> result = new CompletableFuture<>();
         work.whenComplete((value, failure) -> result.complete(Optional.ofNullable(value)));

@@ -8,9 +8,9 @@ package io.tidemark.broker.core.cut;
 public record CutQuestion(long cut, Step step) {
     public enum Step {
         /**
-         * Rehearses the other steps without a hold, and answers with the {@link Notes} of that, without offsets. This
-         * warms the code and opens the connections. Also notes the offsets of share groups, which are slow to read and
-         * take no part in transactions.
+         * Tries the other steps without holding commits back, and answers with their {@link Notes}, apart from offsets.
+         * This warms the code and opens the connections. Also notes the offsets of share groups, which are slow to read
+         * and take no part in transactions.
          */
         REHEARSE,
         /** Holds new commits back, and waits for the markers of decided ones. */

@@ -30,7 +30,10 @@ public final class Cutter {
 
     private static final long FIRST_PAUSE_MS = 250;
 
-    /** Offsets come before ends, so that the ends include all that a group has read, and has written because of that. */
+    /**
+     * The steps of an attempt. The offsets of groups come before the high watermarks, so that the cut has all records
+     * that a group has read, and all output that it has written for them.
+     */
     private static final List<Step> ORDER = List.of(Step.REHEARSE, Step.HOLD, Step.OFFSETS, Step.ENDS, Step.RELEASE);
 
     /** The next thing for the caller to do. */

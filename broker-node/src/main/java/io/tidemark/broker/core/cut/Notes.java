@@ -27,7 +27,7 @@ public record Notes(List<Hold> holds, Groups groups, List<Cut.End> ends, List<Cu
     public record Groups(Map<Integer, Integer> epochs, List<Cut.GroupOffsets> offsets) {
         public static final Groups NONE = new Groups(Map.of(), List.of());
 
-        /** Joins the readings of two kinds of groups. */
+        /** Joins the offsets of two kinds of groups: share groups, and all others. */
         public Groups and(Groups other) {
             Map<Integer, Integer> both = new TreeMap<>(epochs);
             both.entrySet().retainAll(other.epochs.entrySet());

@@ -6,12 +6,13 @@ import io.tidemark.model.metadata.MirroredTopic;
  * The facts about a topic and its mirror that a {@link MirrorCopy} needs. They change without a change of the partition.
  *
  * @param protectedTopic true if the copy must keep the records that the source deletes
- * @param switching true during a planned switch between twins, which believes a log start offset at once
+ * @param switching true during a planned switch between twins; the copy then adopts the source's log start offset at
+ *     once
  * @param caughtUpMs the wall-clock time at which the topic last had all records of the source
  * @param caughtUpEnd the offset that the partition had reached by that time
  * @param tombstonesMs the delete.retention.ms of a compacted topic; {@link #NOT_COMPACTED} for any other
- * @param compares true if the leader may take a gap late, and then look for a miss. A leader of 0.4 would not go on
- *     with that
+ * @param compares true if a late copy may go on across a gap, and then compare itself with the source ({@link Doubt}).
+ *     False while a broker of 0.4 may become the leader, because it would not finish the comparison
  * @param earlier the losses that earlier leaders of the partition have found
  */
 public record CopyTerms(

@@ -3,11 +3,12 @@ package io.tidemark.broker.core.mirror;
 import java.util.List;
 
 /**
- * Finds out whether a compacted copy has missed a tombstone or a marker, after it has taken a gap late (M20). The time
- * alone cannot tell, and neither can the gap. A miss always leaves a trace, though: the source removes a tombstone only
- * after the older records of its key, and a marker only after the records of its transaction. So the leader reads the
- * source a second time, in a <i>pass</i>. Each record that only the copy still has needs a later one of its key in the
- * copy, and no transaction may stay open below an offset that the source has compacted.
+ * Finds out whether a compacted copy has missed a tombstone or a marker (M20). That can happen if the copy was behind
+ * for longer than {@code delete.retention.ms}, and then meets a gap in the source's offsets. Neither the time nor the
+ * gap proves it. But the source removes a tombstone only after the older records of its key, and a marker only after
+ * the records of its transaction. So the leader reads the source a second time, in a <i>pass</i>. Each record that only
+ * the copy still has needs a later one of its key in the copy, its <i>successor</i>. And no transaction may stay open
+ * below an offset that the source has compacted.
  *
  * <pre>
  *   none     --a new leader of a late copy------------------&gt; probing
@@ -73,7 +74,8 @@ public final class Doubt {
     private long awaitedEnd;
 
     /**
-     * Begins with the offsets that earlier leaders have copied since the last note. They may have taken a gap there.
+     * Begins to look for a gap in the offsets that earlier leaders have copied since the topic last caught up. Those
+     * leaders may have passed one without finishing the comparison.
      */
     void probe(long from, long to) {
         phase = Phase.PROBING;
@@ -81,7 +83,7 @@ public final class Doubt {
         end = to;
     }
 
-    /** Notes that a gap follows the records below that offset. */
+    /** Notes that a gap follows the records below that offset, so that a pass must check them. */
     void raise(long below) {
         dueBelow = below;
         phase = phase == Phase.PROBING ? Phase.NONE : phase;
@@ -100,7 +102,8 @@ public final class Doubt {
     }
 
     /**
-     * Lets the next fetch read again. The copy must have all that the source has named, or it would fall behind anew.
+     * Gives the next fetch to the second reading. Call it only when the copy has reached the source's high watermark,
+     * or the copy would fall behind again.
      */
     void resume(long logStart, long logEnd) {
         if (stretch != null || missed()) {
@@ -116,7 +119,7 @@ public final class Doubt {
         asks = phase != Phase.NONE && offset < logEnd;
     }
 
-    /** Leaves the next fetch to the copy. */
+    /** Lets the next fetch copy new records, instead of reading old ones again. */
     void pause() {
         asks = false;
     }
@@ -128,7 +131,7 @@ public final class Doubt {
         awaitedEnd = 0;
     }
 
-    /** Leaves out the offsets below a log start offset. Their records go anyway. Returns false if there are none. */
+    /** Skips the offsets below a log start offset, whose records are deleted anyway. Returns false if it skips none. */
     boolean skipTo(long logStart) {
         boolean skips = (phase == Phase.PROBING || phase == Phase.PASS) && logStart > offset;
         if (skips) {
@@ -138,7 +141,7 @@ public final class Doubt {
         return skips;
     }
 
-    /** Returns the fetch that reads again; null while it is the copy's turn. */
+    /** Returns the next fetch of the second reading; null while the next fetch copies new records. */
     SourceQuestion.Records question() {
         return asks ? new SourceQuestion.Records(offset, -1) : null;
     }

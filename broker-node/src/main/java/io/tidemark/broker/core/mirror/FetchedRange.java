@@ -13,7 +13,7 @@ public record FetchedRange(long from, long to, int epoch, int position, int size
         return new FetchedRange(from, to, epoch, 0, 0, true);
     }
 
-    /** Returns the part from that offset on. The range must be one batch if this cuts anything off. */
+    /** Returns the part from that offset on. The range must be a single batch if the offset lies inside it. */
     FetchedRange restFrom(long offset) {
         return offset <= from ? this : new FetchedRange(offset, to, epoch, position, size, thinned);
     }

@@ -29,7 +29,7 @@ import java.util.function.BooleanSupplier;
  * </pre>
  */
 public final class MirrorCopy {
-    /** The pause before a question whose last answer has changed nothing. */
+    /** The pause before a question is repeated whose last answer has changed nothing. */
     private static final long REPEAT_MS = 500;
     /** Followers that never reach the leader's end would leave the ISR, so the leader waits for them after this time. */
     private static final long AHEAD_MS = 1_000;
@@ -50,7 +50,10 @@ public final class MirrorCopy {
     private SourceQuestion question;
     /** True if {@link #question} looks for the offset at which the logs diverge. */
     private boolean diverging;
-    /** True once the source has continued this log, which outdates a divergence that an earlier leader has found. */
+    /**
+     * True once the source has accepted a fetch at the end of this log. A divergence that an earlier leader has found
+     * is then out of date.
+     */
     private boolean continued;
 
     private long notBeforeMs = Long.MIN_VALUE;
@@ -58,9 +61,9 @@ public final class MirrorCopy {
     private Stop stop;
     /** The problem that the fetcher has reported, or null. */
     private Stop trouble;
-    /** The source's log start offset, if the next fetch may leave out all below it; else 0. */
+    /** The source's log start offset, if the next fetch may begin there and skip the offsets below; else 0. */
     private long skipTo;
-    /** The end of the last skip, to which the log start offset rises without a wait. */
+    /** The offset up to which the copy last skipped deleted records. The log start offset rises to it at once. */
     private long skipped;
 
     private long lostOffsets;
@@ -68,7 +71,7 @@ public final class MirrorCopy {
     private long incomparable = -1;
     /** The epoch of a batch that had to wait for a higher leader epoch, or -1 (M11). */
     private int awaitedEpoch = -1;
-    /** When that batch is fetched again anyway: its epoch may have been damaged. */
+    /** The time at which that batch is fetched again in any case, because its epoch may have been damaged. */
     private long awaitedUntilMs;
     /** The bytes appended since the high watermark was last at the log end offset, and the times of the first and the last. */
     private long aheadBytes;
@@ -171,7 +174,7 @@ public final class MirrorCopy {
             readAgain(highWatermark, batches, nowMs);
             return List.of();
         } else if (knownDivergence() >= 0 && (asked.lastEpoch() < 0 || logStart >= asked.offset())) {
-            // The source had nothing to compare, so its consent proves nothing.
+            // The source had no batch to compare the epoch with, so its answer does not prove that the logs agree.
             divergesAt(knownDivergence(), nowMs);
             return List.of();
         }
@@ -243,7 +246,10 @@ public final class MirrorCopy {
         return doubtful ? batches.subList(0, last) : batches;
     }
 
-    /** No checksum covers the offset and the epoch of a batch, and damage there must not pass for a gap. */
+    /**
+     * Returns false, and stops the copy, if offsets or epochs are out of order. No checksum covers them, and damage
+     * there must not pass for a gap.
+     */
     private boolean inOrder(long offset, long highWatermark, List<FetchedRange> batches, long nowMs) {
         long end = offset;
         int epoch = replica.epochs().latestEpoch();
@@ -355,7 +361,7 @@ public final class MirrorCopy {
         } else if (ours.isUndefined()) {
             askAgain("the source cannot tell where its log differs from the copy's", nowMs);
         } else if (sourceStart >= 0 && common > Math.max(sourceStart, replica.logStart())) {
-            // This offset is exact. A noted fork may be lower: an election right after a forced switch can move it.
+            // This offset is exact. An earlier note may be lower: an election right after a forced switch can move it.
             stopAsDiverged(common, nowMs);
         } else {
             divergesAt(common, nowMs);
@@ -392,7 +398,11 @@ public final class MirrorCopy {
         }
     }
 
-    /** A new copy has nothing to lose, so it begins at the source's log start offset at once. */
+    /**
+     * Handles a source that has deleted records beyond the end of the copy (M13). A new copy begins at the source's log
+     * start offset at once. Any other waits until the source has kept that offset for a while, and then skips to it, or
+     * stops if the topic is protected.
+     */
     private void overtaken(long end, long earliest, long nowMs) {
         if (end > 0 && start.believed(terms) <= end) {
             notBeforeMs = nowMs + REPEAT_MS;
@@ -448,8 +458,8 @@ public final class MirrorCopy {
     }
 
     /**
-     * True while the copy may have missed a tombstone or a marker. It must not compact then, or it would blur the
-     * traces.
+     * True while the copy may have missed a tombstone or a marker. It must not compact then, because that would remove
+     * the records by which {@link Doubt} finds out.
      */
     public boolean isDoubted() {
         return doubt.exists();

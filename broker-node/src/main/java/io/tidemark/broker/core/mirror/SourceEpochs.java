@@ -16,7 +16,7 @@ final class SourceEpochs {
     private final Map<Integer, EpochAndOffset> before = new HashMap<>();
 
     void answered(SourceQuestion.EpochEnd asked, EpochAndOffset end) {
-        // A source without a history of epochs leaves the gap to the later one.
+        // If the source has no history of epochs, the whole gap gets the later epoch.
         boolean known = !end.isUndefined() && end.epoch() <= asked.epoch();
         before.put(asked.epoch() + 1, known ? end : EpochAndOffset.UNDEFINED);
     }

@@ -1,8 +1,9 @@
 package io.tidemark.broker.core.mirror;
 
 /**
- * Decides which log start offset of the source a copy believes: the lowest that the source has named during a whole period
- * (M13). A Kafka with tiered storage can name one that is too high for a moment, and a deletion cannot be undone.
+ * Decides which log start offset of the source a copy adopts, or <i>believes</i>: the lowest that the source has named
+ * during a whole period (M13). A Kafka with tiered storage can name one that is too high for a moment, and a deletion
+ * cannot be undone.
  */
 final class SourceStart {
     private final long periodMs;
@@ -24,7 +25,10 @@ final class SourceStart {
         heldUntil(nowMs);
     }
 
-    /** Notes that the source still had its latest offset at that time. Silence proves nothing. */
+    /**
+     * Notes that the source still had its last named log start offset at that time. Time without an answer does not
+     * count.
+     */
     void heldUntil(long contactMs) {
         if (candidate == believed || contactMs >= sinceMs + periodMs) {
             believed = candidate;

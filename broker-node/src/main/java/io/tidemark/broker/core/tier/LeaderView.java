@@ -41,7 +41,10 @@ public record LeaderView(
         return uploadFrom() < offsets.localStart;
     }
 
-    /** Returns a view without local retention, if the disks have records below the end of an object that the store lacks (H12). */
+    /**
+     * Returns a view in which local retention deletes nothing, if the store lacks an object whose records the disks may
+     * still have (H12). {@code missingTo} is the end offset of that object.
+     */
     public LeaderView sparing(long missingTo) {
         if (missingTo <= Math.max(pointer.localStart(), offsets.logStart)) {
             return this;
@@ -90,14 +93,20 @@ public record LeaderView(
         return Math.max(pointer.remoteStart(), Math.min(offsets.logStart, remoteEnd));
     }
 
-    /** Returns the local start that belongs to this remote end (H9). It passes all that the leader's disk lacks (H8). */
+    /**
+     * Returns the local start for a pointer with this remote end (H9). It lies above all uploaded records that the
+     * leader's disk lacks (H8).
+     */
     public long localStart(long remoteEnd) {
         long lacking = Math.min(remoteEnd, Math.max(offsets.localStart, offsets.lostTo));
         long least = Math.max(lacking, Math.max(pointer.localStart(), remoteStart(remoteEnd)));
         return policy.localRetention.passed(plausiblyDated(), logBytes, nowMs, least, remoteEnd);
     }
 
-    /** A segment from the future counts as old, because it would keep all later ones on the disks. That deletes no record. */
+    /**
+     * Returns the segments, with those dated in the future counted as old. Such a segment would keep all later ones on
+     * the disks. No record is lost by this, since the store keeps them.
+     */
     private List<RetentionUnit> plausiblyDated() {
         return segments.stream()
                 .map(one -> one.agesFromMs() > nowMs + USUAL_LEAD_MS
@@ -142,7 +151,10 @@ public record LeaderView(
                 remote, pointer.sizeBytes() + bytesOnlyLocal(), nowMs, offsets.logStart, offsets.retentionLimit);
     }
 
-    /** Leaves out every segment that may be in the store in part, because bytes that count twice would delete live records. */
+    /**
+     * Returns the size of the records that are only on the disk. It leaves out every segment that may be in the store
+     * in part, because bytes that count twice would make retention delete too much.
+     */
     private long bytesOnlyLocal() {
         long closedTo = segments.isEmpty()
                 ? offsets.localStart

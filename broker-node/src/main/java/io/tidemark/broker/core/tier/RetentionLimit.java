@@ -9,8 +9,8 @@ import java.util.List;
 public record RetentionLimit(long ms, long bytes) {
 
     /**
-     * Returns the end of the oldest units that lie beyond this limit. It is at least {@code from}, and no unit
-     * passes that ends above {@code to}.
+     * Returns the end offset of the oldest units that exceed this limit. The result is at least {@code from}, and
+     * includes no unit that ends above {@code to}.
      *
      * @param totalBytes the size of the units and of all newer records
      * @param nowMs the wall time; negative if the clock is not to be trusted

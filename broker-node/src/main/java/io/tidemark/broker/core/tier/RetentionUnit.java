@@ -1,7 +1,7 @@
 package io.tidemark.broker.core.tier;
 
 /**
- * Records that leave a tier together: a segment, or one or more objects.
+ * Records that are uploaded or deleted together: a segment, or one or more objects of the store.
  *
  * @param agesFromMs the time from which their age counts (G2.1); -1 if they have no timestamps
  */

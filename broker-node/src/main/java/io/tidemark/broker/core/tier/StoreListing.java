@@ -7,10 +7,17 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** The files that a listing has shown in the folder of a partition, after this pointer was committed. */
+/**
+ * The files that the store has listed in the folder of a partition, after this pointer was committed. A sweep finds the
+ * dead and the missing files with it.
+ */
 public record StoreListing(TierPointer pointer, List<File> files) {
 
-    /** @param commit the number of the commit that its writer aimed at */
+    /**
+     * One file of the listing.
+     *
+     * @param commit the number of the commit for which it was written
+     */
     public record File(String name, long commit, boolean manifest, long bytes) {}
 
     /** Returns the evidence that the pointer is older than the store, as after a restore of the controllers (H15). */

@@ -4,7 +4,7 @@ package io.tidemark.broker.core.tier;
  * The times and sizes of a broker's work for the tier.
  *
  * @param tickMs the time between two commands with commits
- * @param lookMs the time between two looks at a partition that has nothing to do
+ * @param lookMs the time between two checks of a partition that has nothing to do
  * @param retryMs the pause after a failure
  * @param sweepMs the time between two sweeps, and until the last one of an erased topic
  * @param rounds most partitions that upload or sweep at a time

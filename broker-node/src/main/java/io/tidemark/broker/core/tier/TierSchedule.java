@@ -17,13 +17,19 @@ public final class TierSchedule {
         ROUND,
         /** Commits objects that compaction has written, or the end of its round (H21). */
         REPLACE,
-        /** Commits the same manifest again, to raise the local start or to make garbage dead. Does not call the store. */
+        /**
+         * Commits the same manifest again: to raise the local start, or so that the files of a failed round may be
+         * deleted. Does not call the store.
+         */
         COMMIT
     }
 
-    /** A contradiction lasts until an operator acts, and listings cost money. So the pause is this many times as long. */
+    /**
+     * The pause after a listing that contradicts the pointer is this many times the usual one. Such a state lasts until
+     * an operator acts, and listings cost money.
+     */
     private static final int CONTRADICTION_FACTOR = 12;
-    /** The same for missing files, which stop no upload. */
+    /** The same factor for a sweep that has found files missing. These stop no upload. */
     private static final int MISSING_FACTOR = 120;
 
     private final TierLimits limits;
@@ -100,7 +106,7 @@ public final class TierSchedule {
         restUntilMs = Long.MIN_VALUE;
     }
 
-    /** Returns the time of the next look at the log, unless a step or a commit ends before. */
+    /** Returns the time at which the leader next checks its log, unless a step or a commit ends before. */
     public long nextLookMs(long nowMs) {
         long dueMs = restUntilMs > nowMs ? restUntilMs : sweepAtMs > nowMs ? sweepAtMs : Long.MAX_VALUE;
         return Math.min(dueMs, nowMs + limits.lookMs());

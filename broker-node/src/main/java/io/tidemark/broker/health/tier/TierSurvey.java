@@ -30,7 +30,10 @@ public record TierSurvey(String store, String clusterId, Supplier<ClusterImage> 
     /** Takes an empty text. */
     public static final Question<String, Answer> QUESTION = new Question<>(QuestionId.TIER, String.class, Answer.class);
 
-    /** A broker whose store fails answers only once that has lasted. */
+    /**
+     * The time for a broker's answer. A broker whose store fails answers only once the failure has lasted long enough
+     * to be reported.
+     */
     private static final long PATIENCE_MS = TieredReplica.LASTING_MS + 4_000;
 
     /** @param replicas those that the broker leads, or whose cold reads fail */

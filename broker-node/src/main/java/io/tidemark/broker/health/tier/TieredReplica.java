@@ -38,7 +38,7 @@ public record TieredReplica(
     /** Single calls fail on a healthy store too, so a delay is reported only once it has lasted this long. */
     static final long LASTING_MS = 5_000;
 
-    /** The same for an open transaction, which is ordinary up to the producers' default timeout. */
+    /** An open transaction that delays uploads is reported after this time, which is the producers' default timeout. */
     private static final long TRANSACTION_MS = 60_000;
 
     /** Returns null unless the log is open and tiered. Called on the partition's loop. */

@@ -30,13 +30,24 @@ public final class Drivers implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Drivers.class);
     private static final long ROUND_MS = 1_000;
-    /** Spares the source while a tool waits for the same token. */
+    /**
+     * The pause between two rounds while the mirror tool waits for its token. Without a pause the rounds would load the
+     * source.
+     */
     private static final long HURRIED_MS = 200;
 
-    /** @param token for {@link DriverReport#synced}; empty only to read the report */
+    /**
+     * Asks the broker that runs the drivers for the report of one mirror.
+     *
+     * @param token for {@link DriverReport#synced}; empty only to read the report
+     */
     public record Wanted(String mirror, String token) {}
 
-    /** @param report null if this broker has none */
+    /**
+     * The answer to {@link Wanted}.
+     *
+     * @param report null if this broker has none
+     */
     public record Told(DriverReport report) {}
 
     private final int brokerId;

@@ -100,7 +100,9 @@ final class SourceFetch {
         questions.remove(partition);
     }
 
-    /** Returns when the broker last had the chance to send news of the partition, or {@link Long#MIN_VALUE}. */
+    /**
+     * Returns the time of the last response that could have had records of the partition, or {@link Long#MIN_VALUE}.
+     */
     long contactMs(SourcePartition partition) {
         return session.has(partition) && !unheard.contains(partition) && !partition.isFailing()
                 ? contactMs
@@ -134,7 +136,10 @@ final class SourceFetch {
         }
     }
 
-    /** The round begins when the turn has written its batches, because most partitions know their next question then. */
+    /**
+     * Schedules the next round for the moment when the loop has written the fetched batches, because most partitions
+     * know their next question then.
+     */
     private void nextRound() {
         running = true;
         loop.post(() -> loop.atTurnEnd(this::beginRound));
@@ -194,7 +199,10 @@ final class SourceFetch {
         return entered;
     }
 
-    /** Nothing can end a fetch that waits at Kafka. So it waits only briefly while a pause is young, and may end soon. */
+    /**
+     * Returns how long the next fetch may wait at the source. Nothing can end that wait, so it is short while a
+     * partition has just paused and may soon need to fetch again.
+     */
     private int waitMs() {
         return session.size() == partitions.size()
                 ? LONGEST_WAIT_MS
@@ -268,7 +276,7 @@ final class SourceFetch {
             loop.slices().next(() -> deliver(rows, response));
             return;
         }
-        // Kafka leaves the news out of a throttled response.
+        // Kafka leaves new records out of a throttled response.
         if (response.body().throttleTimeMs() == 0) {
             contactMs = loop.now().ms();
             if (fetchedBytes == 0) {

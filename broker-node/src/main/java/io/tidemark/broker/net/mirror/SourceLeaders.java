@@ -67,7 +67,7 @@ final class SourceLeaders {
     /** Selects the address for the next lookup. */
     private int turn;
 
-    /** Null while no topic is doubted. */
+    /** The timer of the next lookup; null while no topic needs one. */
     private LoopServices.Timer nextLookup;
 
     private long pauseMs = FIRST_PAUSE_MS;

@@ -70,10 +70,13 @@ public final class SourceLink {
 
     private long throttledUntilMs = Long.MIN_VALUE;
 
-    /** How long a request may go without a byte. It grows with a slow source, which would otherwise never be heard. */
+    /**
+     * How long a request may go without a byte. It grows with a slow source, whose requests would otherwise all time
+     * out.
+     */
     private long patienceMs = LEAST_PATIENCE_MS;
 
-    /** The kind of request that last met silence. Only quick answers of this kind lower the patience again. */
+    /** The kind of request that last timed out. Only quick answers of this kind lower {@link #patienceMs} again. */
     private ApiKeys slowApi;
 
     /** @param failed receives a sentence in place of the answer, possibly before the sending method returns */

@@ -6,7 +6,10 @@ import io.tidemark.model.metadata.Endpoint;
 import java.io.IOException;
 import java.util.List;
 
-/** Leads from one partition loop to the source of each mirror. Files, sockets and logins lie behind it. Never blocks. */
+/**
+ * Connects one partition loop to the source of each mirror, and hides the files, sockets and logins from it. Never
+ * blocks.
+ */
 public interface SourceLinks {
     /**
      * Returns the addresses at which to ask for the source's brokers; none while they are still being read. Throws

@@ -9,7 +9,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 
-/** Ties a mirrored partition to its original: to its id and its leader at the source, and to the last failure there. */
+/** The source's side of one mirrored partition: its id and its leader there, and the last failure. */
 final class SourcePartition {
     /** A shorter failure is not reported: it may be an election, or a broker whose metadata lags. */
     static final long GRACE_MS = 2_000;

@@ -29,8 +29,8 @@ final class SourceSession {
     record Member(SourcePartition partition, SourceQuestion.Records asked) {}
 
     /**
-     * Has the partitions that moved last at its end. Only the first with records may exceed the size limits, so a large
-     * batch gets its turn also at a broker that keeps no session.
+     * The partitions of the session; those whose position changed last come last. Only the first partition with records
+     * may exceed the size limits, so this order gives a large batch its turn, also at a broker that keeps no session.
      */
     private final Map<PartitionId, Member> members = new LinkedHashMap<>();
 

@@ -6,7 +6,10 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** A part of the cache's memory. It decides which ranges give way to new ones (H17). The cache's lock guards it. */
+/**
+ * A part of the {@link RemoteCache}'s memory with a capacity of its own. It decides which ranges are evicted for new
+ * ones (H17). The cache's lock guards it.
+ */
 final class CachePool {
     /** The memory that a range takes besides its bytes. */
     static final int OVERHEAD_BYTES = 512;
@@ -61,7 +64,7 @@ final class CachePool {
         bytes += item.bytes;
     }
 
-    /** Sets the time from which the range gives way. */
+    /** Sets the time from which the range may be evicted. */
     void keep(CachedRange.Key key, long untilMs) {
         Item item = items.get(key);
         if (item != null) {

@@ -23,7 +23,10 @@ import java.util.function.LongSupplier;
  * reads take its lock, and the store's threads check the bytes outside it.
  */
 public final class RemoteCache {
-    /** A range leaves a cache with room once it is unused for this many times the patience. */
+    /**
+     * A range is evicted even from a cache with room once it is unused for this many times
+     * {@link ReadLimits#patienceMs}.
+     */
     private static final int IDLE_FACTOR = 10;
 
     /** A reader that waits for its turn asks this many times as often as one whose call has failed. */
@@ -218,7 +221,7 @@ public final class RemoteCache {
         return true;
     }
 
-    /** Lets a block give way to others, once its slices are sent. */
+    /** Allows a block to be evicted, once its slices are sent. */
     synchronized void finished(CachedRange<?> block) {
         blocks.keep(block.key(), Long.MIN_VALUE);
     }
@@ -239,7 +242,10 @@ public final class RemoteCache {
         return range.isBlock() ? blocks : indexes;
     }
 
-    /** An empty pool takes a range of any size. A reader that has its manifest always gets its page and its footer. */
+    /**
+     * Evicts other ranges for this one, and returns true if it may be loaded. An empty pool takes a range of any size.
+     * A reader that has its manifest always gets its page and its footer.
+     */
     private boolean makeRoom(CachedRange<?> range, long nowMs) {
         CachePool pool = poolOf(range);
         long most = Math.max(0, pool.capacity - roomFor(List.of(range)));
@@ -248,9 +254,9 @@ public final class RemoteCache {
     }
 
     /**
-     * Takes the room of a block whose reader has not come for it: that reader may have closed, paused or moved. It may
-     * also just be slow, and one of its own fetches would then displace all of its blocks. So only one gives way in the
-     * time of a poll.
+     * Evicts a block whose reader has not come for it: that reader may have closed, paused or moved. It may also just
+     * be slow, and one of its own fetches would then evict all of its blocks. So at most one block is evicted between
+     * two polls of a waiting reader.
      */
     private boolean displace(long most, long nowMs) {
         if (nowMs < displacesFromMs || !blocks.shrinkTo(most, limits.retryMs(), nowMs)) {
@@ -307,7 +313,10 @@ public final class RemoteCache {
         }
     }
 
-    /** A slice would keep the bytes of its neighbours in memory. The copy is shorter if the content ends early. */
+    /**
+     * Copies a part of the content, because a slice would keep the bytes of its neighbours in memory. The copy is
+     * shorter if the content ends early.
+     */
     private ByteBuffer copy(ByteBuffer content, int at, int length) {
         int from = Math.min(content.limit(), at);
         int size = Math.min(length, content.limit() - from);
@@ -338,7 +347,7 @@ public final class RemoteCache {
         }
     }
 
-    /** Wrong bytes are loaded once more at once, since the network may have damaged them. */
+    /** Notes a failed load. Damaged bytes are loaded once more at once, since the network may have damaged them. */
     private synchronized void failed(CachedRange<?> range, Throwable problem, boolean wrong) {
         poolOf(range).reserve(-roomFor(List.of(range)));
         errors += wrong ? 1 : 0;

@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Begins a {@link ColdJob} whenever the objects of one led partition are due for compaction (H20). A broker runs one job at
- * a time.
+ * Begins a {@link ColdJob} whenever the objects of a partition that this broker leads are due for compaction (H20). A
+ * broker runs one job at a time.
  */
 final class ColdCleaner {
     private static final Logger LOG = LoggerFactory.getLogger(ColdCleaner.class);
@@ -27,7 +27,7 @@ final class ColdCleaner {
     private final LedLog led;
     private final Runnable lookAgain;
 
-    /** Null while compaction must rest. */
+    /** The leader's log as compaction needs it; null while compaction must not run. */
     private LogCompaction.Cold offer;
 
     private TierPointer pointer = TierPointer.NONE;

@@ -3,12 +3,15 @@ package io.tidemark.broker.partition.tier;
 import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
 
-/** Limits the bytes that a broker uploads per second (KIP-956). An upload begins once the earlier ones are paid for. */
+/**
+ * Limits the bytes that a broker uploads per second (KIP-956). An upload begins once the rate has allowed for all
+ * earlier ones.
+ */
 final class CopyQuota {
     private record Waiter(long bytes, CompletableFuture<Void> admitted) {}
 
     private final ArrayDeque<Waiter> waiters = new ArrayDeque<>();
-    /** Negative while earlier uploads are not paid for. */
+    /** The bytes that the rate has allowed and no upload has used; negative while uploads are ahead of the rate. */
     private double creditBytes;
 
     private long throttledMs;
@@ -20,7 +23,7 @@ final class CopyQuota {
         return admitted;
     }
 
-    /** At most the credit of one second is saved up. */
+    /** Adds the bytes that the rate allows for this time. At most those of one second are saved up. */
     void elapsed(long ms, long bytesPerSecond) {
         throttledMs += waiters.isEmpty() ? 0 : ms;
         creditBytes = Math.min((double) bytesPerSecond, creditBytes + ms / 1000.0 * bytesPerSecond);

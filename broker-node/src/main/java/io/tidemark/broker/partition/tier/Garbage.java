@@ -5,7 +5,10 @@ import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Deletes dead files in the background, and retries after a pause. It lives in memory only: a sweep finds what it forgets. */
+/**
+ * Deletes the files that no pointer needs, in the background, and retries after a pause. Its list is in memory only,
+ * since the next sweep finds these files again.
+ */
 final class Garbage {
     private final TierContext tier;
     /** The sizes by path, of the queued files and of those that are being deleted. */

@@ -46,7 +46,10 @@ final class LedLog {
         });
     }
 
-    /** Gives the replica the state at the remote end, if it was elected without those records (H8). */
+    /**
+     * Gives the replica the producers and leader epochs at the remote end, if it was elected without those records
+     * (H8).
+     */
     CompletableFuture<Void> supplyBase() {
         return this.<TierPointer>onLoop((host, result) ->
                         result.complete(host.replica() != null && host.replica().awaitsBase() ? host.pointer() : null))

@@ -27,7 +27,7 @@ final class Leftovers {
         final Garbage garbage = new Garbage(tier);
         boolean searching;
         boolean clean;
-        /** True if the note of the erased topic goes after this job. */
+        /** True if this is the second pass over an erased topic, after which the metadata forgets that topic. */
         boolean last;
 
         long restUntilMs = Long.MIN_VALUE;
@@ -79,13 +79,19 @@ final class Leftovers {
         notes.forEach(this::erase);
     }
 
-    /** The active broker with the lowest id erases. Two that do so at once do no harm. */
+    /**
+     * True if this broker deletes the files of erased topics: it is the active one with the lowest id. Two that do so
+     * at once do no harm.
+     */
     private boolean erases(ClusterImage image) {
         return image.brokers().values().stream()
                 .noneMatch(broker -> broker.active() && broker.id() < tier.ports.brokerId());
     }
 
-    /** The second pass finds what a paused leader has uploaded after the first. */
+    /**
+     * Deletes the files of an erased topic, in two passes. The second finds what a paused leader has uploaded after the
+     * first.
+     */
     private void erase(TopicId topic, long erasedMs) {
         boolean last = tier.ports.soundWallMs().getAsLong() - erasedMs >= tier.limits.sweepMs();
         Job job = erased.compute(topic, (id, known) -> known == null || last && !known.last ? new Job() : known);

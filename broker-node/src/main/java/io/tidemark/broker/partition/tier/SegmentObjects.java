@@ -78,7 +78,10 @@ final class SegmentObjects {
         return object.finish(name, look.segments().aborted(object.first(), object.end()), wallMs);
     }
 
-    /** Cuts off the part of a batch that the store keeps already (G1.24). A batch with the log start stays whole. */
+    /**
+     * Begins an object with this batch, without the part that the store has already (G1.24). A batch that contains the
+     * log start offset stays whole.
+     */
     private ObjectWriter begin(BatchHeader batch, ByteBuffer bytes) throws IOException {
         boolean overlaps = batch.baseOffset() < from && look.view().remoteStart(from) < from;
         ByteBuffer first = overlaps ? BatchBuilder.rest(bytes, from) : bytes;

@@ -19,7 +19,7 @@ final class SlowStart {
         configure(configured);
     }
 
-    /** Sets the number of turns that the start leads to. */
+    /** Sets the number of uploads at a time at which the doubling ends. */
     void configure(long most) {
         configured = most;
         turns.limit(Math.min(configured, reached));

@@ -15,7 +15,8 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /**
- * The result of comparing a partition's files with a pointer (H12).
+ * Lists the files of a partition in the store and compares them with a pointer, to find the dead and the missing ones
+ * (H12). An instance is the result.
  *
  * @param missing the first files that the pointer leads to, and that the store lacks
  * @param oldest the first objects of the pointer's manifest

@@ -18,17 +18,22 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/** The ports, limits and counters that all of a broker's work for the tier shares. Its futures complete at home. */
+/**
+ * The ports, limits and counters that all of a broker's work for the tier shares. Its futures complete on the tier's
+ * executor.
+ */
 final class TierContext {
     final Tier.Ports ports;
     final TierLimits limits;
     final RemoteSizes sizes;
-    /** A partition holds one while it uploads or sweeps. */
+    /** The permits to call the store. A partition holds one while it uploads or sweeps. */
     final Permits turns;
-    /** One for each byte of the objects on the heap. */
+    /** The permits for memory: one for each byte of the objects on the heap. */
     final Permits memory;
 
-    /** A partition holds the only one while it compacts its objects, because the keys take much memory. */
+    /**
+     * The single permit to compact objects. Only one partition does so at a time, because the keys take much memory.
+     */
     final Permits compactions;
 
     final SpareBuffers spares = new SpareBuffers();

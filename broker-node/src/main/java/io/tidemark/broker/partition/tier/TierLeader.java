@@ -68,7 +68,7 @@ final class TierLeader {
     private boolean keepsPlace;
 
     private CompletableFuture<?> running = CompletableFuture.completedFuture(null);
-    /** The commit that the last round aimed at; 0 once that has taken effect. */
+    /** The number of the commit for which the last round has written files; 0 once that has taken effect. */
     private long aimedAt;
     /** Null unless a commit is pending. It is sent again until the pointer or the leader epoch changes. */
     private PendingPointer proposal;
@@ -106,7 +106,10 @@ final class TierLeader {
         return Stream.concat(problems.values().stream(), Stream.ofNullable(garbage.problem()));
     }
 
-    /** Ends the epoch. The next leader's first sweep may come before the last upload of this one, which then sweeps again. */
+    /**
+     * Ends this leader's epoch. Its last upload may arrive after the next leader's first sweep, so {@code leftovers}
+     * sweeps the partition once more.
+     */
     void end(Leftovers leftovers) {
         led.end();
         cleaner.stop();

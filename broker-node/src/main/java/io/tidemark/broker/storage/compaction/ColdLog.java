@@ -18,7 +18,7 @@ import java.util.List;
 public record ColdLog(
         List<RemoteObject> objects, LogSettings settings, Backlog backlog, long firstDirty, long decidedTo) {
     /**
-     * The state of the leader.
+     * The settings and offsets of the leader's log, on which a round depends.
      *
      * @param removes false while no tombstone or marker may go
      */

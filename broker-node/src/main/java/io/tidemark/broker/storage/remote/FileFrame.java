@@ -21,7 +21,10 @@ import java.util.zip.CRC32C;
 final class FileFrame {
     private static final byte VERSION = 1;
 
-    /** The length and the checksum. They come last, so that a footer can be found from the end of its object. */
+    /**
+     * The size of the length and the checksum. They come last, so that a footer can be found from the end of its
+     * object.
+     */
     private static final int TRAILER_BYTES = 8;
 
     private FileFrame() {}

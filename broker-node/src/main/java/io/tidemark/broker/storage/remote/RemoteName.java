@@ -8,8 +8,8 @@ import java.util.regex.Pattern;
 /**
  * Names a file within the {@link RemoteFolder} of its partition (H6).
  *
- * @param commit the number of the commit that the writer aimed at
- * @param random keeps the files of one round apart, and those of two rounds that aimed at the same commit
+ * @param commit the number of the commit for which the file was written
+ * @param random keeps the files of one round apart, and those of two rounds that wrote for the same commit
  */
 public record RemoteName(Kind kind, long commit, long random) {
     private static final Pattern TEXT = Pattern.compile("(object|page|manifest)s/([0-8]\\d{18})-([0-9a-f]{16})");

@@ -14,7 +14,7 @@ import java.util.function.IntFunction;
  */
 public interface RemoteStore {
 
-    /** Each lane has its own threads, so that calls which hang in one lane delay no other. */
+    /** The kinds of calls. Each has its own threads, so that calls which hang in one lane delay no other. */
     enum Lane {
         UPLOAD,
         READ,

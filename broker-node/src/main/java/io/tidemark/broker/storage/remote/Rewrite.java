@@ -8,8 +8,8 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * An object that is to replace some neighbours. It gets its name last, because other commits go on while it is written
- * (H6). One thread at a time.
+ * A new object that compaction writes to replace neighbouring objects. It gets its name last, because other commits go
+ * on while it is written (H6). One thread at a time.
  */
 public final class Rewrite {
     private final ObjectWriter writer;

@@ -25,7 +25,9 @@ import java.util.stream.Stream;
 final class CatchUpNotes {
     private static final String TOMBSTONES_MS = "delete.retention.ms";
     private static final String POLICY = "cleanup.policy";
-    /** Bounds the writes to the metadata log, whatever a topic's settings are. */
+    /**
+     * The shortest time between two notes. It bounds the writes to the metadata log, whatever a topic's settings are.
+     */
     private static final long SHORTEST_MS = 2_000;
 
     /** The source's high watermarks of a topic at a wall-clock time. */
@@ -43,22 +45,22 @@ final class CatchUpNotes {
         goals.clear();
     }
 
-    void note(SyncRound round, SourceSnapshot reading, Map<PartitionId, MirrorProgress> progress) {
+    void note(SyncRound round, SourceSnapshot snapshot, Map<PartitionId, MirrorProgress> progress) {
         ClusterImage image = round.local().image();
         Map<String, String> defaults = round.local().topicDefaults();
         Map<Long, List<MirrorOrder.Reached>> reached = new TreeMap<>();
-        reading.topics().forEach((name, topic) -> {
+        snapshot.topics().forEach((name, topic) -> {
             TopicState copy = round.copyOf(name, topic);
-            MirroredTopic tie = copy == null ? null : image.mirrors().topic(copy.id());
+            MirroredTopic mirrored = copy == null ? null : image.mirrors().topic(copy.id());
             Map<String, String> own = image.configs(ConfigResource.topic(name));
             long everyMs = intervalMs(own, defaults);
             // Whole intervals of the clock make all topics due in the same round, so that they share a command.
-            if (tie == null
-                    || reading.wallMs() / everyMs <= tie.caughtUpMs() / everyMs
+            if (mirrored == null
+                    || snapshot.wallMs() / everyMs <= mirrored.caughtUpMs() / everyMs
                     || topic.ends().stream().anyMatch(end -> end.offset() < 0)) {
                 return;
             }
-            Goal newest = new Goal(reading.wallMs(), topic.ends());
+            Goal newest = new Goal(snapshot.wallMs(), topic.ends());
             goals.putIfAbsent(copy.id(), newest);
             Stream.of(newest, goals.get(copy.id()))
                     .filter(goal -> isReached(goal, copy.id(), progress))

@@ -36,7 +36,9 @@ public final class Driver {
      */
     public record Times(long settingsMs, long caughtUpMs, long longestTransactionMs) {}
 
-    /** A group that lacks its offsets for less time is no problem yet: coordinators move and load. */
+    /**
+     * The time for which commits of offsets may fail before the status reports it, because coordinators move and load.
+     */
     private static final long GROUP_PATIENCE_MS = 10_000;
 
     private final String name;
@@ -54,11 +56,13 @@ public final class Driver {
     private long version;
 
     private String token = "";
-    /** The newest reading; null if the last attempt has failed. */
+    /** The newest snapshot of the source; null if the last attempt to read one has failed. */
     private SourceSnapshot last;
     /** When the last thorough round began; null if the next one is due at once. */
     private MonoTime thoroughAt;
-    /** The failures of that round which hold nothing up. */
+    /**
+     * The failures of that round in copying quotas and group settings, and in listing users. They delay nothing else.
+     */
     private final List<String> accessNotes = new ArrayList<>();
 
     private List<String> missingUsers = List.of();
@@ -105,15 +109,15 @@ public final class Driver {
         begin(mirror, newestToken);
         SyncRound round = new SyncRound(local, mirror);
         List<String> failures = new ArrayList<>();
-        SourceSnapshot reading = mirror.phase() == Mirror.Phase.HALTED ? null : read(round, failures);
-        if (reading != null && mirror.phase().fetches()) {
-            attempt(failures, () -> copyTopics(round, reading, failures));
+        SourceSnapshot snapshot = mirror.phase() == Mirror.Phase.HALTED ? null : read(round, failures);
+        if (snapshot != null && mirror.phase().fetches()) {
+            attempt(failures, () -> copyTopics(round, snapshot, failures));
         }
         Map<PartitionId, MirrorProgress> progress = new LinkedHashMap<>();
         attempt(failures, () -> progress.putAll(round.progress()));
         if (!round.isOutdated()) {
             attempt(failures, () -> Losses.note(round, progress));
-            attempt(failures, () -> followRecords(round, reading, progress));
+            attempt(failures, () -> followRecords(round, snapshot, progress));
         }
         return round.isOutdated() ? Optional.empty() : Optional.of(status(mirror, progress, failures));
     }
@@ -145,7 +149,7 @@ public final class Driver {
             boolean outdated = last == null || !last.token().equals(token);
             last = readOffsets(round, wallMs);
             if (outdated && last.groups().groups().stream().anyMatch(SourceCluster.Group::share)) {
-                // M36: a lag says most between two equal high watermarks, and a tool may act on this very reading.
+                // A switch may use this snapshot, and a share group's lag needs two equal high watermarks (M36).
                 last = readOffsets(round, local.wallMs());
             }
             failures.addAll(last.unread());
@@ -177,14 +181,14 @@ public final class Driver {
                 last == null ? Map.of() : last.topics());
     }
 
-    private void copyTopics(SyncRound round, SourceSnapshot reading, List<String> failures) {
+    private void copyTopics(SyncRound round, SourceSnapshot snapshot, List<String> failures) {
         MonoTime now = local.now();
         boolean thorough = round.mirror().copiesSettings()
                 && (thoroughAt == null
                         || now.since(thoroughAt) >= times.settingsMs()
-                        || topics.seesNew(round, reading));
+                        || topics.seesNew(round, snapshot));
         boolean aclsCopied = thorough && attempt(failures, () -> access.copyAcls(round));
-        topics.follow(round, reading, thorough, aclsCopied);
+        topics.follow(round, snapshot, thorough, aclsCopied);
         if (aclsCopied) {
             accessNotes.clear();
             attempt(accessNotes, () -> access.copyQuotas(round));
@@ -194,35 +198,37 @@ public final class Driver {
         }
     }
 
-    /** Takes the steps that depend on how far the records are. The reading may be null. */
-    private void followRecords(SyncRound round, SourceSnapshot reading, Map<PartitionId, MirrorProgress> progress) {
+    /**
+     * Takes the steps that depend on how many records are copied. The snapshot is null if the source cannot be read.
+     */
+    private void followRecords(SyncRound round, SourceSnapshot snapshot, Map<PartitionId, MirrorProgress> progress) {
         Mirror.Phase phase = round.mirror().phase();
         if (phase.fetches()) {
-            SourceSnapshot passed = gate.pass(round, reading, progress);
+            SourceSnapshot passed = gate.pass(round, snapshot, progress);
             if (passed != null) {
                 commit(round, passed, progress);
             }
-            if (reading != null) {
-                catchUps.note(round, reading, progress);
+            if (snapshot != null) {
+                catchUps.note(round, snapshot, progress);
             }
-        } else if (reading != null) {
-            losses.watchFence(round, reading);
+        } else if (snapshot != null) {
+            losses.watchFence(round, snapshot);
             // After a forced switch, the output for the source's later offsets is missing here.
             if (phase != Mirror.Phase.FORCED) {
-                commit(round, reading, progress);
+                commit(round, snapshot, progress);
             }
         }
     }
 
-    private void commit(SyncRound round, SourceSnapshot reading, Map<PartitionId, MirrorProgress> progress) {
+    private void commit(SyncRound round, SourceSnapshot snapshot, Map<PartitionId, MirrorProgress> progress) {
         if (groupProblems.isEmpty()) {
             groupProblemsSince = local.now();
         }
         groupProblems =
-                offsets.commit(round, reading, progress).stream().distinct().toList();
+                offsets.commit(round, snapshot, progress).stream().distinct().toList();
         if (groupProblems.isEmpty()) {
-            synced = reading.token();
-            offsetsMs = reading.wallMs();
+            synced = snapshot.token();
+            offsetsMs = snapshot.wallMs();
         }
     }
 

@@ -5,7 +5,10 @@ import io.tidemark.model.metadata.MirrorStatus;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Collects where one group would go on otherwise in the copy than at the source, and puts it into words (M36). */
+/**
+ * Collects the partitions in which one group would resume at another record here than at the source, and words the
+ * warnings (M36).
+ */
 final class GroupWarnings {
     private final String group;
     private final List<String> repeating = new ArrayList<>();

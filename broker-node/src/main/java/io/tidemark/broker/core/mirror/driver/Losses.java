@@ -31,11 +31,11 @@ final class Losses {
     static void note(SyncRound round, Map<PartitionId, MirrorProgress> progress) {
         Map<String, List<MirroredTopic.Finding>> news = new TreeMap<>();
         progress.forEach((id, row) -> {
-            MirroredTopic tie = round.local().image().mirrors().topic(id.topicId());
-            if (tie == null || row.source() == null) {
+            MirroredTopic mirrored = round.local().image().mirrors().topic(id.topicId());
+            if (mirrored == null || row.source() == null) {
                 return;
             }
-            MirroredTopic.Finding noted = tie.finding(id.partition());
+            MirroredTopic.Finding noted = mirrored.finding(id.partition());
             long divergedAt = row.source().highWatermark() < 0 ? noted.divergedAt() : -1;
             if (row.stopped() && row.stop().cause() == MirrorProgress.Cause.DIVERGED) {
                 divergedAt = row.stop().cutAt();
@@ -57,10 +57,10 @@ final class Losses {
     /** Returns a sentence for each topic whose source has deleted records before they were copied (M13). */
     static List<String> overtaken(ClusterImage image, Mirror mirror) {
         Map<String, Long> byTopic = new TreeMap<>();
-        for (MirroredTopic tie : image.mirrors().topicsOf(mirror.name())) {
-            tie.findings().stream()
+        for (MirroredTopic mirrored : image.mirrors().topicsOf(mirror.name())) {
+            mirrored.findings().stream()
                     .filter(one -> one.lostOffsets() > 0)
-                    .forEach(one -> byTopic.merge(image.anyTopic(tie.id()).name(), one.lostOffsets(), Long::sum));
+                    .forEach(one -> byTopic.merge(image.anyTopic(mirrored.id()).name(), one.lostOffsets(), Long::sum));
         }
         return byTopic.entrySet().stream()
                 .map(
@@ -69,23 +69,26 @@ final class Losses {
                 .toList();
     }
 
-    /** Looks for records that have passed the fence, or that a source has taken after a forced switch (M29). */
-    void watchFence(SyncRound round, SourceSnapshot reading) {
+    /**
+     * Looks for records that the source has accepted although the switch had made it refuse writes, or after a forced
+     * switch (M29).
+     */
+    void watchFence(SyncRound round, SourceSnapshot snapshot) {
         written.removeIf(
-                partition -> !reading.topics().containsKey(partition.substring(0, partition.lastIndexOf('-'))));
-        reading.topics().forEach((name, topic) -> {
+                partition -> !snapshot.topics().containsKey(partition.substring(0, partition.lastIndexOf('-'))));
+        snapshot.topics().forEach((name, topic) -> {
             TopicState copy = round.copyOf(name, topic);
             List<Long> forks = copy == null ? List.of() : round.forks(copy);
             if (copy != null) {
                 moved.add(topic.id());
             }
-            // No fence covers a topic that the source has got since the switch.
+            // A topic that was created at the source after the switch was never made to refuse writes.
             boolean isNew = round.mirror().phase() == Mirror.Phase.SWITCHED
                     && !moved.contains(topic.id())
                     && round.local().image().topic(name) == null;
             for (int i = 0; (isNew || !forks.isEmpty()) && i < topic.ends().size(); i++) {
                 EpochAndOffset end = topic.ends().get(i);
-                // An old source that follows this cluster grows too, but in this cluster's epochs.
+                // An old source that mirrors this cluster grows too, but with batches of this cluster's leader epochs.
                 if (i < forks.size()
                         ? end.offset() > forks.get(i)
                                 && end.epoch() < copy.partition(i).copy().firstOwnEpoch()

@@ -46,31 +46,34 @@ final class OffsetCopier {
     private final Map<String, Boolean> busy = new TreeMap<>();
     /** The groups that have kept a higher offset than the source's at their last commit. */
     private final Set<String> ahead = new TreeSet<>();
-    /** By group, the sentences of {@link GroupWarnings} for the last committed reading. */
+    /** By group, the sentences of {@link GroupWarnings} for the last committed snapshot. */
     private final Map<String, List<String>> warnings = new TreeMap<>();
-    /** The token and the time of the last reading whose offsets were all sent, also the unchanged ones. */
+    /** The token and the time of the last snapshot whose offsets were all sent, also the unchanged ones. */
     private String token = "";
 
     private MonoTime refreshed;
 
-    /** The commits for which the controllers have last confirmed the switch. Those of busy groups come again each round. */
+    /**
+     * The commits that the driver last sent after the controllers had confirmed that the switch still stands. Groups
+     * with local members repeat theirs in each round, and need no further confirmation.
+     */
     private Set<GroupCommit> confirmed = Set.of();
 
     /** Returns a sentence for each reason why a group may lack its offsets. */
-    List<String> commit(SyncRound round, SourceSnapshot reading, Map<PartitionId, MirrorProgress> progress) {
-        refreshIfDue(round, reading);
-        List<String> missing = new ArrayList<>(reading.groups().problems());
+    List<String> commit(SyncRound round, SourceSnapshot snapshot, Map<PartitionId, MirrorProgress> progress) {
+        refreshIfDue(round, snapshot);
+        List<String> missing = new ArrayList<>(snapshot.groups().problems());
         List<GroupCommit> commits = new ArrayList<>();
         if (missing.isEmpty()) {
             warnings.clear();
         }
-        for (SourceCluster.Group group : reading.groups().groups()) {
-            List<Row> rows = changes(round, reading, progress, group, missing);
+        for (SourceCluster.Group group : snapshot.groups().groups()) {
+            List<Row> rows = changes(round, snapshot, progress, group, missing);
             if (!rows.isEmpty()) {
                 commits.add(new GroupCommit(group.id(), group.share(), rows));
             }
         }
-        // M25: after a switch no gate holds the offsets, and an undo may have lifted the fence before this reading.
+        // After a switch no OffsetGate checks the offsets, and an undo may have let the source take writes again (M25).
         if (round.mirror().phase().switched() && !confirmed.containsAll(commits)) {
             round.confirm();
             confirmed = Set.copyOf(commits);
@@ -86,14 +89,14 @@ final class OffsetCopier {
     /** Returns the group's offsets that the coordinator has yet to take, and notes its warnings. */
     private List<Row> changes(
             SyncRound round,
-            SourceSnapshot reading,
+            SourceSnapshot snapshot,
             Map<PartitionId, MirrorProgress> progress,
             SourceCluster.Group group,
             List<String> missing) {
         List<Row> rows = new ArrayList<>();
         GroupWarnings found = new GroupWarnings(group.id());
         for (SourceCluster.Offset offset : group.offsets()) {
-            TopicState copy = round.copyOf(offset.topic(), reading.topics().get(offset.topic()));
+            TopicState copy = round.copyOf(offset.topic(), snapshot.topics().get(offset.topic()));
             PartitionState state = copy == null ? null : copy.partition(offset.partition());
             if (state != null && offset.offset() == SourceCluster.Offset.UNSTABLE) {
                 missing.add("group " + group.id() + " has offsets in an open transaction");
@@ -105,11 +108,11 @@ final class OffsetCopier {
                 Position position = position(group.id(), state.id());
                 long wanted = offset.offset();
                 if (group.share()) {
-                    long after = reading.endAfter(offset.topic(), offset.partition());
+                    long after = snapshot.endAfter(offset.topic(), offset.partition());
                     position.share = position.share.next(
                             offset.offset(),
                             offset.lag(),
-                            reading.endBefore(offset.topic(), offset.partition()),
+                            snapshot.endBefore(offset.topic(), offset.partition()),
                             after < 0 ? limit : after);
                     wanted = position.share.resumeAt();
                 }
@@ -130,24 +133,24 @@ final class OffsetCopier {
         return rows;
     }
 
-    private void refreshIfDue(SyncRound round, SourceSnapshot reading) {
+    private void refreshIfDue(SyncRound round, SourceSnapshot snapshot) {
         MonoTime now = round.local().now();
         boolean daily = refreshed == null || now.since(refreshed) >= REFRESH_MS;
         if (daily) {
             refreshed = now;
             // A group that could not be read still exists.
-            if (reading.groups().problems().isEmpty()) {
+            if (snapshot.groups().problems().isEmpty()) {
                 positions
                         .keySet()
-                        .retainAll(reading.groups().groups().stream()
+                        .retainAll(snapshot.groups().groups().stream()
                                 .map(SourceCluster.Group::id)
                                 .collect(Collectors.toSet()));
             }
             Mirrors mirrors = round.local().image().mirrors();
             positions.values().forEach(group -> group.keySet().removeIf(id -> mirrors.topic(id.topicId()) == null));
         }
-        if (daily || !token.equals(reading.token())) {
-            token = reading.token();
+        if (daily || !token.equals(snapshot.token())) {
+            token = snapshot.token();
             ahead.clear();
             positions.values().forEach(group -> group.values().forEach(position -> position.taken = null));
         }

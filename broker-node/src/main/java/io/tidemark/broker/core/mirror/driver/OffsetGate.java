@@ -11,8 +11,8 @@ import java.util.Map;
 
 /**
  * Holds the offsets of a {@link SourceSnapshot} back until the copy has all records that the source had then, and their
- * transactions have ended. So a group never skips input whose output is missing (M24). Under load the newest reading is
- * always ahead of the copy, so the gate keeps an older one until the copy reaches it.
+ * transactions have ended. So a group never skips input whose output is missing (M24). Under load the newest snapshot
+ * is always ahead of the copy, so the gate keeps an older one until the copy reaches it.
  */
 final class OffsetGate {
     /** A last stable offset below the high watermark, and when the driver first saw it there. */
@@ -20,7 +20,7 @@ final class OffsetGate {
 
     private final long longestTransactionMs;
     private Map<PartitionId, Open> open = Map.of();
-    /** Null if no reading waits. */
+    /** Null if no snapshot waits. */
     private SourceSnapshot waiting;
 
     private String heldBy = "";
@@ -30,7 +30,7 @@ final class OffsetGate {
     }
 
     /**
-     * Returns the newest reading whose offsets may be committed, or null.
+     * Returns the newest snapshot whose offsets may be committed, or null.
      *
      * @param fresh null if the source does not answer
      */
@@ -54,20 +54,20 @@ final class OffsetGate {
         return passed;
     }
 
-    /** Says why no reading has passed for a whole round; empty if one has. */
+    /** Says why the offsets of no snapshot could be committed for a whole round; empty if some could. */
     String heldBy() {
         return heldBy;
     }
 
-    /** Drops the waiting reading, whose offsets may mean other records after a change of the mirror. */
+    /** Drops the waiting snapshot, whose offsets may mean other records after a change of the mirror. */
     void reset() {
         waiting = null;
         heldBy = "";
     }
 
-    private static boolean lacksEnds(SourceSnapshot reading) {
-        return !reading.unread().isEmpty()
-                || reading.topics().values().stream()
+    private static boolean lacksEnds(SourceSnapshot snapshot) {
+        return !snapshot.unread().isEmpty()
+                || snapshot.topics().values().stream()
                         .flatMap(topic -> topic.ends().stream())
                         .anyMatch(end -> end.offset() < 0);
     }
@@ -87,12 +87,12 @@ final class OffsetGate {
         });
     }
 
-    /** Names the first topic or partition that has not reached the reading; empty if all have. */
-    private String obstacle(SyncRound round, SourceSnapshot reading, Map<PartitionId, MirrorProgress> progress) {
-        if (!reading.unread().isEmpty()) {
-            return reading.unread().get(0);
+    /** Names the first topic or partition whose copy lacks records of the snapshot; empty if none does. */
+    private String obstacle(SyncRound round, SourceSnapshot snapshot, Map<PartitionId, MirrorProgress> progress) {
+        if (!snapshot.unread().isEmpty()) {
+            return snapshot.unread().get(0);
         }
-        for (var entry : reading.topics().entrySet()) {
+        for (var entry : snapshot.topics().entrySet()) {
             String name = entry.getKey();
             TopicState copy = round.copyOf(name, entry.getValue());
             if (round.local().image().topic(name) == null) {

@@ -13,7 +13,7 @@ record ShareProgress(long start, long resumeAt, long repeats) {
     static final ShareProgress NONE = new ShareProgress(-1, -1, 0);
 
     /**
-     * Returns the progress after a new reading.
+     * Returns the progress after a new snapshot.
      *
      * @param lag negative if the source does not tell it
      * @param before the high watermark before the lag was read; negative if it is unknown

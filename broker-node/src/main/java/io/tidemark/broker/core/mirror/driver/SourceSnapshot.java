@@ -10,7 +10,7 @@ import java.util.stream.IntStream;
  * The groups and topics of the source, as one round of the {@link Driver} has read them. The groups were read first, so all
  * output that they had written for their offsets lies below the topics' high watermarks (M24).
  *
- * @param token the last one that the driver had received before
+ * @param token the last token of the mirror tool that the driver had received before it read them
  * @param wallMs the time before both were read
  * @param unread a sentence for each topic that exists, but is missing from {@code topics}
  * @param earlier the topics as they were before the groups were read
@@ -45,7 +45,8 @@ record SourceSnapshot(
     }
 
     /**
-     * True if the source has lost a topic or records since the older reading, so that no copy may ever reach that one.
+     * True if the source has lost a topic or records since the older snapshot. The copy may then never get all records
+     * of that snapshot.
      */
     boolean fallsShortOf(SourceSnapshot older) {
         return older.topics.entrySet().stream().anyMatch(entry -> {

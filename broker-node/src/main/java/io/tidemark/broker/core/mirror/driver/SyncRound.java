@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * The local side of one round of the {@link Driver}.
+ * Reads and changes the local cluster for one round of the {@link Driver}.
  *
  * @param mirror as it was before the round read the source; every order names this version (M2)
  */
@@ -28,11 +28,11 @@ record SyncRound(LocalCluster local, Mirror mirror) {
     TopicState copyOf(String name, SourceCluster.Topic source) {
         ClusterImage image = local.image();
         TopicState topic = image.topic(name);
-        MirroredTopic tie =
+        MirroredTopic mirrored =
                 topic == null || source == null ? null : image.mirrors().topic(topic.id());
-        return tie != null
-                        && tie.mirror().equals(mirror.name())
-                        && tie.sourceId().equals(source.id())
+        return mirrored != null
+                        && mirrored.mirror().equals(mirror.name())
+                        && mirrored.sourceId().equals(source.id())
                 ? topic
                 : null;
     }
@@ -48,8 +48,8 @@ record SyncRound(LocalCluster local, Mirror mirror) {
 
     /** Returns the log end offsets at the switch, by partition; none while they are unknown. */
     List<Long> forks(TopicState copy) {
-        MirroredTopic tie = local.image().mirrors().topic(copy.id());
-        return tie == null || !mirror.phase().switched() ? List.of() : tie.forks();
+        MirroredTopic mirrored = local.image().mirrors().topic(copy.id());
+        return mirrored == null || !mirror.phase().switched() ? List.of() : mirrored.forks();
     }
 
     /** True if the mirror has changed since the round began. */

@@ -21,7 +21,10 @@ final class TopicCopier {
     private static final String RETENTION = "retention.ms";
 
     private final SourceCluster source;
-    /** The reason for each topic that could not follow its source. Only a thorough round tries to create it again. */
+    /**
+     * By topic, the reason why it could not be created or changed like its source. Only a round that also copies
+     * settings tries to create it again.
+     */
     private final Map<String, String> refused = new TreeMap<>();
     /** The topics by each setting, as KEY=VALUE, that this cluster does not accept. */
     private final Map<String, Set<String>> skipped = new TreeMap<>();
@@ -31,24 +34,24 @@ final class TopicCopier {
     }
 
     /** True if the source has a topic that the driver has not yet tried to copy. */
-    boolean seesNew(SyncRound round, SourceSnapshot reading) {
-        return reading.topics().keySet().stream().anyMatch(name -> !round.has(name) && !refused.containsKey(name));
+    boolean seesNew(SyncRound round, SourceSnapshot snapshot) {
+        return snapshot.topics().keySet().stream().anyMatch(name -> !round.has(name) && !refused.containsKey(name));
     }
 
     /**
      * @param thorough true to read the settings too
      * @param mayCreate false while a new topic would be visible without its ACLs
      */
-    void follow(SyncRound round, SourceSnapshot reading, boolean thorough, boolean mayCreate) {
+    void follow(SyncRound round, SourceSnapshot snapshot, boolean thorough, boolean mayCreate) {
         Mirror mirror = round.mirror();
         Map<String, Map<String, String>> settings = Map.of();
         if (thorough) {
             refused.clear();
             skipped.clear();
-            settings = readSettings(round, reading.topics().keySet());
+            settings = readSettings(round, snapshot.topics().keySet());
         }
         List<SourceTopic> changed = new ArrayList<>();
-        for (var entry : reading.topics().entrySet()) {
+        for (var entry : snapshot.topics().entrySet()) {
             String name = entry.getKey();
             TopicState copy = round.copyOf(name, entry.getValue());
             Map<String, String> own = new TreeMap<>(round.local().image().configs(ConfigResource.topic(name)));
