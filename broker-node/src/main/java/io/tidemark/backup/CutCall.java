@@ -10,7 +10,10 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 
-/** Asks any broker for a {@link Cut}. That broker leads the others through it, and repeats it if necessary. */
+/**
+ * Asks any broker for a {@link Cut}, the moment at which a backup ends in all partitions. That broker coordinates the
+ * others, and repeats the attempt if necessary.
+ */
 public final class CutCall {
     private CutCall() {}
 

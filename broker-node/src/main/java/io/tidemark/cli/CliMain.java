@@ -10,7 +10,7 @@ import io.tidemark.cli.common.Failure;
 import io.tidemark.cli.common.Terminal;
 import io.tidemark.cli.disk.DiskCommands;
 import io.tidemark.cli.group.GroupCommands;
-import io.tidemark.cli.latency.Latency;
+import io.tidemark.cli.latency.ShowLatency;
 import io.tidemark.cli.loss.LossCommands;
 import io.tidemark.cli.mirror.MirrorCommands;
 import io.tidemark.cli.record.Consume;
@@ -47,7 +47,7 @@ public final class CliMain implements Terminal.Owner {
             Map.entry("consume", Consume.class),
             Map.entry("group", GroupCommands.class),
             Map.entry("balance", Balance.class),
-            Map.entry("latency", Latency.class),
+            Map.entry("latency", ShowLatency.class),
             Map.entry("retire", Retire.class),
             Map.entry("disk", DiskCommands.class),
             Map.entry("tier", TierCommands.class),

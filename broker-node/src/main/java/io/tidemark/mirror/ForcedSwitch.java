@@ -16,14 +16,14 @@ import org.apache.kafka.common.TopicPartition;
  * Makes a mirror's topics writable without its source, and reports what they may lack (M30).
  *
  * @param before the last status of the copy; it knows nothing of the source if an earlier run has switched
- * @param after the partitions that take writes, with their forks
+ * @param after the partitions that take writes, each with its fork: the offset at which its own records begin
  * @param refusedMs the time until they did
  */
 public record ForcedSwitch(MirrorStatus before, List<MirrorProgress> after, long refusedMs) {
-    /** Can be repeated, to note the forks of partitions that had no leader. */
+    /** Can be repeated, to record the forks of partitions that had no leader. */
     public static ForcedSwitch run(MirrorHandle local, Consumer<String> notes) throws IOException {
         Patience patience = local.patience;
-        long beganMs = patience.host().nowMs();
+        long beganMs = patience.environment().nowMs();
         MirrorStatus before = patience.get(local::status);
         if (local.mirror().phase() != Phase.FORCED) {
             local.enter(Phase.FORCED, local.step(Kind.FORCE));
@@ -37,7 +37,7 @@ public record ForcedSwitch(MirrorStatus before, List<MirrorProgress> after, long
             notes.accept("warning: " + e.getMessage() + "; repeat the command when every partition has a leader");
             after = patience.get(local::reported);
         }
-        long refusedMs = patience.host().nowMs() - beganMs;
+        long refusedMs = patience.environment().nowMs() - beganMs;
         List<MirrorOrder.Fork> forks = Switch.forks(
                 local.topics().stream().filter(topic -> topic.forks().isEmpty()).toList(),
                 Maps.transformValues(after, row -> Math.max(0, row.fork())));

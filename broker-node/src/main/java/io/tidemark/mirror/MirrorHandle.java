@@ -1,10 +1,13 @@
 package io.tidemark.mirror;
 
-import static io.tidemark.mirror.Patience.expect;
-import static io.tidemark.mirror.Patience.expectNone;
+import static io.tidemark.client.NotYet.expect;
+import static io.tidemark.client.NotYet.expectNone;
 
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
+import io.tidemark.client.Leaders;
+import io.tidemark.client.NotYet;
+import io.tidemark.client.Reasons;
 import io.tidemark.model.metadata.Mirror;
 import io.tidemark.model.metadata.Mirror.Phase;
 import io.tidemark.model.metadata.MirrorOrder;
@@ -21,21 +24,21 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InvalidUpdateVersionException;
 
 /**
- * One command's access to one mirror: reads it, gives orders, and waits for their effects. It remembers the last view, and
- * never goes back to an older version, although any broker may answer.
+ * One command's access to one mirror: reads it, gives orders, and waits for their effects. It remembers the last view,
+ * and never goes back to an older version, although any broker may answer.
  */
 public final class MirrorHandle {
-    final Site site;
+    final MirrorCluster cluster;
     final String name;
     final Patience patience;
     private MirrorView view;
 
     /** Reads the mirror, which need not exist. */
-    public MirrorHandle(Site site, String name, Patience patience) throws IOException {
-        this.site = site;
+    public MirrorHandle(MirrorCluster cluster, String name, Patience patience) throws IOException {
+        this.cluster = cluster;
         this.name = name;
         this.patience = patience;
-        this.view = patience.get(site::view);
+        this.view = patience.get(cluster::view);
     }
 
     public MirrorView view() {
@@ -68,14 +71,14 @@ public final class MirrorHandle {
 
     /** Reads the mirror again. Throws RetriableException if the broker lags. */
     public void refresh() throws IOException {
-        MirrorView next = site.view();
+        MirrorView next = cluster.view();
         expect(versionIn(next) >= version(), "a broker does not show the last change of the mirror " + name);
         view = next;
     }
 
     /**
-     * Gives an order that raises the version, and reads the mirror until it has risen. Returns false if the order was outdated:
-     * another command has changed the mirror, or an attempt whose answer was lost.
+     * Gives an order that raises the version, and reads the mirror until it has risen. Returns false if the order was
+     * outdated: another command has changed the mirror, or an attempt whose answer was lost.
      */
     public boolean give(MirrorOrder order) throws IOException {
         boolean taken = patience.get(() -> offer(order));
@@ -89,7 +92,7 @@ public final class MirrorHandle {
     /** Makes one attempt at an order, and returns false if it is outdated. */
     boolean offer(MirrorOrder order) throws IOException {
         try {
-            site.give(order);
+            cluster.give(order);
             return true;
         } catch (InvalidUpdateVersionException e) {
             return false;
@@ -118,11 +121,11 @@ public final class MirrorHandle {
     public void finish() throws IOException {
         patience.get(() -> offer(step(Kind.FINISH)));
         patience.until(() ->
-                expect(site.view().named(name) == null, "the mirror " + name + " still exists; repeat the command"));
+                expect(cluster.view().named(name) == null, "the mirror " + name + " still exists; repeat the command"));
     }
 
-    /** Fails unless the other cluster is this mirror's source, so that a wrong file fences no stranger. */
-    public void requireSource(Site source) throws IOException {
+    /** Fails unless the other cluster is this mirror's source, so that a wrong file cannot fence another cluster. */
+    public void requireSource(MirrorCluster source) throws IOException {
         String found = patience.get(source::clusterId);
         String wanted = mirror().settings().sourceClusterId();
         if (!found.equals(wanted)) {
@@ -137,7 +140,7 @@ public final class MirrorHandle {
     }
 
     private MirrorStatus status(String token) throws IOException {
-        MirrorStatus status = site.status(name, token);
+        MirrorStatus status = cluster.status(name, token);
         expect(
                 status != null && status.version() >= version(),
                 "a broker does not show the last change of the mirror " + name);
@@ -182,17 +185,20 @@ public final class MirrorHandle {
         return new TopicPartition(row.topic(), row.partition());
     }
 
-    /** Waits until the driver has read the source anew, and all that it found there has arrived: topics, records and group offsets. */
+    /**
+     * Waits until the mirror's driver has read the source again, and all that it found there has arrived: topics,
+     * records and group offsets.
+     */
     public MirrorStatus.DriverReport sync(Patience limit) throws IOException {
-        String token = limit.host().randomName();
+        String token = limit.environment().randomName();
         return limit.get(() -> {
             MirrorStatus status = status(token);
             if (status.driver() == null || !status.driver().synced().equals(token)) {
                 expectNone(status.obstacles().stream()
                         .filter(line -> !line.equals(MirrorStatus.UNDER_WAY))
                         .toList());
-                throw new Patience.NotYet("the copy has not caught up"
-                        + (status.notes().isEmpty() ? "" : ": " + Patience.some(status.notes())));
+                throw new NotYet("the copy has not caught up"
+                        + (status.notes().isEmpty() ? "" : ": " + Reasons.some(status.notes())));
             }
             return status.driver();
         });

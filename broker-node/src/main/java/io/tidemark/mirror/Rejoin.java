@@ -1,11 +1,13 @@
 package io.tidemark.mirror;
 
-import static io.tidemark.mirror.Patience.expect;
-import static io.tidemark.mirror.Patience.expectNone;
+import static io.tidemark.client.NotYet.expect;
+import static io.tidemark.client.NotYet.expectNone;
 
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
+import io.tidemark.client.Leaders;
+import io.tidemark.client.TopicLayout;
 import io.tidemark.model.metadata.CopyState;
 import io.tidemark.model.metadata.Mirror;
 import io.tidemark.model.metadata.Mirror.Phase;
@@ -36,12 +38,12 @@ public record Rejoin(MirrorHandle local, MirrorHandle other) {
     /** Returns what this run has set aside or renamed: the records that only the old source has. */
     public Rewind run() throws IOException {
         Mirror switched = other.mirror();
-        other.requireSource(local.site);
+        other.requireSource(local.cluster);
         if (switched.phase() != Phase.SWITCHED && switched.phase() != Phase.FORCED) {
             throw new MirrorException(
                     "the mirror " + other.name + " of the other cluster has not switched; switch it first");
         }
-        String otherId = local.patience.get(other.site::clusterId);
+        String otherId = local.patience.get(other.cluster::clusterId);
         Map<String, MirrorView.Topic> own = Maps.uniqueIndex(local.view().topics(), MirrorView.Topic::id);
         List<MirrorView.Topic> successors = other.topics().stream()
                 .filter(topic -> own.containsKey(topic.sourceId())
@@ -53,20 +55,20 @@ public record Rejoin(MirrorHandle local, MirrorHandle other) {
             requireFreeName(local, otherId);
             follow(switched, otherId, successors);
         }
-        local.requireSource(other.site);
+        local.requireSource(other.cluster);
         local.require(local.patience.get(() -> local.offer(local.step(MirrorOrder.Kind.ADOPT_ACLS))));
         Set<String> kept = new HashSet<>(Lists.transform(local.topics(), MirrorView.Topic::id));
         Set<String> anew = successors.stream()
                 .filter(topic -> !kept.contains(topic.sourceId()))
                 .map(MirrorView.Topic::name)
                 .collect(Collectors.toCollection(TreeSet::new));
-        List<MirrorProgress> cuts = new ArrayList<>();
+        List<MirrorProgress> truncations = new ArrayList<>();
         for (Rewind next = nextRewind(); !next.isEmpty(); next = nextRewind()) {
             next.run(local);
-            cuts.addAll(next.cuts());
+            truncations.addAll(next.truncations());
             anew.addAll(next.anew());
         }
-        return new Rewind(local.version(), cuts, List.copyOf(anew));
+        return new Rewind(local.version(), truncations, List.copyOf(anew));
     }
 
     /** Fails if the old source has a mirror of this name that a rejoin cannot replace. */
@@ -84,15 +86,15 @@ public record Rejoin(MirrorHandle local, MirrorHandle other) {
                     + other.name + " --force' there");
         }
         Patience patience = local.patience;
-        Seal seal = new Seal(local.site, otherId);
+        Seal seal = new Seal(local.cluster, otherId);
         Set<String> names = new TreeSet<>(Lists.transform(successors, MirrorView.Topic::name));
         patience.until(() -> seal.raise(switched, successors));
         Map<TopicPartition, Long> ends = patience.get(() -> {
-            Map<String, Site.Layout> layout = local.site.topics();
+            Map<String, TopicLayout> layout = local.cluster.topics();
             expect(seal.shown(switched, successors, layout), "a broker does not show the sealed topics");
             expectNone(Lists.transform(
-                    local.site.transactions(names), id -> "the transaction of " + id + " has not ended"));
-            return new Leaders(local.site.brokers(), layout)
+                    local.cluster.transactions(names), id -> "the transaction of " + id + " has not ended"));
+            return new Leaders(local.cluster.brokers(), layout)
                     .logEnds(Leaders.partitionsOf(successors).stream()
                             .filter(one -> one.partition()
                                     < layout.get(one.topic()).leaders().size())
@@ -105,16 +107,16 @@ public record Rejoin(MirrorHandle local, MirrorHandle other) {
                     .min()
                     .orElse(contactMs);
             // The output for a group's later offsets is about to be set aside, and the driver lowers no offset (M25).
-            Map<Site.Reader, Long> theirs = patience.get(other.site::groupOffsets);
+            Map<MirrorCluster.Reader, Long> theirs = patience.get(other.cluster::groupOffsets);
             Rewind.lowerOffsets(
                     local,
                     reader -> names.contains(reader.partition().topic())
                             ? theirs.getOrDefault(reader, Long.MAX_VALUE)
                             : Long.MAX_VALUE);
         }
-        Map<TopicPartition, Long> starts =
-                patience.get(() -> new Leaders(local.site.brokers(), local.site.topics()).logStarts(ends.keySet()));
-        patience.get(() -> new Leaders(other.site.brokers(), other.site.topics()).logStarts(ends.keySet()))
+        Map<TopicPartition, Long> starts = patience.get(
+                () -> new Leaders(local.cluster.brokers(), local.cluster.topics()).logStarts(ends.keySet()));
+        patience.get(() -> new Leaders(other.cluster.brokers(), other.cluster.topics()).logStarts(ends.keySet()))
                 .forEach((partition, start) -> starts.merge(partition, start, Math::max));
         patience.until(other::refresh);
         other.require(other.version() == switched.version());
@@ -136,7 +138,10 @@ public record Rejoin(MirrorHandle local, MirrorHandle other) {
         noteForks(successors, ends);
     }
 
-    /** Tells the leaders where their logs diverge, because the other cluster may delete a fork before they have reached it. */
+    /**
+     * Tells the leaders where their logs diverge, because the other cluster may delete the records at that offset
+     * before they have reached it.
+     */
     private void noteForks(List<MirrorView.Topic> successors, Map<TopicPartition, Long> ends) throws IOException {
         Set<String> kept = new HashSet<>(Lists.transform(local.topics(), MirrorView.Topic::id));
         List<MirrorOrder.Findings> diverged = new ArrayList<>();
@@ -157,8 +162,9 @@ public record Rejoin(MirrorHandle local, MirrorHandle other) {
     }
 
     /**
-     * True if this cluster has written beyond a fork that either log no longer has. No fetch would find that fork, so the topic
-     * must be copied anew, which the controllers do for a successor without first own epochs.
+     * True if this cluster has written beyond the offset at which the logs diverge, and either log no longer has that
+     * offset. No fetch would find it, so the topic must be copied again from its start. The controllers do so if the
+     * order names no first own epochs for the topic.
      *
      * @param starts the higher of the two log start offsets
      */

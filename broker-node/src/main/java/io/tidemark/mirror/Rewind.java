@@ -15,14 +15,14 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * A plan that lets stopped partitions follow their source again (M18). It deletes no record: a leader sets aside what it cuts,
- * and a topic that is copied anew stays under another name.
+ * A plan that lets stopped partitions follow their source again (M18). It deletes no record: a leader sets aside the
+ * records that it truncates, and a topic that is copied again from its start stays under another name.
  *
  * @param version that of the mirror when the plan was made
- * @param cuts the partitions that are cut back
+ * @param truncations the partitions that are truncated
  * @param anew the topics that are renamed
  */
-public record Rewind(long version, List<MirrorProgress> cuts, List<String> anew) {
+public record Rewind(long version, List<MirrorProgress> truncations, List<String> anew) {
     /** Plans for the chosen ones among the stopped partitions, and changes nothing. */
     public static Rewind plan(MirrorHandle local, Predicate<MirrorProgress> chosen) throws IOException {
         return of(local, local.patience.get(local::reported).values(), chosen);
@@ -44,13 +44,13 @@ public record Rewind(long version, List<MirrorProgress> cuts, List<String> anew)
     }
 
     public boolean isEmpty() {
-        return cuts.isEmpty() && anew.isEmpty();
+        return truncations.isEmpty() && anew.isEmpty();
     }
 
-    /** Lowers the offsets of groups first, because after the order no later run would know the cuts. */
+    /** Lowers the offsets of groups first, because after the order no later run would know the truncation offsets. */
     public void run(MirrorHandle local) throws IOException {
-        if (!cuts.isEmpty()) {
-            Map<TopicPartition, Long> limits = cuts.stream()
+        if (!truncations.isEmpty()) {
+            Map<TopicPartition, Long> limits = truncations.stream()
                     .collect(Collectors.toMap(
                             MirrorHandle::partitionOf, row -> row.stop().cutAt()));
             lowerOffsets(local, reader -> limits.getOrDefault(reader.partition(), Long.MAX_VALUE));
@@ -59,7 +59,7 @@ public record Rewind(long version, List<MirrorProgress> cuts, List<String> anew)
             local.require(local.give(new MirrorOrder.Rewind(
                     local.name,
                     version,
-                    cuts.stream()
+                    truncations.stream()
                             .map(row -> new MirrorOrder.CutBack(
                                     row.topic(), row.partition(), row.stop().cutAt()))
                             .toList(),
@@ -67,12 +67,12 @@ public record Rewind(long version, List<MirrorProgress> cuts, List<String> anew)
         }
     }
 
-    static void lowerOffsets(MirrorHandle local, ToLongFunction<Site.Reader> limit) throws IOException {
+    static void lowerOffsets(MirrorHandle local, ToLongFunction<MirrorCluster.Reader> limit) throws IOException {
         try {
             local.patience.until(() -> {
-                Map<Site.Reader, Long> ahead = Maps.filterEntries(
-                        local.site.groupOffsets(), at -> at.getValue() > limit.applyAsLong(at.getKey()));
-                local.site.commit(Maps.toMap(ahead.keySet(), limit::applyAsLong));
+                Map<MirrorCluster.Reader, Long> ahead = Maps.filterEntries(
+                        local.cluster.groupOffsets(), at -> at.getValue() > limit.applyAsLong(at.getKey()));
+                local.cluster.commit(Maps.toMap(ahead.keySet(), limit::applyAsLong));
             });
         } catch (MirrorException e) {
             throw new MirrorException(

@@ -1,6 +1,7 @@
 package io.tidemark.mirror;
 
 import com.google.common.collect.Maps;
+import io.tidemark.client.TopicLayout;
 import io.tidemark.model.metadata.CopyState;
 import io.tidemark.model.metadata.Mirror;
 import io.tidemark.model.metadata.MirrorOrder;
@@ -11,11 +12,12 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Fences a Tidemark by sealing its topics (M27). The orders carry the mirror's version, so a late one changes nothing.
+ * Fences a Tidemark by sealing its topics, so that they take no writes (M27). The orders carry the mirror's version, so
+ * a late one changes nothing.
  *
  * @param by the id of the cluster that has the mirror
  */
-public record Seal(Site source, String by) implements Fence {
+public record Seal(MirrorCluster source, String by) implements SourceFence {
     @Override
     public String plan(List<MirrorView.Topic> topics) {
         return Mirror.SEALED;
@@ -32,8 +34,8 @@ public record Seal(Site source, String by) implements Fence {
     }
 
     /**
-     * Unseals the topics whose copies were deleted after the switch. Returns the names of those that stay sealed, because
-     * a local topic outside the mirror has that name and takes writes.
+     * Unseals the topics whose copies were deleted after the switch. Returns the names of those that stay sealed,
+     * because a local topic outside the mirror has that name and takes writes.
      */
     List<String> liftWithoutCopy(Mirror mirror, MirrorView local) throws IOException {
         Map<String, MirrorView.Topic> present = Maps.uniqueIndex(local.topics(), MirrorView.Topic::name);
@@ -57,9 +59,9 @@ public record Seal(Site source, String by) implements Fence {
         source.give(new MirrorOrder.Seal(by, mirror.version(), topicIds.toList(), sealed));
     }
 
-    /** A leader has one mode for life (M1), so a leader that answers in one of these epochs is sealed. */
+    /** Sealing begins a new leader epoch (M1), so a leader that answers in one of these epochs is sealed. */
     @Override
-    public boolean shown(Mirror mirror, List<MirrorView.Topic> topics, Map<String, Site.Layout> layout)
+    public boolean shown(Mirror mirror, List<MirrorView.Topic> topics, Map<String, TopicLayout> layout)
             throws IOException {
         Map<String, MirrorView.Topic> originals = Maps.uniqueIndex(source.view().topics(), MirrorView.Topic::id);
         return topics.stream()

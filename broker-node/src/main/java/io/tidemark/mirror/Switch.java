@@ -1,11 +1,14 @@
 package io.tidemark.mirror;
 
-import static io.tidemark.mirror.Patience.expect;
-import static io.tidemark.mirror.Patience.expectNone;
+import static io.tidemark.client.NotYet.expect;
+import static io.tidemark.client.NotYet.expectNone;
 
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
-import io.tidemark.backup.upkeep.Host;
+import io.tidemark.client.Environment;
+import io.tidemark.client.Leaders;
+import io.tidemark.client.Reasons;
+import io.tidemark.client.TopicLayout;
 import io.tidemark.model.metadata.CopyState;
 import io.tidemark.model.metadata.Mirror;
 import io.tidemark.model.metadata.Mirror.Phase;
@@ -27,19 +30,20 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Runs a planned switch (M26), or undoes one (M35). The fence stands only while the mirror has a note of it. It is lifted
- * only at a version in which the mirror is copying, so no late order can complete the switch afterwards.
+ * Runs a planned switch (M26), or undoes one (M35). The source is fenced only while the mirror's metadata has a note
+ * that describes the fence. The fence is lifted only at a version in which the mirror is copying, so no late order can
+ * complete the switch afterwards.
  */
 public final class Switch {
-    /** Behind a fence that leaks, the source's logs must not grow for this long (M29). */
+    /** If some records can pass the fence, the source's logs must not grow for this long (M29). */
     private static final long STILL_MS = 1_000;
 
     private final MirrorHandle local;
-    private final Site source;
+    private final MirrorCluster source;
     private final Patience patience;
-    private final Host host;
+    private final Environment environment;
     private final Consumer<String> steps;
-    private final Fence fence;
+    private final SourceFence fence;
 
     /** The log end offsets of the fenced source, and when they were first seen. */
     private Map<TopicPartition, Long> ends;
@@ -49,25 +53,30 @@ public final class Switch {
     /** The partitions that had grown at that time. */
     private List<String> grown = List.of();
 
-    /** The partitions whose source has named a log start offset too lately for the copy to believe it (M13). */
+    /**
+     * The partitions whose source has raised its log start offset so recently that the copy has not adopted it (M13).
+     */
     private List<String> untrimmed = List.of();
 
     /** The driver's warnings about the group offsets that it has last copied (M36). */
     private List<String> groupWarnings = List.of();
 
     /** @param steps receives a line before each step */
-    public Switch(MirrorHandle local, Site source, Consumer<String> steps) throws IOException {
+    public Switch(MirrorHandle local, MirrorCluster source, Consumer<String> steps) throws IOException {
         this.local = local;
         this.source = source;
         this.steps = steps;
         patience = local.patience;
-        host = patience.host();
+        environment = patience.environment();
         local.requireSource(source);
         fence = patience.get(() -> source.fence(
-                new Seal(source, local.site.clusterId()), local.mirror().fence()));
+                new Seal(source, local.cluster.clusterId()), local.mirror().fence()));
     }
 
-    /** Returns for how many milliseconds this run has kept both clusters from taking writes; nothing if the mirror had switched before. */
+    /**
+     * Returns for how many milliseconds this run has kept both clusters from taking writes; nothing if the mirror had
+     * switched before.
+     */
     public OptionalLong run() throws IOException {
         if (local.mirror().phase() == Phase.SWITCHED) {
             warn(patience.get(local::status).groupWarnings());
@@ -79,7 +88,7 @@ public final class Switch {
         }
         steps.accept("step 1: no longer copying settings and ACLs");
         Mirror begun = begin();
-        long fencedMs = host.nowMs();
+        long fencedMs = environment.nowMs();
         try {
             handOver(begun, fencedMs);
         } catch (MirrorException e) {
@@ -93,10 +102,10 @@ public final class Switch {
         if (!untrimmed.isEmpty()) {
             steps.accept(
                     "note: records that the source has just deleted stay here until retention or 'tidemark kafka delete-records' removes them: "
-                            + Patience.some(untrimmed));
+                            + Reasons.some(untrimmed));
         }
         warn(groupWarnings);
-        return OptionalLong.of(host.nowMs() - fencedMs);
+        return OptionalLong.of(environment.nowMs() - fencedMs);
     }
 
     private void warn(List<String> warnings) {
@@ -154,7 +163,7 @@ public final class Switch {
         try {
             expectCopied();
         } catch (KafkaException notYet) {
-            // The ends may have changed meanwhile.
+            // The source's log end offsets may have changed meanwhile.
             patience.since(fencedMs).until(() -> expectArrived(begun));
         }
         steps.accept("step 5: copying group offsets, and making the topics writable");
@@ -164,7 +173,7 @@ public final class Switch {
 
     private void complete(Mirror begun) throws IOException {
         if (fence.leaks()) {
-            host.sleep(Math.max(0, endsSinceMs + STILL_MS - host.nowMs()));
+            environment.sleep(Math.max(0, endsSinceMs + STILL_MS - environment.nowMs()));
         }
         Map<TopicPartition, Long> before = ends;
         expectArrived(begun);
@@ -194,9 +203,9 @@ public final class Switch {
     private void readEnds(Mirror begun) throws IOException {
         local.refresh();
         local.require(local.version() == begun.version());
-        Map<String, Site.Layout> layout = source.topics();
+        Map<String, TopicLayout> layout = source.topics();
         for (MirrorView.Topic topic : local.topics()) {
-            Site.Layout original = layout.get(topic.name());
+            TopicLayout original = layout.get(topic.name());
             expect(
                     original != null && original.id().equals(topic.sourceId()),
                     "the source no longer has the topic " + topic.name() + ", or this user may not see it");
@@ -224,7 +233,7 @@ public final class Switch {
                             .sorted()
                             .toList();
             ends = found;
-            endsSinceMs = host.nowMs();
+            endsSinceMs = environment.nowMs();
         }
     }
 
@@ -258,7 +267,7 @@ public final class Switch {
                 waits.add(partition + " has yet to adopt the source's log start");
             }
         });
-        if (!waits.isEmpty() && !grown.isEmpty() && fence.leaks() && host.nowMs() - endsSinceMs < STILL_MS) {
+        if (!waits.isEmpty() && !grown.isEmpty() && fence.leaks() && environment.nowMs() - endsSinceMs < STILL_MS) {
             waits.add(0, growth());
         }
         expectNone(waits);
@@ -278,7 +287,7 @@ public final class Switch {
 
     private static void refuse(List<String> reasons) throws MirrorException {
         if (!reasons.isEmpty()) {
-            throw new MirrorException(Patience.some(reasons));
+            throw new MirrorException(Reasons.some(reasons));
         }
     }
 

@@ -74,7 +74,7 @@ final class DirectoryStore implements Store {
     public void put(String name, ByteBuffer content) throws StoreException {
         for (int attempt = 1; ; attempt++) {
             try {
-                replace(resolve(Names.file(name), true), content.slice());
+                replace(resolve(FileNames.file(name), true), content.slice());
                 return;
             } catch (IOException e) {
                 if (!(e instanceof NoSuchFileException) || attempt == PUT_ATTEMPTS) {
@@ -114,7 +114,7 @@ final class DirectoryStore implements Store {
     @Override
     public ByteBuffer get(String name, long position, int length, IntFunction<ByteBuffer> buffers)
             throws StoreException {
-        try (FileChannel channel = FileChannel.open(resolve(Names.file(name), false), NOFOLLOW_LINKS)) {
+        try (FileChannel channel = FileChannel.open(resolve(FileNames.file(name), false), NOFOLLOW_LINKS)) {
             ByteBuffer content = buffers.apply((int) Math.max(0, Math.min(length, channel.size() - position)));
             int done = 0;
             while (done < content.limit()) {
@@ -138,8 +138,8 @@ final class DirectoryStore implements Store {
 
     @Override
     public List<Entry> list(String folder) throws StoreException {
-        List<Entry> files = filesBelow(Names.folder(folder));
-        files.removeIf(file -> !Names.isLegal(file.name()));
+        List<Entry> files = filesBelow(FileNames.folder(folder));
+        files.removeIf(file -> !FileNames.isLegal(file.name()));
         return files;
     }
 
@@ -152,7 +152,7 @@ final class DirectoryStore implements Store {
                 BasicFileAttributes found = attributes(child);
                 if (found != null && found.isRegularFile()) {
                     files.add(new Entry(name, found.size()));
-                } else if (found != null && Names.isLegal(name)) {
+                } else if (found != null && FileNames.isLegal(name)) {
                     // This fails for a link. If it were left out, the caller would take its files for deleted.
                     files.addAll(filesBelow(name + "/"));
                 }
@@ -169,7 +169,7 @@ final class DirectoryStore implements Store {
 
     @Override
     public void delete(String name) throws StoreException {
-        remove(Names.file(name));
+        remove(FileNames.file(name));
     }
 
     @Override
@@ -184,7 +184,7 @@ final class DirectoryStore implements Store {
     @Override
     public void discardAbandoned(String folder) throws StoreException {
         Instant yesterday = Instant.now().minus(Duration.ofDays(1));
-        for (Entry file : filesBelow(Names.folder(folder))) {
+        for (Entry file : filesBelow(FileNames.folder(folder))) {
             try {
                 if (isUnfinished(file)
                         && Files.getLastModifiedTime(root.resolve(file.name()))

@@ -26,21 +26,21 @@ final class Locations {
         return location.replaceFirst("(?i)^s3[an]?://(.*?[^/])/?$", "s3://$1").replaceFirst("(?i)^file:", "file:");
     }
 
-    static Store open(String location, boolean create, Patience patience) throws StoreException {
+    static Store open(String location, boolean create, StoreRetry limits) throws StoreException {
         String canonical = canonical(location);
         return canonical.startsWith("s3:")
-                ? bucket(canonical, System.getenv(), patience)
+                ? bucket(canonical, System.getenv(), limits)
                 : DirectoryStore.open(directory(canonical), create);
     }
 
     /** Only this loads the AWS SDK, so a directory works without its jars. */
-    static Store bucket(String location, Map<String, String> environment, Patience patience) throws StoreException {
+    static Store bucket(String location, Map<String, String> environment, StoreRetry limits) throws StoreException {
         String canonical = canonical(location);
         Matcher url = BUCKET.matcher(canonical + "/");
         if (canonical.length() > LONGEST_URL || !url.matches()) {
             throw malformed();
         }
-        return SdkLoader.open(url.group(1), url.group(2), environment, patience);
+        return SdkLoader.open(url.group(1), url.group(2), environment, limits);
     }
 
     static String place(String location) throws StoreException {

@@ -32,13 +32,13 @@ final class S3Failures {
                             .orElse("");
             return new StoreException(
                     advice.kind(),
-                    what + ": the server answered " + Names.printable(said.strip()) + ". " + advice.text(),
+                    what + ": the server answered " + FileNames.printable(said.strip()) + ". " + advice.text(),
                     failure);
         }
         Throwable root = Throwables.getRootCause(failure);
         String reason = failure instanceof ApiCallTimeoutException || root instanceof SocketTimeoutException
                 ? "the server did not answer in time"
-                : Names.printable(Objects.toString(root.getMessage(), root.toString()));
+                : FileNames.printable(Objects.toString(root.getMessage(), root.toString()));
         Advice advice = Throwables.getCausalChain(failure).stream().anyMatch(CertificateException.class::isInstance)
                 ? new Advice(
                         Kind.INVALID, "Check the server's certificate, and name its authority's file in AWS_CA_BUNDLE.")
@@ -68,7 +68,7 @@ final class S3Failures {
                                 + answer.awsErrorDetails()
                                         .sdkHttpResponse()
                                         .firstMatchingHeader("x-amz-bucket-region")
-                                        .map(Names::printable)
+                                        .map(FileNames::printable)
                                         .orElse("the bucket's region")
                                 + ".");
             case "RequestTimeout", "BadDigest", "IncompleteBody", "OperationAborted" -> PASSING;

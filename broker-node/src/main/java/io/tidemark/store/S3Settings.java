@@ -142,7 +142,9 @@ final class S3Settings {
                 "S3 needs credentials. Set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or name a profile with keys or a role in AWS_PROFILE. For the role of an EC2 instance, set AWS_EC2_METADATA_DISABLED=false.");
     }
 
-    /** Turns off the SDK's newer checksums and chunked encoding, which many servers refuse or ignore, and its retries. */
+    /**
+     * Turns off the SDK's newer checksums and chunked encoding, which many servers refuse or ignore, and its retries.
+     */
     S3Client client(AwsCredentialsProvider credentials, Duration silence) throws StoreException {
         Apache5HttpClient.Builder http = Apache5HttpClient.builder().socketTimeout(silence);
         Optional<String> bundle = variable("AWS_CA_BUNDLE").or(() -> property("ca_bundle"));

@@ -29,7 +29,7 @@ import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /**
  * A store in an S3 bucket, below a prefix. It needs only four plain requests, which also weak servers implement: no
- * multipart upload, no deletion of several keys, no condition (H2). {@link Patience} bounds and repeats each of them.
+ * multipart upload, no deletion of several keys, no condition (H2). {@link StoreRetry} bounds and repeats each of them.
  */
 final class S3Store implements Store {
     private static final int RANGE_BEHIND_THE_END = 416;
@@ -44,7 +44,7 @@ final class S3Store implements Store {
     /** Names the server in messages. */
     private final String server;
 
-    private final Patience patience;
+    private final StoreRetry limits;
     private final S3Client client;
 
     /** The version of each file of {@link #putBriefly}. Deleting a version leaves neither it nor a marker behind. */
@@ -58,16 +58,16 @@ final class S3Store implements Store {
         T send(AwsRequestOverrideConfiguration deadline) throws StoreException;
     }
 
-    private S3Store(String bucket, String prefix, S3Settings settings, Patience patience) throws StoreException {
+    private S3Store(String bucket, String prefix, S3Settings settings, StoreRetry limits) throws StoreException {
         this.bucket = bucket;
         this.prefix = prefix;
-        this.patience = patience;
+        this.limits = limits;
         try {
             server = Objects.toString(settings.endpoint(), "Amazon S3");
             AwsCredentialsProvider credentials = settings.credentials();
             // A role or a program that gives no credentials must not look like an outage of S3.
             credentials.resolveCredentials();
-            client = settings.client(credentials, patience.silence());
+            client = settings.client(credentials, limits.silence());
         } catch (RuntimeException e) {
             throw new StoreException(
                     Kind.INVALID,
@@ -76,14 +76,17 @@ final class S3Store implements Store {
         }
     }
 
-    /** Asks the server once, so that a wrong setting shows at once. Some servers would create a mistyped bucket at a put. */
+    /**
+     * Asks the server once, so that a wrong setting shows at once. Some servers would create a mistyped bucket at a
+     * put.
+     */
     static Store open(
             String bucket, String prefix, Map<String, String> environment, Duration silence, Duration retrying)
             throws StoreException {
-        Patience patience = new Patience(silence, retrying);
-        S3Store store = new S3Store(bucket, prefix, new S3Settings(environment), patience);
+        StoreRetry limits = new StoreRetry(silence, retrying);
+        S3Store store = new S3Store(bucket, prefix, new S3Settings(environment), limits);
         try {
-            store.page("", null, 1, patience.atFirst());
+            store.page("", null, 1, limits.atFirst());
             return store;
         } catch (StoreException e) {
             store.close();
@@ -111,14 +114,14 @@ final class S3Store implements Store {
 
     /** Returns the new version; null without versioning, or if an earlier attempt may have left another one. */
     private String write(String name, ByteBuffer content) throws StoreException {
-        String key = prefix + Names.file(name);
+        String key = prefix + FileNames.file(name);
         String md5 = md5(content);
         RequestBody body = RequestBody.fromContentProvider(
                 () -> new ByteBufferBackedInputStream(content.duplicate()),
                 content.remaining(),
                 "application/octet-stream");
         AtomicInteger attempts = new AtomicInteger();
-        String version = call(cannot("write", name), content.remaining(), patience, deadline -> {
+        String version = call(cannot("write", name), content.remaining(), limits, deadline -> {
                     attempts.incrementAndGet();
                     return client.putObject(
                             put -> put.bucket(bucket).key(key).contentMD5(md5).overrideConfiguration(deadline), body);
@@ -145,11 +148,11 @@ final class S3Store implements Store {
     @Override
     public ByteBuffer get(String name, long position, int length, IntFunction<ByteBuffer> buffers)
             throws StoreException {
-        String key = prefix + Names.file(name);
+        String key = prefix + FileNames.file(name);
         String range = position == 0 && length == Integer.MAX_VALUE
                 ? null
                 : "bytes=" + position + "-" + (position + length - 1);
-        return call(cannot("read", name), Math.min(length, LARGE_FILE_BYTES), patience, deadline -> {
+        return call(cannot("read", name), Math.min(length, LARGE_FILE_BYTES), limits, deadline -> {
             try {
                 return client.getObject(
                         get -> get.bucket(bucket).key(key).range(range).overrideConfiguration(deadline),
@@ -183,11 +186,11 @@ final class S3Store implements Store {
         List<Entry> files = new ArrayList<>();
         String token = null;
         do {
-            ListObjectsV2Response page = page(Names.folder(folder), token, KEYS_PER_PAGE, patience);
+            ListObjectsV2Response page = page(FileNames.folder(folder), token, KEYS_PER_PAGE, limits);
             page.contents().stream()
                     .filter(object -> object.key().startsWith(prefix + folder))
                     .map(object -> new Entry(object.key().substring(prefix.length()), object.size()))
-                    .filter(file -> Names.isLegal(file.name()))
+                    .filter(file -> FileNames.isLegal(file.name()))
                     .forEach(files::add);
             token = page.isTruncated() ? page.nextContinuationToken() : null;
         } while (token != null);
@@ -195,7 +198,7 @@ final class S3Store implements Store {
     }
 
     /** Refuses a page that neither ends the listing nor continues it, since the caller would take files for missing. */
-    private ListObjectsV2Response page(String folder, String token, int keys, Patience limits) throws StoreException {
+    private ListObjectsV2Response page(String folder, String token, int keys, StoreRetry limits) throws StoreException {
         ListObjectsV2Response page = call(
                 cannot("list", folder),
                 0,
@@ -226,12 +229,12 @@ final class S3Store implements Store {
                 keepsVersions = e.kind() != Kind.UNAVAILABLE;
             }
         }
-        delete(name, null, patience);
+        delete(name, null, limits);
     }
 
     /** @param version null for a plain deletion */
-    private void delete(String name, String version, Patience limits) throws StoreException {
-        String key = prefix + Names.file(name);
+    private void delete(String name, String version, StoreRetry limits) throws StoreException {
+        String key = prefix + FileNames.file(name);
         call(cannot("delete", name), 0, limits, deadline -> {
             try {
                 return client.deleteObject(delete ->
@@ -287,15 +290,15 @@ final class S3Store implements Store {
     }
 
     /** Returns the limits of a request that the store can do without. */
-    private Patience once() {
-        return new Patience(patience.atFirst().silence(), Duration.ZERO);
+    private StoreRetry once() {
+        return new StoreRetry(limits.atFirst().silence(), Duration.ZERO);
     }
 
     private String cannot(String verb, String name) {
         return "Cannot " + verb + " " + location() + "/" + name + " at " + server;
     }
 
-    private static <T> T call(String what, int bytes, Patience limits, Call<T> call) throws StoreException {
+    private static <T> T call(String what, int bytes, StoreRetry limits, Call<T> call) throws StoreException {
         AwsRequestOverrideConfiguration deadline = AwsRequestOverrideConfiguration.builder()
                 .apiCallTimeout(limits.forBytes(bytes))
                 .build();

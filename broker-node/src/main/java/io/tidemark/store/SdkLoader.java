@@ -13,8 +13,8 @@ import java.util.Map;
 
 /**
  * Loads the AWS SDK from the folder {@code lib/s3} when the first bucket is opened. On the class path, its jars would
- * cost every node open files and time at its start. This loader prefers them to the class path, where a plug-in may have
- * another version of the SDK.
+ * cost every node open files and time at its start. This loader prefers them to the class path, where a plug-in may
+ * have another version of the SDK.
  *
  * <p>A class sees only what its own loader finds, so this one also loads the classes of this package again. It shares
  * {@link Store} and {@link StoreException} with the callers, and the copies can use only the public members of these.
@@ -30,7 +30,9 @@ final class SdkLoader extends URLClassLoader {
         }
     }
 
-    /** Guava's jar is in {@code lib} both in an installation and in a build. Without the folder, the class path serves. */
+    /**
+     * Guava's jar is in {@code lib} both in an installation and in a build. Without the folder, the class path serves.
+     */
     private static ClassLoader find() {
         try {
             File lib = new File(origin(Throwables.class).toURI()).getParentFile();
@@ -46,7 +48,7 @@ final class SdkLoader extends URLClassLoader {
     }
 
     /** Calls {@link S3Store#open}. */
-    static Store open(String bucket, String prefix, Map<String, String> environment, Patience patience)
+    static Store open(String bucket, String prefix, Map<String, String> environment, StoreRetry limits)
             throws StoreException {
         Thread thread = Thread.currentThread();
         ClassLoader usual = thread.getContextClassLoader();
@@ -56,7 +58,7 @@ final class SdkLoader extends URLClassLoader {
             Method open = LOADER.loadClass(PACKAGE + "S3Store")
                     .getDeclaredMethod("open", String.class, String.class, Map.class, Duration.class, Duration.class);
             open.setAccessible(true);
-            return (Store) open.invoke(null, bucket, prefix, environment, patience.silence(), patience.retrying());
+            return (Store) open.invoke(null, bucket, prefix, environment, limits.silence(), limits.retrying());
         } catch (ReflectiveOperationException | LinkageError e) {
             if (e instanceof InvocationTargetException && !(e.getCause() instanceof LinkageError)) {
                 Throwables.throwIfInstanceOf(e.getCause(), StoreException.class);

@@ -46,22 +46,25 @@ public interface Store extends AutoCloseable {
 
     /** Opens a store that exists. The location is a path, {@code file:///path} or {@code s3://bucket/prefix}. */
     static Store open(String location) throws StoreException {
-        return Locations.open(location, false, Patience.USUAL);
+        return Locations.open(location, false, StoreRetry.USUAL);
     }
 
     /** Opens a store, and creates its directory if the parent exists. It never creates a bucket. */
     static Store openOrCreate(String location) throws StoreException {
-        return Locations.open(location, true, Patience.USUAL);
+        return Locations.open(location, true, StoreRetry.USUAL);
     }
 
-    /** Like {@link #open}, but calls to a bucket fail sooner: a broker retries by itself, and reports the reason meanwhile. */
+    /**
+     * Like {@link #open}, but calls to a bucket fail sooner: a broker retries by itself, and reports the reason
+     * meanwhile.
+     */
     static Store openForBroker(String location) throws StoreException {
-        return Locations.open(location, false, Patience.BROKER);
+        return Locations.open(location, false, StoreRetry.BROKER);
     }
 
     /** Opens a bucket with these variables {@code AWS_*} in place of those of the process. */
     static Store openBucket(String location, Map<String, String> environment) throws StoreException {
-        return Locations.bucket(location, environment, Patience.USUAL);
+        return Locations.bucket(location, environment, StoreRetry.USUAL);
     }
 
     /**
@@ -81,11 +84,11 @@ public interface Store extends AutoCloseable {
     }
 
     /**
-     * True if a file may have this name: up to 700 characters, in parts that slashes separate. A part has 1 to 255 ASCII
-     * letters, digits, dots, hyphens and underscores, and is neither "." nor "..".
+     * True if a file may have this name: up to 700 characters, in parts that slashes separate. A part has 1 to 255
+     * ASCII letters, digits, dots, hyphens and underscores, and is neither "." nor "..".
      */
     static boolean isName(String name) {
-        return Names.isLegal(name);
+        return FileNames.isLegal(name);
     }
 
     /** Returns the path or URL of this store, for messages. */
@@ -105,8 +108,8 @@ public interface Store extends AutoCloseable {
     }
 
     /**
-     * Reads {@code length} bytes from {@code position} into a new heap buffer. Returns fewer bytes, or none, only if the
-     * file ends before. The length must be positive.
+     * Reads {@code length} bytes from {@code position} into a new heap buffer. Returns fewer bytes, or none, only if
+     * the file ends before. The length must be positive.
      */
     ByteBuffer get(String name, long position, int length) throws StoreException;
 
@@ -136,14 +139,14 @@ public interface Store extends AutoCloseable {
     }
 
     /**
-     * Frees the room of puts whose process was killed; no listing shows them. A put that runs at the same time may fail,
-     * so only the sole writer calls this.
+     * Frees the room of puts whose process was killed; no listing shows them. A put that runs at the same time may
+     * fail, so only the sole writer calls this.
      */
     default void discardUnfinished() throws StoreException {}
 
     /**
-     * Like {@link #discardUnfinished}, below one folder of a store with several writers. It spares the files of the last
-     * day, so only a wrong clock makes a put fail. Files that cannot be deleted stay.
+     * Like {@link #discardUnfinished}, below one folder of a store with several writers. It spares the files of the
+     * last day, so only a wrong clock makes a put fail. Files that cannot be deleted stay.
      */
     default void discardAbandoned(String folder) throws StoreException {}
 

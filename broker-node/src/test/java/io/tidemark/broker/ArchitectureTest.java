@@ -387,6 +387,7 @@ class ArchitectureTest {
                         "node",
                         "tls",
                         "store",
+                        "client",
                         "backup",
                         "mirror",
                         "schema",
@@ -394,7 +395,7 @@ class ArchitectureTest {
                         "json")
                 .check(brokerClasses);
         usesBelow(ALL, "defaults", "model", "node").check(brokerClasses);
-        usesBelow(ALL, "mirror", "model", "node", "backup").check(brokerClasses);
+        usesBelow(ALL, "mirror", "model", "node", "client").check(brokerClasses);
         onlyIn(ALL + "cli..", ALL + "cli..").check(brokerClasses);
         onlyIn(ALL + "junit..", ALL + "junit..").check(brokerClasses);
         onlyIn("org.junit..", ALL + "junit").check(brokerClasses);
@@ -410,6 +411,11 @@ class ArchitectureTest {
                 .allSatisfy(
                         subject -> usesBelow(ALL + "cli.", subject, "common").check(brokerClasses));
         onlyIn(ALL + "cli", ALL + "cli").check(brokerClasses);
+    }
+
+    @Test
+    void clientPackageLiesBelowAllTools() {
+        usesBelow(ALL, "client", "model", "node").check(brokerClasses);
     }
 
     @Test

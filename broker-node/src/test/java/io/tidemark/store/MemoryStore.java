@@ -44,7 +44,7 @@ public final class MemoryStore implements Store {
 
     @Override
     public void put(String name, ByteBuffer content) throws StoreException {
-        hook.on(Call.PUT, Names.file(name));
+        hook.on(Call.PUT, FileNames.file(name));
         byte[] file = new byte[content.remaining()];
         content.duplicate().get(file);
         files.put(name, file);
@@ -52,7 +52,7 @@ public final class MemoryStore implements Store {
 
     @Override
     public ByteBuffer get(String name, long position, int length) throws StoreException {
-        hook.on(Call.GET, Names.file(name));
+        hook.on(Call.GET, FileNames.file(name));
         byte[] file = files.get(name);
         if (file == null) {
             throw StoreException.noFile(this, name);
@@ -63,7 +63,7 @@ public final class MemoryStore implements Store {
 
     @Override
     public List<Entry> list(String folder) throws StoreException {
-        hook.on(Call.LIST, Names.folder(folder));
+        hook.on(Call.LIST, FileNames.folder(folder));
         return files.entrySet().stream()
                 .filter(file -> file.getKey().startsWith(folder))
                 .map(file -> new Entry(file.getKey(), file.getValue().length))
@@ -72,7 +72,7 @@ public final class MemoryStore implements Store {
 
     @Override
     public void delete(String name) throws StoreException {
-        hook.on(Call.DELETE, Names.file(name));
+        hook.on(Call.DELETE, FileNames.file(name));
         files.remove(name);
     }
 }

@@ -76,7 +76,7 @@ abstract class S3Contract extends StoreContract {
         for (String variable : List.of("AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY")) {
             Map<String, String> environment = server.environment();
             environment.put(variable, "wrong");
-            fails(Kind.DENIED, variable, () -> Locations.bucket(store.location(), environment, Patience.USUAL));
+            fails(Kind.DENIED, variable, () -> Locations.bucket(store.location(), environment, StoreRetry.USUAL));
         }
     }
 

@@ -44,7 +44,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("long")
 class S3FaultsTest {
     private static final String EMPTY_LISTING = "<ListBucketResult><IsTruncated>false</IsTruncated></ListBucketResult>";
-    private static final Patience NO_RETRY = new Patience(Patience.USUAL.silence(), Duration.ZERO);
+    private static final StoreRetry NO_RETRY = new StoreRetry(StoreRetry.USUAL.silence(), Duration.ZERO);
 
     @TempDir
     Path folder;
@@ -100,13 +100,13 @@ class S3FaultsTest {
         exchange.getResponseBody().flush();
     }
 
-    private Store open(Patience patience) throws StoreException {
+    private Store open(StoreRetry patience) throws StoreException {
         return Locations.bucket("s3://bucket", environment, patience);
     }
 
     @Test
     void putIsRepeatedWholeAndWithItsMd5() throws Exception {
-        try (Store store = open(Patience.USUAL)) {
+        try (Store store = open(StoreRetry.USUAL)) {
             answers.addAll(
                     List.of(error(503, "SlowDown"), HttpExchange::close, error(400, "BadDigest"), answer(200, "")));
             store.put("a", bytes("abc"));
@@ -170,7 +170,7 @@ class S3FaultsTest {
 
     @Test
     void readSurvivesABrokenBodyAndAnIgnoredRange() throws Exception {
-        try (Store store = open(Patience.USUAL)) {
+        try (Store store = open(StoreRetry.USUAL)) {
             answers.add(exchange -> {
                 beginBody(exchange);
                 throw new IOException("The server closes the connection.");
@@ -193,7 +193,7 @@ class S3FaultsTest {
         "404, '', INVALID, AWS_ENDPOINT_URL"
     })
     void lastingErrorHasItsRemedyAndIsNotRetried(int status, String code, Kind kind, String remedy) throws Exception {
-        try (Store store = open(Patience.USUAL)) {
+        try (Store store = open(StoreRetry.USUAL)) {
             answers.add(error(status, code));
             fails(kind, remedy, () -> store.put("a", bytes("x")));
             answers.add(error(status, code));
@@ -203,7 +203,7 @@ class S3FaultsTest {
 
     @Test
     void retriesEnd() throws Exception {
-        try (Store store = open(new Patience(Patience.USUAL.silence(), Duration.ofMillis(300)))) {
+        try (Store store = open(new StoreRetry(StoreRetry.USUAL.silence(), Duration.ofMillis(300)))) {
             usual = answer(502, "Bad Gateway");
             fails(Kind.UNAVAILABLE, "502. Retries did not help", () -> store.delete("a"));
         }
@@ -213,7 +213,7 @@ class S3FaultsTest {
     @Test
     void stalledCallsEnd() throws Exception {
         // On a slow machine the first call can miss so short a deadline too.
-        try (Store store = Patience.USUAL.retry(() -> open(new Patience(Duration.ofMillis(600), Duration.ZERO)))) {
+        try (Store store = StoreRetry.USUAL.retry(() -> open(new StoreRetry(Duration.ofMillis(600), Duration.ZERO)))) {
             usual = exchange -> {};
             fails(Kind.UNAVAILABLE, "did not answer in time", () -> store.put("a", ByteBuffer.allocate(15 << 20)));
             fails(Kind.UNAVAILABLE, "did not answer in time", () -> store.list(""));

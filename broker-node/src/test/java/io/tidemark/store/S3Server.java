@@ -33,7 +33,7 @@ public final class S3Server implements AutoCloseable {
         builder.environment().putAll(Map.of("HOME", folder.toString(), "AWS_EC2_METADATA_DISABLED", "true"));
         S3Settings settings = new S3Settings(environment());
         process = builder.start();
-        try (S3Client client = settings.client(settings.credentials(), Patience.USUAL.silence())) {
+        try (S3Client client = settings.client(settings.credentials(), StoreRetry.USUAL.silence())) {
             await().atMost(Duration.ofSeconds(90))
                     .pollInterval(Duration.ofMillis(300))
                     .failFast(() -> !process.isAlive())
@@ -86,7 +86,7 @@ public final class S3Server implements AutoCloseable {
     }
 
     public Store open(String location) throws StoreException {
-        return Locations.bucket(location, environment(), Patience.USUAL);
+        return Locations.bucket(location, environment(), StoreRetry.USUAL);
     }
 
     @Override

@@ -22,7 +22,7 @@ class SeaweedFsTest extends S3Contract {
     @Test
     void lockLeavesNoVersionAndMissingRulesAreNoticed() throws Exception {
         S3Settings settings = new S3Settings(server.environment());
-        try (S3Client client = settings.client(settings.credentials(), Patience.USUAL.silence());
+        try (S3Client client = settings.client(settings.credentials(), StoreRetry.USUAL.silence());
                 LocalHost host = new LocalHost()) {
             client.createBucket(bucket -> bucket.bucket("versioned"));
             client.putBucketVersioning(bucket -> bucket.bucket("versioned")

@@ -1,15 +1,15 @@
 package io.tidemark.backup.create;
 
 import com.google.common.collect.Maps;
-import io.tidemark.backup.client.Brokers;
-import io.tidemark.backup.client.Meter;
 import io.tidemark.backup.format.BackupException;
 import io.tidemark.backup.format.Backups;
 import io.tidemark.backup.format.Contents;
-import io.tidemark.backup.format.Pieces;
+import io.tidemark.backup.format.PackRanges;
 import io.tidemark.backup.format.Summary;
-import io.tidemark.backup.upkeep.Host;
+import io.tidemark.backup.upkeep.BackupHost;
 import io.tidemark.backup.upkeep.WriterLock;
+import io.tidemark.client.Brokers;
+import io.tidemark.client.Meter;
 import io.tidemark.model.Cut;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
@@ -33,9 +33,9 @@ import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.internals.Topic;
 
 /**
- * Makes one backup: takes the lock, copies until it is near all ends, asks for a cut, copies the rest, and writes the
- * catalog (W3, W4). It takes another cut if a log no longer shows that moment (W7). Partial catalogs on the way let the
- * next run continue after a kill.
+ * Makes one backup: takes the lock, copies until it is near the end of every log, asks for a cut, copies the rest, and
+ * writes the catalog (W3, W4). It takes another cut if a log no longer shows that moment (W7). Partial catalogs on the
+ * way let the next run continue after a kill.
  */
 public final class BackupRun {
     /**
@@ -44,7 +44,12 @@ public final class BackupRun {
      * @param notes receives lines for the user
      */
     public record Ports(
-            Backups backups, Source source, Brokers brokers, Host host, Meter meter, Consumer<String> notes) {}
+            Backups backups,
+            BackupSource source,
+            Brokers brokers,
+            BackupHost host,
+            Meter meter,
+            Consumer<String> notes) {}
 
     /**
      * The user's choices.
@@ -166,7 +171,9 @@ public final class BackupRun {
         return new Draft(image, copies, stale, cut);
     }
 
-    /** True if the cluster no longer has what the cut shows: a topic was deleted, even briefly, or a log has changed. */
+    /**
+     * True if the cluster no longer has what the cut shows: a topic was deleted, even briefly, or a log has changed.
+     */
     private boolean needsAnotherCut(Draft draft) {
         return draft.cut().ends().stream()
                 .map(Cut.End::id)
@@ -186,7 +193,7 @@ public final class BackupRun {
         });
     }
 
-    /** Fetches until each copy has arrived or counts as unreadable, and returns the bytes. */
+    /** Fetches until each copy has reached its target offset or counts as unreadable, and returns the bytes. */
     private long pass(Collection<PartitionCopy> wanted) throws IOException {
         long total = 0;
         long tickMs = ports.host().nowMs();
@@ -234,7 +241,7 @@ public final class BackupRun {
         copies.keySet().removeIf(id -> image.topic(id.topicId()) == null);
     }
 
-    /** Makes the copies those of the wanted partitions that pass the test. */
+    /** Keeps or creates a copy for each wanted partition that passes the test, and drops all others. */
     private void include(Predicate<PartitionId> exists) {
         Set<PartitionId> wanted = image.topics().values().stream()
                 .filter(this::isWanted)
@@ -243,7 +250,7 @@ public final class BackupRun {
                 .collect(Collectors.toSet());
         copies.keySet().retainAll(wanted);
         wanted.forEach(id -> copies.computeIfAbsent(
-                id, key -> new PartitionCopy(id, Contents.Log.UNREAD, Pieces.NONE, choices.sizes())));
+                id, key -> new PartitionCopy(id, Contents.Log.UNREAD, PackRanges.NONE, choices.sizes())));
     }
 
     private boolean isWanted(TopicState topic) {

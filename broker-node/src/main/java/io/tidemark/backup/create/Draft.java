@@ -2,7 +2,7 @@ package io.tidemark.backup.create;
 
 import com.google.common.collect.Maps;
 import io.tidemark.backup.format.Contents;
-import io.tidemark.backup.format.Pieces;
+import io.tidemark.backup.format.PackRanges;
 import io.tidemark.backup.format.Summary;
 import io.tidemark.model.Cut;
 import io.tidemark.model.PartitionId;
@@ -96,7 +96,7 @@ record Draft(ClusterImage image, Map<PartitionId, PartitionCopy> copies, Map<Par
                 .toList();
     }
 
-    Map<PartitionId, Pieces> pieces() {
+    Map<PartitionId, PackRanges> pieces() {
         return new HashMap<>(Maps.transformValues(copies, PartitionCopy::pieces));
     }
 

@@ -1,9 +1,9 @@
 package io.tidemark.backup.create;
 
 import com.google.common.collect.Iterables;
-import io.tidemark.backup.client.Brokers;
-import io.tidemark.backup.upkeep.Host;
 import io.tidemark.broker.partition.traffic.CompactionFields;
+import io.tidemark.client.Brokers;
+import io.tidemark.client.Environment;
 import io.tidemark.model.EpochAndOffset;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.ClusterImage;
@@ -49,10 +49,12 @@ final class Fetcher {
     /** A fetch without a minimum of bytes waits only for cold records. */
     private static final int STORE_WAIT_MS = 500;
 
-    /** The partitions that one broker leads and that have not arrived. */
+    /** The partitions that one broker leads and whose copies have not reached their target offsets. */
     private static final class Lane {
         private final Map<PartitionId, PartitionCopy> copies = new LinkedHashMap<>();
-        /** The first request names all partitions, to learn their ends. Later ones name about as many as get records. */
+        /**
+         * The first request names all partitions, to learn their ends. Later ones name about as many as get records.
+         */
         private int rows = Integer.MAX_VALUE;
         /** Null unless a request is in flight. */
         private CompletableFuture<AbstractResponse> answer;
@@ -61,7 +63,7 @@ final class Fetcher {
     private record Trouble(String reason, long sinceMs) {}
 
     private final Brokers brokers;
-    private final Host host;
+    private final Environment environment;
     private final Sizes sizes;
     private final PackWriter packs;
     private final long bytesPerSecond;
@@ -74,16 +76,16 @@ final class Fetcher {
     /** The rate allows no request before this time. */
     private double nextSendMs;
 
-    Fetcher(Brokers brokers, Host host, Sizes sizes, PackWriter packs, long bytesPerSecond) {
+    Fetcher(Brokers brokers, Environment environment, Sizes sizes, PackWriter packs, long bytesPerSecond) {
         this.brokers = brokers;
-        this.host = host;
+        this.environment = environment;
         this.sizes = sizes;
         this.packs = packs;
         this.bytesPerSecond = bytesPerSecond;
-        nextSendMs = (double) host.nowMs();
+        nextSendMs = (double) environment.nowMs();
     }
 
-    /** Gives the copies to their leaders. Leaves out those that have arrived, and those of deleted topics. */
+    /** Groups the copies by leader. Leaves out those that are at their target offsets, and those of deleted topics. */
     void assign(Collection<PartitionCopy> copies, ClusterImage image) {
         for (PartitionCopy copy : copies) {
             if (copy.arrived() || image.topic(copy.id.topicId()) == null) {
@@ -116,7 +118,7 @@ final class Fetcher {
         assign(copies, image);
     }
 
-    /** Returns why a copy has not arrived. */
+    /** Returns why a copy has not reached its target offset. */
     String trouble(PartitionId partition) {
         return troubles.get(partition).reason();
     }
@@ -125,7 +127,7 @@ final class Fetcher {
     long step() throws IOException {
         long inFlight =
                 lanes.values().stream().filter(lane -> lane.answer != null).count();
-        long earlyMs = (long) nextSendMs - host.nowMs();
+        long earlyMs = (long) nextSendMs - environment.nowMs();
         for (Map.Entry<Integer, Lane> lane : lanes.entrySet()) {
             if (lane.getValue().answer == null && inFlight < MAX_IN_FLIGHT && earlyMs <= 0) {
                 lane.getValue().answer = brokers.send(lane.getKey(), request(lane.getValue()));
@@ -143,7 +145,7 @@ final class Fetcher {
             bytes += receive(lane);
         }
         lanes.values().removeIf(lane -> lane.copies.isEmpty());
-        nextSendMs = Math.max(nextSendMs, (double) (host.nowMs() - PAUSE_MS)) + 1_000.0 * bytes / bytesPerSecond;
+        nextSendMs = Math.max(nextSendMs, (double) (environment.nowMs() - PAUSE_MS)) + 1_000.0 * bytes / bytesPerSecond;
         return bytes;
     }
 
@@ -270,8 +272,8 @@ final class Fetcher {
 
     private void failed(PartitionCopy copy, String reason, boolean retriable) {
         Trouble trouble = troubles.merge(
-                copy.id, new Trouble(reason, host.nowMs()), (old, now) -> new Trouble(reason, old.sinceMs()));
-        if (retriable && host.nowMs() - trouble.sinceMs() < sizes.patienceMs()) {
+                copy.id, new Trouble(reason, environment.nowMs()), (old, now) -> new Trouble(reason, old.sinceMs()));
+        if (retriable && environment.nowMs() - trouble.sinceMs() < sizes.patienceMs()) {
             toRetry.add(copy);
         }
     }

@@ -3,12 +3,12 @@ package io.tidemark.backup.create;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import io.tidemark.backup.format.BackupException;
+import io.tidemark.backup.format.BackupListing;
 import io.tidemark.backup.format.Backups;
 import io.tidemark.backup.format.Catalog;
 import io.tidemark.backup.format.Contents;
-import io.tidemark.backup.format.Listing;
-import io.tidemark.backup.format.Piece;
-import io.tidemark.backup.format.Pieces;
+import io.tidemark.backup.format.PackRange;
+import io.tidemark.backup.format.PackRanges;
 import io.tidemark.backup.format.Summary;
 import io.tidemark.backup.upkeep.WriterLock;
 import io.tidemark.model.PartitionId;
@@ -32,7 +32,7 @@ import java.util.stream.Stream;
  * falls back to an older catalog if the newest is damaged, or unknown to the cluster.
  */
 final class Lineage {
-    /** A backup has the time of a broker, and the cluster's note of it at most that of the active controller. */
+    /** Clocks differ: a broker dates a backup, and the active controller's clock limits the time in the metadata. */
     private static final long CLOCKS_DIFFER_MS = 60_000;
 
     /** The random part in the names of this run's files. */
@@ -46,21 +46,21 @@ final class Lineage {
     /** The newest readable catalog that is not partial; null if there is none. */
     private final Catalog lastBackup;
     /** The first missing or damaged piece of each partition in {@link #lastBackup}. */
-    private final Map<PartitionId, Piece> brokenInLast;
+    private final Map<PartitionId, PackRange> brokenInLast;
     /** The newest readable catalog; null if there is none. */
     private Catalog newest;
 
     /**
      * The caller holds the lock.
      *
-     * @param noted the last backup that the cluster was told of; may be null
+     * @param noted the last backup that the cluster's metadata records; may be null
      */
     Lineage(Backups backups, LastBackup noted, String run, Sizes sizes, Consumer<String> notes) throws IOException {
         this.backups = backups;
         this.run = run;
         this.sizes = sizes;
         this.notes = notes;
-        Listing listing = backups.files();
+        BackupListing listing = backups.files();
         files = listing.catalogs();
         newest = loadNewest(any -> true);
         Catalog last = newest == null || !newest.summary().partial() ? newest : loadNewest(one -> !one.partial());
@@ -84,7 +84,7 @@ final class Lineage {
         for (Catalog catalog :
                 Stream.of(lastBackup, newest).filter(Objects::nonNull).toList()) {
             runs.putAll(catalog.runs());
-            for (Piece piece : Iterables.concat(catalog.pieces().values())) {
+            for (PackRange piece : Iterables.concat(catalog.pieces().values())) {
                 lastPack = Math.max(lastPack, piece.pack());
             }
         }
@@ -185,7 +185,7 @@ final class Lineage {
         drop(backups.files().missing(Maps.transformValues(copies, PartitionCopy::pieces), runs), copies);
     }
 
-    private void drop(Map<PartitionId, Piece> broken, Map<PartitionId, PartitionCopy> copies) {
+    private void drop(Map<PartitionId, PackRange> broken, Map<PartitionId, PartitionCopy> copies) {
         Maps.filterKeys(broken, copies::containsKey)
                 .forEach((id, piece) -> copies.get(id).truncate(piece.first()));
         if (!broken.isEmpty()) {
@@ -225,16 +225,20 @@ final class Lineage {
     }
 
     String nextId() {
-        return Listing.id(files.isEmpty() ? 1 : Listing.number(files.lastKey()) + 1, run);
+        return BackupListing.id(files.isEmpty() ? 1 : BackupListing.number(files.lastKey()) + 1, run);
     }
 
-    /** Writes the next catalog. It lists all pieces if it is its turn, or if a catalog has vanished during the run. */
-    void add(Summary summary, Contents contents, Map<PartitionId, Pieces> pieces, WriterLock lock) throws IOException {
+    /**
+     * Writes the next catalog. It lists all pieces once in {@link Sizes#fullEvery} catalogs, and if a catalog has
+     * vanished during the run.
+     */
+    void add(Summary summary, Contents contents, Map<PartitionId, PackRanges> pieces, WriterLock lock)
+            throws IOException {
         boolean full = newest == null
                 || newest.depth() + 1 >= sizes.fullEvery()
                 || !backups.catalogs().keySet().containsAll(files.keySet());
         Catalog catalog = new Catalog(summary, contents, pieces, runs, full ? 0 : newest.depth() + 1);
-        String file = Listing.catalog(summary.id(), full);
+        String file = BackupListing.catalog(summary.id(), full);
         lock.confirm();
         backups.write(catalog, full ? null : newest);
         // A command that has taken the lock over during the write may have pruned the new packs.

@@ -3,7 +3,8 @@ package io.tidemark.backup.create;
 import com.google.common.base.Joiner;
 import io.tidemark.backup.CutCall;
 import io.tidemark.backup.format.BackupException;
-import io.tidemark.backup.upkeep.Host;
+import io.tidemark.client.Environment;
+import io.tidemark.client.Retry;
 import io.tidemark.config.Loopback;
 import io.tidemark.config.QuorumRpc;
 import io.tidemark.config.QuorumVoter;
@@ -26,6 +27,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -40,16 +42,16 @@ import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /**
- * A running cluster as the {@link Source} of backups. The image comes from the controllers, because brokers give out no
- * keys of users (W2); a secured quorum wants an operator's certificate for that. All else comes from brokers.
+ * A running cluster as the {@link BackupSource} of backups. The image comes from the controllers, because brokers give
+ * out no keys of users (W2); a secured quorum wants an operator's certificate for that. All else comes from brokers.
  */
-public final class LiveCluster implements Source, AutoCloseable {
+public final class LiveCluster implements BackupSource, AutoCloseable {
     private static final int ANSWER_MS = 10_000;
     private static final int SIZES_MS = 3_000;
     private static final long RETRY_MS = 100;
 
     private final Admin admin;
-    private final Host host;
+    private final Environment environment;
     private final List<QuorumVoter> named;
     private final long patienceMs;
     private final DefaultsSurvey survey;
@@ -65,7 +67,7 @@ public final class LiveCluster implements Source, AutoCloseable {
      */
     public LiveCluster(
             Admin admin,
-            Host host,
+            Environment environment,
             List<QuorumVoter> named,
             long patienceMs,
             DefaultsSurvey survey,
@@ -73,30 +75,32 @@ public final class LiveCluster implements Source, AutoCloseable {
         this.survey = survey;
         this.disagreements = disagreements;
         this.admin = admin;
-        this.host = host;
+        this.environment = environment;
         this.named = named;
         this.patienceMs = patienceMs;
     }
 
     @Override
     public String clusterId() throws IOException {
-        return Host.await(admin.describeCluster().clusterId());
+        return Environment.await(admin.describeCluster().clusterId());
     }
 
     @Override
     public ClusterImage image(long leastIndex) throws IOException {
-        long deadline = host.nowMs() + patienceMs;
-        boolean reachedBefore = controller != null;
+        // Until a controller has answered, a wrong address is likelier than an outage, so a failure is final.
+        long limitMs = controller == null ? 0 : patienceMs;
         Map<QuorumVoter, String> problems = new LinkedHashMap<>();
-        ClusterImage image = reachedBefore ? ask(leastIndex, problems) : null;
-        while (image == null) {
-            image = askEach(leastIndex, problems);
-            if (image == null && (!reachedBefore || host.nowMs() >= deadline)) {
-                throw new BackupException("a backup reads users and settings from a controller, and none answers: "
-                        + Joiner.on("; ").withKeyValueSeparator(": ").join(problems)
-                        + ". Run the command where it reaches one, or name their addresses with --controllers");
-            }
-            host.sleep(image == null ? RETRY_MS : 0);
+        ClusterImage image = Retry.within(environment::nowMs, limitMs, waitedMs -> environment.sleep(RETRY_MS))
+                .poll(
+                        () -> {
+                            ClusterImage ofLast = controller == null ? null : ask(leastIndex, problems);
+                            return ofLast != null ? ofLast : askEach(leastIndex, problems);
+                        },
+                        Objects::nonNull);
+        if (image == null) {
+            throw new BackupException("a backup reads users and settings from a controller, and none answers: "
+                    + Joiner.on("; ").withKeyValueSeparator(": ").join(problems)
+                    + ". Run the command where it reaches one, or name their addresses with --controllers");
         }
         level = image.level();
         return image;
@@ -129,7 +133,7 @@ public final class LiveCluster implements Source, AutoCloseable {
 
     /** Returns the controllers, the active one first. */
     private List<QuorumVoter> described() throws IOException {
-        QuorumInfo quorum = Host.await(admin.describeMetadataQuorum().quorumInfo());
+        QuorumInfo quorum = Environment.await(admin.describeMetadataQuorum().quorumInfo());
         return quorum.nodes().values().stream()
                 .flatMap(node -> node.endpoints().stream()
                         .limit(1)
@@ -161,7 +165,7 @@ public final class LiveCluster implements Source, AutoCloseable {
         for (int i = 0; i < topics.size() && defaults.isEmpty(); i++) {
             ConfigResource topic = new ConfigResource(ConfigResource.Type.TOPIC, topics.get(i));
             try {
-                for (ConfigEntry entry : Host.await(admin.describeConfigs(
+                for (ConfigEntry entry : Environment.await(admin.describeConfigs(
                                         List.of(topic), new DescribeConfigsOptions().includeSynonyms(true))
                                 .values()
                                 .get(topic))
@@ -204,7 +208,7 @@ public final class LiveCluster implements Source, AutoCloseable {
                 .descriptions()
                 .entrySet()) {
             try {
-                Host.await(broker.getValue())
+                Environment.await(broker.getValue())
                         .values()
                         .forEach(directory -> directory.replicaInfos().forEach((name, replica) -> {
                             TopicState topic = image.topic(name.topic());

@@ -1,7 +1,7 @@
 package io.tidemark.backup.create;
 
-import io.tidemark.backup.format.Listing;
-import io.tidemark.backup.upkeep.Host;
+import io.tidemark.backup.format.BackupListing;
+import io.tidemark.client.Environment;
 import io.tidemark.model.TopicId;
 import io.tidemark.store.Store;
 import java.io.IOException;
@@ -32,7 +32,7 @@ final class PackWriter implements AutoCloseable {
     private record Writing(ByteBuffer buffer, List<Future<?>> puts) {}
 
     private final Store store;
-    private final Host host;
+    private final Environment environment;
     private final Sizes sizes;
     private final String run;
     private final Function<TopicId, Object> retention;
@@ -48,9 +48,15 @@ final class PackWriter implements AutoCloseable {
     private int unnamedFrom;
 
     /** @param retention returns equal values for topics whose records expire alike */
-    PackWriter(Store store, Host host, Sizes sizes, String run, int firstPack, Function<TopicId, Object> retention) {
+    PackWriter(
+            Store store,
+            Environment environment,
+            Sizes sizes,
+            String run,
+            int firstPack,
+            Function<TopicId, Object> retention) {
         this.store = store;
-        this.host = host;
+        this.environment = environment;
         this.sizes = sizes;
         this.run = run;
         this.retention = retention;
@@ -88,8 +94,8 @@ final class PackWriter implements AutoCloseable {
             ByteBuffer content = buffer.slice();
             copies.forEach(copy -> copy.store(number, content));
             buffer.position(buffer.position() + content.position());
-            writing.getLast().puts().add(host.start(() -> {
-                store.put(Listing.pack(number, run), content.flip());
+            writing.getLast().puts().add(environment.start(() -> {
+                store.put(BackupListing.pack(number, run), content.flip());
                 return null;
             }));
         }
@@ -107,7 +113,7 @@ final class PackWriter implements AutoCloseable {
 
     private ByteBuffer awaitOldest() throws IOException {
         for (Future<?> put : writing.getFirst().puts()) {
-            Host.await(put);
+            Environment.await(put);
         }
         return writing.remove().buffer();
     }
@@ -135,13 +141,13 @@ final class PackWriter implements AutoCloseable {
         for (Future<?> put :
                 writing.stream().flatMap(each -> each.puts().stream()).toList()) {
             try {
-                Host.await(put);
+                Environment.await(put);
             } catch (IOException e) {
                 // The run has failed already.
             }
         }
         for (int number = unnamedFrom; number < nextPack; number++) {
-            store.delete(Listing.pack(number, run));
+            store.delete(BackupListing.pack(number, run));
         }
     }
 }

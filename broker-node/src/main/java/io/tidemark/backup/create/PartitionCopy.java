@@ -2,10 +2,10 @@ package io.tidemark.backup.create;
 
 import com.google.common.collect.EvictingQueue;
 import com.google.common.collect.Iterables;
-import io.tidemark.backup.format.Block;
 import io.tidemark.backup.format.Contents;
-import io.tidemark.backup.format.Piece;
-import io.tidemark.backup.format.Pieces;
+import io.tidemark.backup.format.PackBlock;
+import io.tidemark.backup.format.PackRange;
+import io.tidemark.backup.format.PackRanges;
 import io.tidemark.broker.core.replica.CompactedTo;
 import io.tidemark.broker.storage.compaction.BatchBuilder;
 import io.tidemark.broker.storage.log.BatchHeader;
@@ -23,9 +23,10 @@ import java.util.Optional;
 import java.util.Queue;
 
 /**
- * Decides what the backup of one partition keeps, drops and copies anew, as a follower does for its log (W6, W7). It has
- * no I/O and no clock. The caller begins a pass with {@link #aim}, and passes the leader's answers until the copy has
- * {@link #arrived}. Batches wait here as blocks until they get their place in a pack.
+ * Decides what the backup of one partition keeps, drops and copies anew, as a follower does for its log (W6, W7). It
+ * has no I/O and no clock. A pass copies up to a target offset: the caller begins it with {@link #aim}, and hands over
+ * the leader's answers until {@link #arrived} is true. Batches wait here as blocks until they get their place in a
+ * pack.
  */
 final class PartitionCopy {
     /** The leader's answer to a fetch at {@link #end}. */
@@ -36,14 +37,14 @@ final class PartitionCopy {
     final PartitionId id;
 
     private final Sizes sizes;
-    private final List<Block> unstored = new ArrayList<>();
-    private Pieces pieces;
+    private final List<PackBlock> unstored = new ArrayList<>();
+    private PackRanges pieces;
     private long start;
     private long end;
     private EpochHistory epochs;
     private long completeFrom;
     private Settlement settlement;
-    /** Of the last answer; -1 if the partition was never read. */
+    /** The leader epoch of the last answer; -1 if the partition was never read. */
     private int leaderEpoch;
 
     /** The bytes of the leader's log when the run began; -1 if unknown. */
@@ -67,7 +68,7 @@ final class PartitionCopy {
     /** The first offset that the leader had deleted before it was copied; -1 if there is none. */
     private long missedFrom = -1;
 
-    PartitionCopy(PartitionId id, Contents.Log log, Pieces pieces, Sizes sizes) {
+    PartitionCopy(PartitionId id, Contents.Log log, PackRanges pieces, Sizes sizes) {
         this.id = id;
         this.sizes = sizes;
         this.pieces = pieces;
@@ -89,7 +90,9 @@ final class PartitionCopy {
         arrived = false;
     }
 
-    /** Begins a pass that ends at a cut. The log start then stands still, since a group may need the records above it. */
+    /**
+     * Begins a pass that ends at a cut. The log start then stands still, since a group may need the records above it.
+     */
     void aim(Cut.End at) {
         cut = at;
         goal = at.highWatermark();
@@ -144,13 +147,13 @@ final class PartitionCopy {
     }
 
     /**
-     * W3: drops the last pieces if they are many and small, so that they are copied again as one. Otherwise a quiet topic
-     * would keep a piece and a file of every run. The first must grow eightfold, so no record is copied often.
+     * W3: drops the last pieces if they are many and small, so that they are copied again as one. Otherwise a quiet
+     * topic would keep a piece and a file of every run. The first must grow eightfold, so no record is copied often.
      */
     private void dropSmallPieces(CompactedTo leader) {
-        Queue<Piece> last = EvictingQueue.create(JOINED_PIECES);
+        Queue<PackRange> last = EvictingQueue.create(JOINED_PIECES);
         pieces.forEach(last::add);
-        long bytes = last.stream().mapToLong(Piece::length).sum();
+        long bytes = last.stream().mapToLong(PackRange::length).sum();
         if (last.size() == JOINED_PIECES
                 && bytes <= sizes.fetchBytes()
                 && bytes >= 8L * last.element().length()
@@ -206,7 +209,7 @@ final class PartitionCopy {
                 at += next.sizeInBytes();
                 next = end < limit() ? sound(batches, at) : null;
             } while (next != null && at - from + next.sizeInBytes() <= sizes.blockBytes());
-            unstored.add(new Block(id, offset, end, maxTimestamp, batches.slice(from, at - from)));
+            unstored.add(new PackBlock(id, offset, end, maxTimestamp, batches.slice(from, at - from)));
         }
     }
 
@@ -270,7 +273,7 @@ final class PartitionCopy {
     private void restart(long offset) {
         restarts += start < end ? 1 : 0;
         unstored.clear();
-        pieces = Pieces.NONE;
+        pieces = PackRanges.NONE;
         start = offset;
         end = offset;
         epochs = EpochHistory.EMPTY;
@@ -282,13 +285,13 @@ final class PartitionCopy {
     void store(int pack, ByteBuffer content) {
         int position = content.position();
         unstored.forEach(block -> block.writeTo(content));
-        pieces = pieces.plus(new Piece(
+        pieces = pieces.plus(new PackRange(
                 pack, position, content.position() - position, unstored.get(0).first(), end));
         unstored.clear();
     }
 
     int unstoredBytes() {
-        return unstored.stream().mapToInt(Block::size).sum();
+        return unstored.stream().mapToInt(PackBlock::size).sum();
     }
 
     /** Records that are in both tiers count twice, which only makes a new copy rarer. */
@@ -327,7 +330,7 @@ final class PartitionCopy {
         return epochs.latestEpoch();
     }
 
-    Pieces pieces() {
+    PackRanges pieces() {
         return pieces;
     }
 

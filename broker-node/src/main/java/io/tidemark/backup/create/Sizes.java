@@ -6,7 +6,7 @@ package io.tidemark.backup.create;
  * @param blockBytes a block ends before the batch that would make it larger
  * @param fetchBytes the limit of one response
  * @param packBytes fetched batches are written once this many bytes wait
- * @param nearBytes the copy is near all ends if its last pass found less (W4)
+ * @param nearBytes a run asks for its cut once a pass has copied fewer bytes (W4)
  * @param wasteBytes a smaller copy is kept even if it is twice the log's size (W7)
  * @param fullEvery one of this many catalogs lists all pieces
  * @param partialMs the longest time between two partial catalogs

@@ -38,15 +38,15 @@ public final class Backups implements Archive {
     }
 
     /** Lists all files of the store. */
-    public Listing files() throws IOException {
-        Listing files = new Listing(store.list(""));
+    public BackupListing files() throws IOException {
+        BackupListing files = new BackupListing(store.list(""));
         heads.keySet().retainAll(new HashSet<>(files.catalogs().values()));
         return files;
     }
 
     /** Returns the file name of each catalog by its id, oldest first. */
     public NavigableMap<String, String> catalogs() throws IOException {
-        return new Listing(store.list(Listing.CATALOGS)).catalogs();
+        return new BackupListing(store.list(BackupListing.CATALOGS)).catalogs();
     }
 
     /**
@@ -90,7 +90,8 @@ public final class Backups implements Archive {
     public List<Summary> listUntruncated(Consumer<String> damaged) throws IOException {
         return list(
                 damaged,
-                store.list(Listing.CATALOGS).stream().collect(Collectors.toMap(Store.Entry::name, Store.Entry::size)));
+                store.list(BackupListing.CATALOGS).stream()
+                        .collect(Collectors.toMap(Store.Entry::name, Store.Entry::size)));
     }
 
     /** Returns the backup that has this id, or whose id begins with this number. */
@@ -131,7 +132,7 @@ public final class Backups implements Archive {
         } while (!next.isEmpty()
                 && (known == null || !next.equals(known.summary().id())));
 
-        Map<PartitionId, Pieces> pieces = new HashMap<>();
+        Map<PartitionId, PackRanges> pieces = new HashMap<>();
         int depth = chain.size() - 1;
         if (!next.isEmpty()) {
             pieces.putAll(known.pieces());
@@ -147,14 +148,14 @@ public final class Backups implements Archive {
     /** Returns the file of a catalog that a backup needs. */
     public static String fileOf(String id, Map<String, String> files) throws BackupException {
         if (!files.containsKey(id)) {
-            throw new BackupException.Damaged(Listing.CATALOGS + id + ".*", "is missing");
+            throw new BackupException.Damaged(BackupListing.CATALOGS + id + ".*", "is missing");
         }
         return files.get(id);
     }
 
     @Override
     public void requireFiles(Collection<Catalog> catalogs, Set<PartitionId> wanted) throws IOException {
-        Listing files = files();
+        BackupListing files = files();
         for (Catalog catalog : catalogs) {
             files.requirePacks(catalog, wanted::contains);
         }
@@ -166,8 +167,8 @@ public final class Backups implements Archive {
     }
 
     /** Reads and checks all blocks of one piece. */
-    public void check(Catalog catalog, PartitionId partition, Piece piece) throws IOException {
-        BlockReader reader = new BlockReader(store, catalog, partition, Pieces.NONE.plus(piece), 0);
+    public void check(Catalog catalog, PartitionId partition, PackRange piece) throws IOException {
+        BlockReader reader = new BlockReader(store, catalog, partition, PackRanges.NONE.plus(piece), 0);
         while (reader.next() != null) {
             // The reader throws at damage.
         }
@@ -177,13 +178,13 @@ public final class Backups implements Archive {
      * Returns the first piece of each partition that is missing or damaged. It reads only the packs that {@code verify}
      * has marked, so their other pieces stay in use, and so does a pack that the user has put back from a copy.
      */
-    public Map<PartitionId, Piece> broken(Catalog catalog, Listing files) throws IOException {
-        Map<PartitionId, Piece> broken = files.missing(catalog.pieces(), catalog.runs());
+    public Map<PartitionId, PackRange> broken(Catalog catalog, BackupListing files) throws IOException {
+        Map<PartitionId, PackRange> broken = files.missing(catalog.pieces(), catalog.runs());
         if (files.marked().isEmpty()) {
             return broken;
         }
-        for (Map.Entry<PartitionId, Pieces> partition : catalog.pieces().entrySet()) {
-            for (Piece piece : partition.getValue()) {
+        for (Map.Entry<PartitionId, PackRanges> partition : catalog.pieces().entrySet()) {
+            for (PackRange piece : partition.getValue()) {
                 if (piece.equals(broken.get(partition.getKey()))
                         || (files.marked().contains(catalog.pack(piece.pack()))
                                 && isDamaged(catalog, partition.getKey(), piece))) {
@@ -195,7 +196,7 @@ public final class Backups implements Archive {
         return broken;
     }
 
-    private boolean isDamaged(Catalog catalog, PartitionId partition, Piece piece) throws IOException {
+    private boolean isDamaged(Catalog catalog, PartitionId partition, PackRange piece) throws IOException {
         try {
             check(catalog, partition, piece);
             return false;
@@ -210,7 +211,7 @@ public final class Backups implements Archive {
      * @param parent the catalog whose pieces need not be listed again; null to list all
      */
     public void write(Catalog catalog, Catalog parent) throws IOException {
-        store.put(Listing.catalog(catalog.summary().id(), parent == null), CatalogFile.encode(catalog, parent));
+        store.put(BackupListing.catalog(catalog.summary().id(), parent == null), CatalogFile.encode(catalog, parent));
     }
 
     /** Reads between {@code least} and {@code most} bytes of a file that a backup needs. */

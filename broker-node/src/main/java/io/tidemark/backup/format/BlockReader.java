@@ -22,9 +22,9 @@ public final class BlockReader implements Archive.Reader {
     private final Catalog catalog;
     private final PartitionId partition;
     private final long from;
-    private final Iterator<Piece> pieces;
+    private final Iterator<PackRange> pieces;
 
-    private Piece piece;
+    private PackRange piece;
     /** The first offset of the next block. */
     private long offset;
     /** The bytes of the piece that precede the next block. */
@@ -32,7 +32,7 @@ public final class BlockReader implements Archive.Reader {
     /** Those bytes from the next block on that have been read already. */
     private ByteBuffer ahead;
 
-    BlockReader(Store store, Catalog catalog, PartitionId partition, Pieces pieces, long from) {
+    BlockReader(Store store, Catalog catalog, PartitionId partition, PackRanges pieces, long from) {
         this.store = store;
         this.catalog = catalog;
         this.partition = partition;
@@ -41,7 +41,7 @@ public final class BlockReader implements Archive.Reader {
     }
 
     @Override
-    public Block next() throws IOException {
+    public PackBlock next() throws IOException {
         while (true) {
             if (piece == null || offset >= piece.end()) {
                 if (!pieces.hasNext()) {
@@ -52,8 +52,8 @@ public final class BlockReader implements Archive.Reader {
                 done = 0;
                 ahead = ByteBuffer.allocate(0);
             }
-            Block block = read();
-            Block wanted = block.end() > from ? trimmed(block) : null;
+            PackBlock block = read();
+            PackBlock wanted = block.end() > from ? trimmed(block) : null;
             done += block.size();
             if (wanted != null) {
                 return wanted;
@@ -61,11 +61,11 @@ public final class BlockReader implements Archive.Reader {
         }
     }
 
-    private Block read() throws IOException {
-        require(Block.HEADER_BYTES, FIRST_READ);
-        int size = Block.sizeAt(ahead);
-        require(size, (long) size + Block.HEADER_BYTES);
-        Block block = Block.read(ahead.slice(0, size));
+    private PackBlock read() throws IOException {
+        require(PackBlock.HEADER_BYTES, FIRST_READ);
+        int size = PackBlock.sizeAt(ahead);
+        require(size, (long) size + PackBlock.HEADER_BYTES);
+        PackBlock block = PackBlock.read(ahead.slice(0, size));
         if (block == null) {
             throw damaged("a block has a wrong checksum");
         }
@@ -85,7 +85,7 @@ public final class BlockReader implements Archive.Reader {
     /** The piece bounds every read, so a damaged size cannot exhaust the memory. */
     private void require(int bytes, long wanted) throws IOException {
         int rest = piece.length() - done;
-        if (bytes < Block.HEADER_BYTES || bytes > rest) {
+        if (bytes < PackBlock.HEADER_BYTES || bytes > rest) {
             throw damaged("a block has a wrong size");
         }
         if (ahead.limit() < bytes) {
@@ -95,7 +95,7 @@ public final class BlockReader implements Archive.Reader {
     }
 
     /** Leaves out the batches below the wanted offset, and those beyond the end of the piece. */
-    private Block trimmed(Block block) throws IOException {
+    private PackBlock trimmed(PackBlock block) throws IOException {
         if (block.first() >= from && block.end() <= piece.end()) {
             return block;
         }
@@ -116,7 +116,7 @@ public final class BlockReader implements Archive.Reader {
         ByteBuffer joined = ByteBuffer.allocate(
                 kept.stream().mapToInt(ByteBuffer::remaining).sum());
         kept.forEach(joined::put);
-        return new Block(partition, first, Math.min(block.end(), piece.end()), block.maxTimestamp(), joined.flip());
+        return new PackBlock(partition, first, Math.min(block.end(), piece.end()), block.maxTimestamp(), joined.flip());
     }
 
     /** Returns a batch up to the end of the piece. Each codec has its own exceptions for malformed records. */

@@ -14,16 +14,16 @@ import java.util.NavigableMap;
 public record Catalog(
         Summary summary,
         Contents contents,
-        Map<PartitionId, Pieces> pieces,
+        Map<PartitionId, PackRanges> pieces,
         NavigableMap<Integer, String> runs,
         int depth) {
-    public Pieces piecesOf(PartitionId partition) {
-        return pieces.getOrDefault(partition, Pieces.NONE);
+    public PackRanges piecesOf(PartitionId partition) {
+        return pieces.getOrDefault(partition, PackRanges.NONE);
     }
 
     /** Returns the file name of the pack with that number. */
     public String pack(int number) {
-        return Listing.pack(number, run(number));
+        return BackupListing.pack(number, run(number));
     }
 
     /** Returns the run that wrote the pack with that number. */

@@ -29,8 +29,8 @@ import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 
 /**
- * Encodes a catalog, and reads the sections of its file one by one: the head, the contents and the pieces. A checksummed
- * prefix has the length and the checksum of each, so no damaged length is ever believed.
+ * Encodes a catalog, and reads the sections of its file one by one: the head, the contents and the pieces. A
+ * checksummed prefix has the length and the checksum of each, so no damaged length is ever believed.
  */
 final class CatalogFile {
     private static final long MAGIC =
@@ -65,7 +65,7 @@ final class CatalogFile {
         this.beginning = Backups.get(store, name, 0, PREFIX_BYTES, FIRST_READ);
         require(
                 beginning.getLong(0) == MAGIC
-                        && beginning.getInt(CHECKSUM_AT) == Block.checksum(beginning.slice(0, CHECKSUM_AT)),
+                        && beginning.getInt(CHECKSUM_AT) == PackBlock.checksum(beginning.slice(0, CHECKSUM_AT)),
                 "it does not begin as a catalog does");
         int version = beginning.getInt(Long.BYTES);
         if (version != VERSION) {
@@ -76,10 +76,10 @@ final class CatalogFile {
 
     /** @param parent null to list all pieces */
     static ByteBuffer encode(Catalog catalog, Catalog parent) throws IOException {
-        Map<PartitionId, Pieces> listed = new TreeMap<>();
+        Map<PartitionId, PackRanges> listed = new TreeMap<>();
         Set<Integer> numbers = new HashSet<>();
         catalog.pieces().forEach((partition, all) -> {
-            Pieces own = parent == null ? all : all.from(all.sharedTo(parent.piecesOf(partition)));
+            PackRanges own = parent == null ? all : all.from(all.sharedTo(parent.piecesOf(partition)));
             own.forEach(piece -> numbers.add(piece.pack()));
             if (!all.isEmpty()) {
                 listed.put(partition, own);
@@ -96,7 +96,7 @@ final class CatalogFile {
         ByteBuffer file = ByteBuffer.allocate(PREFIX_BYTES + head.length + contents.length + rows);
         file.position(PREFIX_BYTES).put(head).put(contents);
         listed.forEach((partition, own) -> {
-            Pieces all = catalog.piecesOf(partition);
+            PackRanges all = catalog.piecesOf(partition);
             file.putLong(partition.topicId().high())
                     .putLong(partition.topicId().low())
                     .putInt(partition.partition());
@@ -106,10 +106,10 @@ final class CatalogFile {
         file.rewind().putLong(MAGIC).putInt(VERSION);
         int at = PREFIX_BYTES;
         for (int length : List.of(head.length, contents.length, rows)) {
-            file.putInt(length).putInt(Block.checksum(file.slice(at, length)));
+            file.putInt(length).putInt(PackBlock.checksum(file.slice(at, length)));
             at += length;
         }
-        return file.putInt(Block.checksum(file.slice(0, CHECKSUM_AT))).rewind();
+        return file.putInt(PackBlock.checksum(file.slice(0, CHECKSUM_AT))).rewind();
     }
 
     private static byte[] packed(Object value) throws IOException {
@@ -132,16 +132,18 @@ final class CatalogFile {
         Head head = unpacked(HEAD, Head.class);
         String id = head.summary().id();
         require(
-                name.equals(Listing.catalog(id, head.parent().isEmpty()))
+                name.equals(BackupListing.catalog(id, head.parent().isEmpty()))
                         && head.parent().compareTo(id) < 0,
                 "it holds another catalog than its name says");
-        require(head.packs().keySet().stream().allMatch(run -> run.matches(Listing.RUN)), "it names an illegal file");
+        require(
+                head.packs().keySet().stream().allMatch(run -> run.matches(BackupListing.RUN)),
+                "it names an illegal file");
         require(head.packs().values().stream().allMatch(numbers -> !numbers.contains(null)), "a pack has no number");
         return head;
     }
 
     /** Returns the contents, and checks that the pieces cover each of their logs. */
-    Contents contents(Map<PartitionId, Pieces> pieces) throws IOException {
+    Contents contents(Map<PartitionId, PackRanges> pieces) throws IOException {
         Contents contents = unpacked(CONTENTS, Contents.class);
         try {
             contents.check();
@@ -150,7 +152,7 @@ final class CatalogFile {
         }
         for (Map.Entry<PartitionId, Contents.Log> entry : contents.logs().entrySet()) {
             Contents.Log log = entry.getValue();
-            Pieces own = pieces.getOrDefault(entry.getKey(), Pieces.NONE);
+            PackRanges own = pieces.getOrDefault(entry.getKey(), PackRanges.NONE);
             require(
                     own.isEmpty() ? log.start() == log.end() : own.first <= log.start() && own.end == log.end(),
                     "the pieces of a partition leave a hole");
@@ -159,11 +161,11 @@ final class CatalogFile {
     }
 
     /** Returns all pieces of this catalog. Empties {@code ofParent} on the way, so that no list is held twice. */
-    Map<PartitionId, Pieces> pieces(Map<PartitionId, Pieces> ofParent, NavigableMap<Integer, String> runs)
+    Map<PartitionId, PackRanges> pieces(Map<PartitionId, PackRanges> ofParent, NavigableMap<Integer, String> runs)
             throws IOException {
         ByteBuffer rows = section(PIECES);
         int firstPack = runs.isEmpty() ? Integer.MAX_VALUE : runs.firstKey();
-        Map<PartitionId, Pieces> all = new HashMap<>();
+        Map<PartitionId, PackRanges> all = new HashMap<>();
         try {
             while (rows.hasRemaining()) {
                 PartitionId partition = new PartitionId(new TopicId(rows.getLong(), rows.getLong()), rows.getInt());
@@ -172,9 +174,9 @@ final class CatalogFile {
                 long end = rows.getLong();
                 int length = rows.getInt();
                 require(length >= 0 && length <= rows.remaining(), "a list of pieces has a wrong length");
-                Pieces own = new Pieces(offset, end, new byte[length]);
+                PackRanges own = new PackRanges(offset, end, new byte[length]);
                 rows.get(own.encoded);
-                for (Piece piece : own) {
+                for (PackRange piece : own) {
                     require(
                             piece.pack() >= firstPack
                                     && piece.position() >= 0
@@ -184,7 +186,7 @@ final class CatalogFile {
                     offset = piece.end();
                 }
                 require(offset == end, "a list of pieces has a wrong end");
-                Pieces earlier = ofParent.remove(partition);
+                PackRanges earlier = ofParent.remove(partition);
                 all.put(
                         partition,
                         earlier == null || own.first == first
@@ -194,7 +196,7 @@ final class CatalogFile {
         } catch (BufferUnderflowException | IllegalArgumentException | Check.Violation e) {
             throw damaged("its pieces cannot be read");
         }
-        all.values().removeIf(Pieces::isEmpty);
+        all.values().removeIf(PackRanges::isEmpty);
         return all;
     }
 
@@ -225,7 +227,7 @@ final class CatalogFile {
                 ? beginning.slice((int) position, length)
                 : Backups.get(store, name, position, length, length);
         require(
-                Block.checksum(bytes) == beginning.getInt(SECTIONS_AT + index * Long.BYTES + Integer.BYTES),
+                PackBlock.checksum(bytes) == beginning.getInt(SECTIONS_AT + index * Long.BYTES + Integer.BYTES),
                 "a section has a wrong checksum");
         return bytes;
     }

@@ -13,6 +13,6 @@ import java.util.stream.Stream;
 public record Head(Summary summary, String parent, Map<String, List<Integer>> packs) {
     public Stream<String> packFiles() {
         return packs.entrySet().stream()
-                .flatMap(run -> run.getValue().stream().map(number -> Listing.pack(number, run.getKey())));
+                .flatMap(run -> run.getValue().stream().map(number -> BackupListing.pack(number, run.getKey())));
     }
 }

@@ -1,6 +1,7 @@
 package io.tidemark.backup.restore;
 
-import io.tidemark.backup.client.Brokers;
+import io.tidemark.client.Brokers;
+import io.tidemark.client.Retry;
 import io.tidemark.model.metadata.BackupOrder;
 import java.io.IOException;
 import java.util.List;
@@ -20,7 +21,10 @@ public record Destination(
     public static final int READERS = 8;
     static final long RETRY_MS = 100;
 
-    /** Gives orders to any broker. Both calls block, and throw the KafkaException of a refusal. */
+    /**
+     * Sends the commands of a restore ({@link BackupOrder}) to any broker. Both calls block, and throw the
+     * KafkaException of a refusal.
+     */
     public interface Orders {
         void give(BackupOrder order) throws IOException;
 
@@ -28,26 +32,10 @@ public record Destination(
         List<BackupOrder.Target> targets() throws IOException;
     }
 
-    /** A step that can be repeated without harm. */
-    public interface Step {
-        void run() throws IOException;
-    }
-
     /** Repeats the step while it throws RetriableException, as it does when a broker or a controller has failed. */
-    public void retry(Step step) throws IOException {
-        long deadlineMs = Long.MAX_VALUE;
-        while (true) {
-            try {
-                step.run();
-                return;
-            } catch (RetriableException e) {
-                deadlineMs = Math.min(deadlineMs, clockMs.getAsLong() + patienceMs);
-                if (clockMs.getAsLong() >= deadlineMs) {
-                    throw e;
-                }
-                brokers.poll(RETRY_MS);
-            }
-        }
+    public void retry(Retry.Step step) throws IOException {
+        Retry.afterFirstFailure(clockMs, patienceMs, waitedMs -> brokers.poll(RETRY_MS))
+                .run(RetriableException.class, step);
     }
 
     public void give(BackupOrder order) throws IOException {

@@ -3,8 +3,9 @@ package io.tidemark.backup.restore;
 import io.tidemark.broker.partition.traffic.CopyRequest.Span;
 
 /**
- * Decides which offsets a restore sends next to one partition. It keeps nothing that the leader cannot tell again, so a
- * killed tool and a new leader with a shorter log are the same case (W9).
+ * Decides which offsets a restore sends next to one partition. A row is the part of a request that has the batches of
+ * one partition. This class keeps nothing that the leader cannot tell again, so a killed tool and a new leader with a
+ * shorter log are the same case (W9).
  *
  * <pre>
  *   ASK    sends an empty row at the wanted end. The leader confirms it (DONE), or names its log end (SEND)

@@ -13,9 +13,11 @@ import java.util.Objects;
 import java.util.function.ToLongFunction;
 import org.apache.kafka.common.Uuid;
 
-/** One topic of a {@link Restore}: its source, the topic that it becomes, and what the restore has learned of both. */
+/**
+ * One topic of a {@link RestoreRun}: its backup, the topic that it becomes, and what the restore has learned of both.
+ */
 public final class RestoredTopic {
-    public final Source source;
+    public final TopicBackup source;
     public final NewCopy copy;
     /** The offsets that groups get. */
     public final List<GroupOffset> offsets;
@@ -31,12 +33,12 @@ public final class RestoredTopic {
     private boolean filled;
 
     /** Describes a topic for a cluster that has the defaults of the backup. */
-    public RestoredTopic(Source source, NewCopy copy, List<GroupOffset> offsets) {
+    public RestoredTopic(TopicBackup source, NewCopy copy, List<GroupOffset> offsets) {
         this(source, copy, offsets, source.catalog().contents().topicDefaults());
     }
 
     /** @param defaults the values that apply where the copy sets none */
-    public RestoredTopic(Source source, NewCopy copy, List<GroupOffset> offsets, Map<String, String> defaults) {
+    public RestoredTopic(TopicBackup source, NewCopy copy, List<GroupOffset> offsets, Map<String, String> defaults) {
         this.defaults = defaults;
         this.source = source;
         this.copy = copy;
@@ -44,7 +46,7 @@ public final class RestoredTopic {
         this.oldestMs = source.catalog().summary().timeMs();
     }
 
-    /** Returns the new topic id, once {@link Restore#fill} has created the topic. */
+    /** Returns the new topic id, once {@link RestoreRun#fill} has created the topic. */
     public Uuid id() {
         return Uuid.fromString(target.id());
     }
@@ -65,14 +67,16 @@ public final class RestoredTopic {
     }
 
     /**
-     * Binds the restore to the present copy. A broker with late metadata may still describe a purged copy of this restore,
-     * and the copy that gets the offsets and confirms its logs must be the one that gets the name.
+     * Binds the restore to the present copy. A broker with late metadata may still describe a purged copy of this
+     * restore, and the copy that gets the offsets and confirms its logs must be the one that gets the name.
      */
     void filled() {
         filled = true;
     }
 
-    /** False if the partition's leader may have changed since it confirmed the log. A new one may have fewer records. */
+    /**
+     * False if the partition's leader may have changed since it confirmed the log. A new one may have fewer records.
+     */
     boolean isConfirmed(int partition) {
         return confirmed != null
                 && confirmed

@@ -2,13 +2,14 @@ package io.tidemark.backup.restore;
 
 import com.google.common.base.Throwables;
 import com.google.common.collect.Iterables;
-import io.tidemark.backup.client.Meter;
 import io.tidemark.backup.format.Archive;
 import io.tidemark.backup.format.BackupException;
-import io.tidemark.backup.format.Block;
 import io.tidemark.backup.format.Contents.Log;
+import io.tidemark.backup.format.PackBlock;
 import io.tidemark.broker.partition.traffic.CopyRequest;
 import io.tidemark.broker.partition.traffic.CopyRequest.Span;
+import io.tidemark.client.Meter;
+import io.tidemark.client.Retry;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.Quantities;
 import io.tidemark.node.KafkaIds;
@@ -35,9 +36,10 @@ import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.ProduceResponse;
 
 /**
- * Sends the batches of hidden topics to their leaders, until each leader has confirmed its whole log. Other threads read
- * the store meanwhile. The memory does not grow with the backup: only some partitions are open at a time, and reading
- * pauses while too many bytes are unanswered. An instance runs once.
+ * Sends the batches of hidden topics to their leaders, until each leader has confirmed its whole log. A row is the part
+ * of a request that has the batches of one partition. Other threads read the store meanwhile. The memory does not grow
+ * with the backup: only some partitions are open at a time, and reading pauses while too many bytes are unanswered. An
+ * instance runs once.
  */
 final class Upload {
     private static final int OPEN_PARTITIONS = 512;
@@ -57,7 +59,7 @@ final class Upload {
         final PartitionProgress progress;
         Archive.Reader reader;
         /** The blocks of the next row; null unless they are being read. */
-        CompletableFuture<List<Block>> reading;
+        CompletableFuture<List<PackBlock>> reading;
 
         long retryAtMs = Long.MIN_VALUE;
         long bytesLeft;
@@ -87,7 +89,7 @@ final class Upload {
 
     private final Archive archive;
     private final Destination cluster;
-    private final Destination.Step findLeaders;
+    private final Retry.Step findLeaders;
     private final Meter meter;
     /** The request that is being filled for each broker. */
     private final Map<Integer, Request> unsent = new TreeMap<>();
@@ -101,7 +103,7 @@ final class Upload {
     /** When a further failure ends the restore, unless a row is accepted before. */
     private long deadlineMs = Long.MAX_VALUE;
 
-    Upload(Archive archive, Destination cluster, Destination.Step findLeaders, Meter meter) {
+    Upload(Archive archive, Destination cluster, Retry.Step findLeaders, Meter meter) {
         this.archive = archive;
         this.cluster = cluster;
         this.findLeaders = findLeaders;
@@ -146,7 +148,7 @@ final class Upload {
             if (!partition.reading.isDone()) {
                 return;
             }
-            List<Block> blocks = takeBlocks(partition);
+            List<PackBlock> blocks = takeBlocks(partition);
             if (progress.sending()) {
                 add(
                         partition,
@@ -168,11 +170,11 @@ final class Upload {
     }
 
     /** Reads the blocks of one row. Frequent backups leave many small ones. */
-    private List<Block> read(Archive.Reader reader) {
-        List<Block> blocks = new ArrayList<>();
+    private List<PackBlock> read(Archive.Reader reader) {
+        List<PackBlock> blocks = new ArrayList<>();
         try {
             int bytes = 0;
-            Block block;
+            PackBlock block;
             while (bytes <= cluster.rowBytes() / 4 && (block = reader.next()) != null) {
                 blocks.add(block);
                 bytes += block.size();
@@ -183,13 +185,13 @@ final class Upload {
         }
     }
 
-    private List<Block> takeBlocks(Partition partition) throws IOException {
+    private List<PackBlock> takeBlocks(Partition partition) throws IOException {
         try {
-            List<Block> blocks = partition.reading.join();
+            List<PackBlock> blocks = partition.reading.join();
             partition.reading = null;
             reads--;
             partition.topic.oldestMs = blocks.stream()
-                    .mapToLong(Block::maxTimestamp)
+                    .mapToLong(PackBlock::maxTimestamp)
                     .filter(ms -> ms >= 0)
                     .reduce(partition.topic.oldestMs, Math::min);
             return blocks;
@@ -202,12 +204,12 @@ final class Upload {
         }
     }
 
-    private static ByteBuffer joined(List<Block> blocks) {
+    private static ByteBuffer joined(List<PackBlock> blocks) {
         if (blocks.size() == 1) {
             return blocks.get(0).batches();
         }
         ByteBuffer all =
-                ByteBuffer.allocate(blocks.stream().mapToInt(Block::size).sum());
+                ByteBuffer.allocate(blocks.stream().mapToInt(PackBlock::size).sum());
         blocks.forEach(block -> all.put(block.batches()));
         return all.flip();
     }

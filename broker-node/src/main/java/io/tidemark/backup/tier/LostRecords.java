@@ -27,7 +27,10 @@ import java.util.Map;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
-/** Finds the cold records of one partition that the store has lost, and writes their objects anew without them (H18). Calls block. */
+/**
+ * Finds the cold records of one partition that the store has lost, and writes their objects anew without them (H18).
+ * Calls block.
+ */
 public final class LostRecords {
     /** @param last inclusive */
     public record Offsets(long first, long last) {}
@@ -46,7 +49,10 @@ public final class LostRecords {
         this.files = files;
     }
 
-    /** Reads all objects that end at or below the offset {@code to}. Only the batches before a loss show which transactions are open there. */
+    /**
+     * Reads all objects that end at or below the offset {@code to}. Only the batches before a loss show which
+     * transactions are open there.
+     */
     public static LostRecords find(
             Store store, String clusterId, PartitionId id, TierPointer pointer, long to, LongConsumer bytesRead)
             throws IOException {
@@ -99,7 +105,10 @@ public final class LostRecords {
                 .toList();
     }
 
-    /** Writes the files of the next commit, and returns its pointer. Without that commit they are garbage, like those of a failed round. */
+    /**
+     * Writes the files of the next commit, and returns its pointer. Without that commit they are garbage, like those of
+     * a failed upload.
+     */
     public TierPointer replace(TierPointer current, LongSupplier random, long wallMs) throws IOException {
         StoredPartition.Version version = load(current);
         Manifest before = version.manifest();

@@ -2,7 +2,7 @@ package io.tidemark.backup.tier;
 
 import io.tidemark.backup.format.Archive;
 import io.tidemark.backup.format.BackupException;
-import io.tidemark.backup.format.Block;
+import io.tidemark.backup.format.PackBlock;
 import io.tidemark.broker.storage.log.BatchHeader;
 import io.tidemark.broker.storage.remote.DamagedFileException;
 import io.tidemark.broker.storage.remote.Footer;
@@ -28,7 +28,7 @@ final class ObjectBlocks implements Archive.Reader {
     }
 
     @Override
-    public Block next() throws IOException {
+    public PackBlock next() throws IOException {
         try {
             if (object == null || offset >= object.end()) {
                 object = TierSpan.holding(objects, offset);
@@ -44,7 +44,7 @@ final class ObjectBlocks implements Archive.Reader {
         }
     }
 
-    private Block read(Footer.Block block) throws IOException {
+    private PackBlock read(Footer.Block block) throws IOException {
         ByteBuffer batches = files.block(object, block).slice();
         long first = block.first();
         BatchHeader header;
@@ -53,6 +53,6 @@ final class ObjectBlocks implements Archive.Reader {
             batches = batches.position(header.sizeInBytes()).slice();
         }
         offset = block.end();
-        return new Block(files.folder().partition(), first, block.end(), block.maxTimestamp(), batches);
+        return new PackBlock(files.folder().partition(), first, block.end(), block.maxTimestamp(), batches);
     }
 }

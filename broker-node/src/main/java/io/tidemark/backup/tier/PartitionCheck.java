@@ -16,8 +16,9 @@ import java.util.Set;
 import java.util.function.LongConsumer;
 
 /**
- * Verifies all files to which one partition's pointer leads. The leader may commit and delete meanwhile, so a problem
- * counts only if several passes, each under the newest pointer, all find one. No sound object is read twice.
+ * Verifies all files to which one partition's pointer leads: the manifest that the metadata names, and its objects. The
+ * leader may commit and delete meanwhile, so a problem counts only if several passes, each under the newest pointer,
+ * all find one. No sound object is read twice.
  */
 public final class PartitionCheck {
     private static final int PASSES = 5;
@@ -28,7 +29,7 @@ public final class PartitionCheck {
         Optional<TierPointer> current() throws IOException;
     }
 
-    /** @param deadFiles the files that a sweep will delete (H12); they do no harm */
+    /** @param deadFiles the files that no manifest needs, and that the leader will delete (H12); they do no harm */
     public record Verdict(int objects, long bytes, long deadFiles, List<String> problems) {}
 
     private final Store store;

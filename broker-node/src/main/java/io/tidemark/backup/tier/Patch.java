@@ -21,16 +21,18 @@ import org.apache.kafka.common.record.internal.EndTransactionMarker;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
 /**
- * The empty batches and markers that take the place of a lost block or object. Without its marker, a transaction would share the
- * outcome of its producer's next one.
+ * The empty batches and markers that take the place of a lost block or object. Without its marker, a transaction would
+ * share the outcome of its producer's next one.
  */
 record Patch(TierSpan lost, NavigableMap<Long, Marker> markers) {
     record Marker(long producerId, short epoch, ControlRecordType type) {}
 
     /**
-     * An abort keeps its offset. Every other transaction in the store is committed, and a second marker does it no harm.
+     * An abort keeps its offset. Every other transaction in the store is committed, and a second marker does it no
+     * harm.
      *
-     * @param open the last batch of each transaction that is open before the loss, by producer; those that end here are removed
+     * @param open the last batch of each transaction that is open before the loss, by producer; those that end here are
+     *     removed
      * @param aborted includes the open transactions that were aborted
      */
     static Patch of(TierSpan lost, Map<Long, BatchHeader> open, Collection<AbortedTransaction> aborted)

@@ -81,7 +81,9 @@ public final class StoredPartition {
         return sizes.getOrDefault(object.name(), 0L) != object.fileBytes();
     }
 
-    /** True if the store has seen commits that the pointer has not. A round in flight alone never makes it so (H15). */
+    /**
+     * True if the store has seen commits that the pointer has not. An upload in progress alone never makes it so (H15).
+     */
     public boolean isAheadOf(TierPointer pointer) {
         boolean replaced = RemoteName.parse(pointer.manifest())
                 .filter(name -> !sizes.containsKey(name))
@@ -110,7 +112,7 @@ public final class StoredPartition {
 
     /**
      * Returns the pointer to the newest complete manifest that lowers no offset of the current one (H15). Its number is
-     * not below any manifest's, so the leader goes on, and its sweep deletes the other manifests with their objects.
+     * not below any manifest's, so the leader goes on, and later deletes the other manifests with their objects.
      *
      * @param passedOver receives the flaw of each manifest that is not taken and may be newer
      */

@@ -11,8 +11,8 @@ import io.tidemark.backup.format.Archive;
 import io.tidemark.backup.format.BackupException;
 import io.tidemark.backup.format.Catalog;
 import io.tidemark.backup.format.Contents;
-import io.tidemark.backup.format.Piece;
-import io.tidemark.backup.format.Pieces;
+import io.tidemark.backup.format.PackRange;
+import io.tidemark.backup.format.PackRanges;
 import io.tidemark.backup.format.Summary;
 import io.tidemark.backup.tier.StoredPartition.Version;
 import io.tidemark.broker.storage.remote.Manifest;
@@ -39,8 +39,8 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
- * Presents the newest manifests of a cold tier as a backup without groups, users and local records (W12). Each object is
- * one piece of the catalog. A partition that has lost an object begins behind it, and the backup is then incomplete.
+ * Presents the newest manifests of a cold tier as a backup without groups, users and local records (W12). Each object
+ * is one piece of the catalog. A partition that has lost an object begins behind it, and the backup is then incomplete.
  */
 public final class TierArchive implements Archive {
     private static final int LONGEST_TOPIC = 249;
@@ -137,24 +137,24 @@ public final class TierArchive implements Archive {
     }
 
     /**
-     * Returns all topics. If several had one name, the last to upload keeps it, and the others get their ids appended. The
-     * id of the catalog changes with any manifest, so a restore never continues with other records.
+     * Returns all topics. If several had one name, the last to upload keeps it, and the others get their ids appended.
+     * The id of the catalog changes with any manifest, so a restore never continues with other records.
      *
      * @param wanted only the flaws of these topics make the backup incomplete
      */
     public Catalog catalog(Predicate<String> wanted) {
         Map<TopicId, Manifest> newest = new HashMap<>();
         Map<TopicId, Integer> counts = new HashMap<>();
-        Map<PartitionId, Pieces> pieces = new HashMap<>();
+        Map<PartitionId, PackRanges> pieces = new HashMap<>();
         Hasher id = Hashing.farmHashFingerprint64().newHasher();
         Comparator<Manifest> age = Comparator.comparingLong(Manifest::writtenMs);
         partitions.forEach((partition, found) -> {
             newest.merge(partition.topicId(), found.manifest, BinaryOperator.maxBy(age));
             counts.merge(partition.topicId(), found.manifest.topic().partitions(), Math::max);
             id.putLong(found.manifest.name().random()).putLong(found.start());
-            Pieces own = Pieces.NONE;
+            PackRanges own = PackRanges.NONE;
             for (RemoteObject object : found.objects) {
-                own = own.plus(new Piece(0, 0, object.bytes(), object.first(), object.end()));
+                own = own.plus(new PackRange(0, 0, object.bytes(), object.first(), object.end()));
             }
             pieces.put(partition, own);
         });
@@ -188,7 +188,7 @@ public final class TierArchive implements Archive {
         });
         long timeMs =
                 newest.values().stream().mapToLong(Manifest::writtenMs).max().orElse(0);
-        long bytes = pieces.values().stream().mapToLong(Pieces::bytes).sum();
+        long bytes = pieces.values().stream().mapToLong(PackRanges::bytes).sum();
         return new Catalog(
                 new Summary(
                         "tier-" + id.hash(),

@@ -1,27 +1,22 @@
 package io.tidemark.backup.upkeep;
 
-import io.tidemark.node.Threads;
+import io.tidemark.client.LocalEnvironment;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.UUID;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
 
-/** The real machine as the {@link Host} of one command. */
-public final class LocalHost implements Host, AutoCloseable {
-    private static final int WORKERS = 8;
-
-    private final ExecutorService workers = Executors.newFixedThreadPool(WORKERS, Threads.numberedDaemons("backup"));
-    private final SecureRandom random = new SecureRandom();
+/** The real machine as the {@link BackupHost} of one command. */
+public final class LocalHost extends LocalEnvironment implements BackupHost {
     private final String processTable = processTable();
     private final String process =
             processTable + "." + randomName() + "." + ProcessHandle.current().pid();
+
+    public LocalHost() {
+        super("backup");
+    }
 
     /**
      * Names the processes that this one can see by their ids: on Linux, those of its user in the same boot and
@@ -41,26 +36,6 @@ public final class LocalHost implements Host, AutoCloseable {
     }
 
     @Override
-    public long nowMs() {
-        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
-    }
-
-    @Override
-    public void sleep(long ms) throws IOException {
-        try {
-            Thread.sleep(Math.max(0, ms));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("interrupted");
-        }
-    }
-
-    @Override
-    public long random() {
-        return random.nextLong();
-    }
-
-    @Override
     public String process() {
         return process;
     }
@@ -72,15 +47,5 @@ public final class LocalHost implements Host, AutoCloseable {
                 || (holder.matches(processTable + "\\.\\w+\\.\\d{1,10}")
                         && ProcessHandle.of(Long.parseLong(holder.substring(holder.lastIndexOf('.') + 1)))
                                 .isEmpty());
-    }
-
-    @Override
-    public void execute(Runnable task) {
-        workers.execute(task);
-    }
-
-    @Override
-    public void close() {
-        workers.shutdownNow();
     }
 }

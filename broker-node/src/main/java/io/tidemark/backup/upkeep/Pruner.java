@@ -3,11 +3,11 @@ package io.tidemark.backup.upkeep;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Streams;
 import io.tidemark.backup.format.BackupException;
+import io.tidemark.backup.format.BackupListing;
 import io.tidemark.backup.format.Backups;
 import io.tidemark.backup.format.Catalog;
 import io.tidemark.backup.format.Head;
-import io.tidemark.backup.format.Listing;
-import io.tidemark.backup.format.Piece;
+import io.tidemark.backup.format.PackRange;
 import io.tidemark.backup.format.Summary;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -37,19 +37,19 @@ public final class Pruner {
     public record Result(List<String> deleted, int kept, long freedBytes) {}
 
     private final Backups backups;
-    private final Host host;
+    private final BackupHost host;
     private final Consumer<String> notes;
 
-    public Pruner(Backups backups, Host host, Consumer<String> notes) {
+    public Pruner(Backups backups, BackupHost host, Consumer<String> notes) {
         this.backups = backups;
         this.host = host;
         this.notes = notes;
     }
 
     /**
-     * Chooses the backups that stay: those from that time on, the newest one, and the newest that is complete and atomic.
-     * The one that a restore to that time needs stays too. So the first backup after a long pause, or after a jump of the
-     * clock, never replaces all others; it may be that of an emptied cluster.
+     * Chooses the backups that stay: those from that time on, the newest one, and the newest that is complete and
+     * atomic. The one that a restore to that time needs stays too. So the first backup after a long pause, or after a
+     * jump of the clock, never replaces all others; it may be that of an emptied cluster.
      *
      * @param all oldest first, as is the result
      */
@@ -136,9 +136,9 @@ public final class Pruner {
 
     /** An older backup may be the only one with the records that the best one has lost. */
     private void requireWhole(Catalog best) throws IOException {
-        Listing files = backups.files();
+        BackupListing files = backups.files();
         files.requirePacks(best, partition -> true);
-        Piece damaged = Iterables.getFirst(backups.broken(best, files).values(), null);
+        PackRange damaged = Iterables.getFirst(backups.broken(best, files).values(), null);
         if (damaged != null) {
             throw new BackupException.Damaged(
                     best.pack(damaged.pack()),
@@ -146,7 +146,10 @@ public final class Pruner {
         }
     }
 
-    /** A kept catalog that builds on a doomed one first gets a file with all its pieces. Children go before parents. */
+    /**
+     * A kept catalog that builds on one to be deleted first gets a file with all its pieces. Children are deleted
+     * before parents.
+     */
     private void deleteCatalogs(Map<String, String> files, NavigableMap<String, String> doomed, WriterLock lock)
             throws IOException {
         for (Map.Entry<String, String> file : files.entrySet()) {
@@ -160,9 +163,9 @@ public final class Pruner {
         delete(doomed.descendingMap().values(), lock);
     }
 
-    /** Deletes the packs that no catalog names, with their marks, and returns their size. */
+    /** Deletes the packs that no catalog names, with the files that mark them as damaged, and returns their size. */
     private long sweep(WriterLock lock) throws IOException {
-        Listing files = backups.files();
+        BackupListing files = backups.files();
         Map<String, Long> unused = new TreeMap<>(files.packSizes());
         for (String file : files.catalogs().values()) {
             lock.keep();
@@ -174,7 +177,7 @@ public final class Pruner {
                 files.marked().stream()
                         .filter(pack ->
                                 unused.containsKey(pack) || !files.packSizes().containsKey(pack))
-                        .map(Listing::mark)
+                        .map(BackupListing::mark)
                         .toList(),
                 lock);
         return unused.values().stream().mapToLong(Long::longValue).sum();

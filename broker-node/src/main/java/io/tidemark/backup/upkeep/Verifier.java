@@ -1,14 +1,15 @@
 package io.tidemark.backup.upkeep;
 
-import io.tidemark.backup.client.Meter;
 import io.tidemark.backup.format.BackupException;
+import io.tidemark.backup.format.BackupListing;
 import io.tidemark.backup.format.Backups;
 import io.tidemark.backup.format.Catalog;
 import io.tidemark.backup.format.Contents;
-import io.tidemark.backup.format.Listing;
-import io.tidemark.backup.format.Piece;
-import io.tidemark.backup.format.Pieces;
+import io.tidemark.backup.format.PackRange;
+import io.tidemark.backup.format.PackRanges;
 import io.tidemark.backup.format.Summary;
+import io.tidemark.client.Environment;
+import io.tidemark.client.Meter;
 import io.tidemark.model.PartitionId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -30,23 +31,26 @@ import java.util.stream.Collectors;
  * share most pieces, and each piece is read once. One instance serves one command.
  */
 public final class Verifier {
-    /** A backup, and a sentence for each of its first damaged files and one that names all damaged topics; none if it is whole. */
+    /**
+     * A backup, and a sentence for each of its first damaged files and one that names all damaged topics; none if it is
+     * whole.
+     */
     public record Verdict(String id, List<String> damage) {}
 
     private static final int NAMED_FILES = 10;
 
     private final Backups backups;
-    private final Host host;
+    private final Environment environment;
     private final Meter meter;
-    private final Map<Piece, String> damaged = new ConcurrentHashMap<>();
+    private final Map<PackRange, String> damaged = new ConcurrentHashMap<>();
     /** The files in which a check has failed. */
     private final Set<String> damagedPacks = ConcurrentHashMap.newKeySet();
     /** The last backup whose pieces were checked; null before the first. */
     private Catalog checked;
 
-    public Verifier(Backups backups, Host host, Meter meter) {
+    public Verifier(Backups backups, Environment environment, Meter meter) {
         this.backups = backups;
-        this.host = host;
+        this.environment = environment;
         this.meter = meter;
     }
 
@@ -58,7 +62,7 @@ public final class Verifier {
 
     /** Verifies all backups, oldest first. Leaves out those that another command prunes meanwhile. */
     public List<Verdict> verifyAll() throws IOException {
-        Listing files = backups.files();
+        BackupListing files = backups.files();
         meter.begin(
                 "verifying",
                 files.packSizes().values().stream().mapToLong(Long::longValue).sum());
@@ -84,10 +88,10 @@ public final class Verifier {
         if (damagedPacks.isEmpty()) {
             return;
         }
-        Listing files = backups.files();
+        BackupListing files = backups.files();
         for (String pack : new TreeSet<>(damagedPacks)) {
             if (files.packSizes().containsKey(pack) && !files.marked().contains(pack)) {
-                backups.store().put(Listing.mark(pack), ByteBuffer.allocate(0));
+                backups.store().put(BackupListing.mark(pack), ByteBuffer.allocate(0));
             }
         }
     }
@@ -107,12 +111,12 @@ public final class Verifier {
     private List<String> check(Catalog catalog) throws IOException {
         Map<PartitionId, Future<Map<Integer, String>>> tasks = new TreeMap<>();
         for (PartitionId partition : new TreeSet<>(catalog.pieces().keySet())) {
-            tasks.put(partition, host.start(() -> check(catalog, partition)));
+            tasks.put(partition, environment.start(() -> check(catalog, partition)));
         }
         Map<Integer, String> byPack = new TreeMap<>();
         Set<String> topicIds = new HashSet<>();
         for (var task : tasks.entrySet()) {
-            Host.await(task.getValue()).forEach((pack, problem) -> {
+            Environment.await(task.getValue()).forEach((pack, problem) -> {
                 byPack.putIfAbsent(pack, problem);
                 topicIds.add(task.getKey().topicId().toString());
             });
@@ -134,10 +138,10 @@ public final class Verifier {
 
     /** Returns the damage by the number of the pack. */
     private Map<Integer, String> check(Catalog catalog, PartitionId partition) throws IOException {
-        Pieces pieces = catalog.piecesOf(partition);
+        PackRanges pieces = catalog.piecesOf(partition);
         long knownTo = checked == null ? 0 : pieces.sharedTo(checked.piecesOf(partition));
         Map<Integer, String> found = new HashMap<>();
-        for (Piece piece : pieces) {
+        for (PackRange piece : pieces) {
             // A run that could not read the last catalog may have used the number of a lost pack again.
             if (piece.end() > knownTo || !catalog.run(piece.pack()).equals(checked.run(piece.pack()))) {
                 try {

@@ -1,7 +1,7 @@
 package io.tidemark.backup.upkeep;
 
 import io.tidemark.backup.format.BackupException;
-import io.tidemark.backup.format.Listing;
+import io.tidemark.backup.format.BackupListing;
 import io.tidemark.model.Quantities;
 import io.tidemark.store.Store;
 import io.tidemark.store.StoreException;
@@ -12,8 +12,8 @@ import java.util.stream.Collectors;
 
 /**
  * Lets one command at a time write to a store (W8). The lock is an empty file, which its holder replaces every few
- * seconds by one with a new name. A lock is taken over if its process has ended on this machine, or if it has not changed
- * for a minute; no two clocks are compared. A holder that was only paused notices that in {@link #confirm}.
+ * seconds by one with a new name. A lock is taken over if its process has ended on this machine, or if it has not
+ * changed for a minute; no two clocks are compared. A holder that was only paused notices that in {@link #confirm}.
  */
 public final class WriterLock implements AutoCloseable {
     static final long STALE_MS = 60_000;
@@ -22,17 +22,17 @@ public final class WriterLock implements AutoCloseable {
     private static final long WATCH_MS = 500;
 
     private final Store store;
-    private final Host host;
+    private final BackupHost host;
     private String file;
     private long renewedMs;
 
-    private WriterLock(Store store, Host host) {
+    private WriterLock(Store store, BackupHost host) {
         this.store = store;
         this.host = host;
     }
 
     /** Takes the lock, or fails if another command works in the store. */
-    public static WriterLock take(Store store, Host host, Consumer<String> notes) throws IOException {
+    public static WriterLock take(Store store, BackupHost host, Consumer<String> notes) throws IOException {
         WriterLock lock = new WriterLock(store, host);
         for (String stale : lock.awaitStale(notes)) {
             store.delete(stale);
@@ -69,18 +69,18 @@ public final class WriterLock implements AutoCloseable {
     }
 
     private boolean isAbandoned(String lock) {
-        return host.hasEnded(lock.substring(Listing.LOCKS.length(), lock.indexOf('-')));
+        return host.hasEnded(lock.substring(BackupListing.LOCKS.length(), lock.indexOf('-')));
     }
 
     private Set<String> listed() throws IOException {
-        return store.list(Listing.LOCKS).stream()
+        return store.list(BackupListing.LOCKS).stream()
                 .map(Store.Entry::name)
-                .filter(Listing::isLock)
+                .filter(BackupListing::isLock)
                 .collect(Collectors.toSet());
     }
 
     private void write() throws IOException {
-        file = Listing.lock(host.process(), host.randomName());
+        file = BackupListing.lock(host.process(), host.randomName());
         renewedMs = host.nowMs();
         store.putBriefly(file);
     }

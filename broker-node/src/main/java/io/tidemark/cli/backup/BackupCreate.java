@@ -1,15 +1,13 @@
 package io.tidemark.cli.backup;
 
 import com.google.common.base.Throwables;
-import io.tidemark.backup.client.Meter;
-import io.tidemark.backup.client.NetworkBrokers;
 import io.tidemark.backup.create.BackupRun;
 import io.tidemark.backup.create.LiveCluster;
 import io.tidemark.backup.create.Sizes;
 import io.tidemark.backup.format.BackupException;
 import io.tidemark.backup.format.Backups;
 import io.tidemark.backup.format.Summary;
-import io.tidemark.backup.upkeep.Host;
+import io.tidemark.backup.upkeep.BackupHost;
 import io.tidemark.backup.upkeep.LocalHost;
 import io.tidemark.backup.upkeep.Pruner;
 import io.tidemark.cli.common.ClientCommand;
@@ -18,6 +16,8 @@ import io.tidemark.cli.common.Failure;
 import io.tidemark.cli.common.OwnCalls;
 import io.tidemark.cli.common.Progress;
 import io.tidemark.cli.common.Text;
+import io.tidemark.client.Meter;
+import io.tidemark.client.NetworkBrokers;
 import io.tidemark.config.QuorumVoter;
 import io.tidemark.defaults.DefaultsSurvey;
 import io.tidemark.model.Quantities;
@@ -122,7 +122,7 @@ final class BackupCreate extends ClientCommand {
         }
     }
 
-    private void repeat(Cluster cluster, Backups backups, Host host) throws IOException {
+    private void repeat(Cluster cluster, Backups backups, BackupHost host) throws IOException {
         for (boolean first = true; ; first = false) {
             long nextMs = host.nowMs() + every.toMillis();
             try {
@@ -138,7 +138,7 @@ final class BackupCreate extends ClientCommand {
         }
     }
 
-    private void round(Cluster cluster, Backups backups, Host host) throws IOException {
+    private void round(Cluster cluster, Backups backups, BackupHost host) throws IOException {
         long beganMs = host.nowMs();
         Summary backup;
         try {
@@ -177,7 +177,7 @@ final class BackupCreate extends ClientCommand {
         }
     }
 
-    private Summary create(Cluster cluster, Backups backups, Host host) throws IOException {
+    private Summary create(Cluster cluster, Backups backups, BackupHost host) throws IOException {
         Meter meter = new Meter(host::nowMs);
         long patienceMs = cluster.timeout.toMillis();
         if (!madeOne && !excluded.patterns.isEmpty()) {
@@ -237,7 +237,7 @@ final class BackupCreate extends ClientCommand {
         }
     }
 
-    private boolean makeRoom(Backups backups, Host host) {
+    private boolean makeRoom(Backups backups, BackupHost host) {
         try {
             return prune(backups, host, System.currentTimeMillis());
         } catch (IOException e) {
@@ -246,7 +246,7 @@ final class BackupCreate extends ClientCommand {
     }
 
     /** Returns true if it has deleted anything. */
-    private boolean prune(Backups backups, Host host, long nowMs) throws IOException {
+    private boolean prune(Backups backups, BackupHost host, long nowMs) throws IOException {
         if (keep == null) {
             return false;
         }

@@ -2,7 +2,7 @@ package io.tidemark.cli.backup;
 
 import io.tidemark.backup.format.Backups;
 import io.tidemark.backup.format.Summary;
-import io.tidemark.backup.upkeep.Host;
+import io.tidemark.backup.upkeep.BackupHost;
 import io.tidemark.cli.common.Failure;
 import io.tidemark.cli.common.Table;
 import io.tidemark.model.Quantities;
@@ -20,7 +20,7 @@ import picocli.CommandLine.Command;
 @Command(name = "list", description = "Lists the backups, oldest first. Needs no cluster.")
 final class BackupList extends StoreCommand {
     @Override
-    protected void run(Backups backups, Host host) throws IOException {
+    protected void run(Backups backups, BackupHost host) throws IOException {
         List<String> damage = new ArrayList<>();
         List<Summary> all = backups.listUntruncated(problem -> {
             terminal.note("tidemark: " + problem);

@@ -1,7 +1,7 @@
 package io.tidemark.cli.backup;
 
 import io.tidemark.backup.format.Backups;
-import io.tidemark.backup.upkeep.Host;
+import io.tidemark.backup.upkeep.BackupHost;
 import io.tidemark.backup.upkeep.Pruner;
 import io.tidemark.cli.common.Progress;
 import io.tidemark.cli.common.Text;
@@ -33,7 +33,7 @@ final class BackupPrune extends StoreCommand {
             implements Json.Output {}
 
     @Override
-    protected void run(Backups backups, Host host) throws IOException {
+    protected void run(Backups backups, BackupHost host) throws IOException {
         Pruner pruner = new Pruner(backups, host, terminal::note);
         long fromMs = System.currentTimeMillis() - keep.toMillis();
         Pruner.Result result;

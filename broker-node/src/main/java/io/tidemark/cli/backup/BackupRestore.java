@@ -4,8 +4,6 @@ import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Sets;
 import com.google.common.hash.Hashing;
-import io.tidemark.backup.client.Meter;
-import io.tidemark.backup.client.NetworkBrokers;
 import io.tidemark.backup.format.Archive;
 import io.tidemark.backup.format.BackupException;
 import io.tidemark.backup.format.Backups;
@@ -14,9 +12,9 @@ import io.tidemark.backup.format.Contents;
 import io.tidemark.backup.format.Summary;
 import io.tidemark.backup.restore.Destination;
 import io.tidemark.backup.restore.FormerDefaults;
-import io.tidemark.backup.restore.Restore;
+import io.tidemark.backup.restore.RestoreRun;
 import io.tidemark.backup.restore.RestoredTopic;
-import io.tidemark.backup.restore.Source;
+import io.tidemark.backup.restore.TopicBackup;
 import io.tidemark.backup.tier.TierArchive;
 import io.tidemark.backup.tier.TierOverlap;
 import io.tidemark.cli.common.ClientCommand;
@@ -26,6 +24,8 @@ import io.tidemark.cli.common.Failure;
 import io.tidemark.cli.common.Progress;
 import io.tidemark.cli.common.Table;
 import io.tidemark.cli.common.Text;
+import io.tidemark.client.Meter;
+import io.tidemark.client.NetworkBrokers;
 import io.tidemark.model.Quantities;
 import io.tidemark.model.codec.Json;
 import io.tidemark.model.metadata.BackupOrder;
@@ -144,7 +144,7 @@ final class BackupRestore extends ClientCommand {
 
     /** The records that the options have chosen, in a backup or in a cold tier. */
     private record Origin(
-            Archive archive, String key, RestorePoint.Choice choice, Catalog catalog, List<Source> sources) {}
+            Archive archive, String key, RestorePoint.Choice choice, Catalog catalog, List<TopicBackup> sources) {}
 
     private record Restored(
             String backup,
@@ -167,7 +167,7 @@ final class BackupRestore extends ClientCommand {
     /** @param replaced the names of the topics that the restore deletes */
     private record Plan(
             RestorePoint.Choice choice,
-            Restore restore,
+            RestoreRun restore,
             RestoredSettings settings,
             RestoredAccess access,
             RestoredGroups groups,
@@ -241,7 +241,7 @@ final class BackupRestore extends ClientCommand {
         warnings.add("a cold tier lacks groups, users, ACLs and the records that were not uploaded;"
                 + " its partitions end at different times, which can tear transactions");
         warnings.addAll(catalog.summary().problems());
-        return new Origin(tier, key, choiceIn(key, all), catalog, Source.of(catalog, wanted()));
+        return new Origin(tier, key, choiceIn(key, all), catalog, TopicBackup.of(catalog, wanted()));
     }
 
     private Predicate<String> wanted() {
@@ -261,7 +261,7 @@ final class BackupRestore extends ClientCommand {
         progress.note("backup " + choice.backup().id() + " of " + BackupList.time(choice.backup())
                 + (begun.isEmpty() ? "" : "; its unfinished restore continues"));
         Catalog catalog = origin.catalog;
-        Map<String, Source> sources = byName(origin.sources, catalog);
+        Map<String, TopicBackup> sources = byName(origin.sources, catalog);
         Contents contents = chosen.isEmpty() ? catalog.contents() : Contents.EMPTY;
 
         Set<String> existing = cluster.topicNames(false);
@@ -320,7 +320,7 @@ final class BackupRestore extends ClientCommand {
         makeWay(unfinished.stream()
                 .filter(target -> !target.key().equals(key) && sources.containsKey(target.name()))
                 .toList());
-        Restore restore = new Restore(origin.archive, destination, key, topics, replace, meter);
+        RestoreRun restore = new RestoreRun(origin.archive, destination, key, topics, replace, meter);
         restore.check();
         return new Plan(choice, restore, settings, access, groups, replaced);
     }
@@ -362,8 +362,8 @@ final class BackupRestore extends ClientCommand {
     }
 
     /** Returns the topics by the names that they get. */
-    private Map<String, Source> byName(List<Source> found, Catalog catalog) {
-        Map<String, Source> sources = new TreeMap<>();
+    private Map<String, TopicBackup> byName(List<TopicBackup> found, Catalog catalog) {
+        Map<String, TopicBackup> sources = new TreeMap<>();
         warnings.addAll(excluded.warnings(Lists.transform(catalog.contents().topics(), Contents.Topic::name)));
         found.forEach(source -> sources.put(source.topic().name(), source));
         if (!sources.keySet().containsAll(chosen)) {

@@ -1,14 +1,14 @@
 package io.tidemark.cli.backup;
 
-import io.tidemark.backup.client.Meter;
 import io.tidemark.backup.format.Backups;
 import io.tidemark.backup.format.Summary;
-import io.tidemark.backup.upkeep.Host;
+import io.tidemark.backup.upkeep.BackupHost;
 import io.tidemark.backup.upkeep.Verifier;
 import io.tidemark.cli.common.Failure;
 import io.tidemark.cli.common.Progress;
 import io.tidemark.cli.common.Table;
 import io.tidemark.cli.common.Text;
+import io.tidemark.client.Meter;
 import io.tidemark.store.StoreException;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -23,7 +23,7 @@ final class BackupVerify extends StoreCommand {
     private String id;
 
     @Override
-    protected void run(Backups backups, Host host) throws IOException {
+    protected void run(Backups backups, BackupHost host) throws IOException {
         List<Summary> all = backups.list(terminal::note);
         Meter meter = new Meter(host::nowMs);
         Verifier verifier = new Verifier(backups, host, meter);

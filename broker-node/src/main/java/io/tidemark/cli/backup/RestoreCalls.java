@@ -1,12 +1,12 @@
 package io.tidemark.cli.backup;
 
 import com.google.common.math.LongMath;
-import io.tidemark.backup.client.Brokers;
 import io.tidemark.backup.restore.Destination;
 import io.tidemark.backup.restore.RestoredTopic;
 import io.tidemark.cli.common.Cluster;
 import io.tidemark.cli.common.Failure;
 import io.tidemark.cli.common.OwnCalls;
+import io.tidemark.client.Brokers;
 import io.tidemark.model.Quantities;
 import io.tidemark.model.metadata.BackupOrder;
 import io.tidemark.model.metadata.BackupOrder.Target;
@@ -21,7 +21,9 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.MetadataRequest;
 
-/** Passes the orders of a restore to the cluster, and asks its brokers for their room and their metadata. Calls block. */
+/**
+ * Passes the orders of a restore to the cluster, and asks its brokers for their room and their metadata. Calls block.
+ */
 record RestoreCalls(Cluster cluster, Brokers brokers) implements Destination.Orders {
     @Override
     public void give(BackupOrder order) {
@@ -74,7 +76,9 @@ record RestoreCalls(Cluster cluster, Brokers brokers) implements Destination.Ord
         }
     }
 
-    /** Throws RetriableException unless every broker shows these topics. Until then, a name can mean the replaced topic. */
+    /**
+     * Throws RetriableException unless every broker shows these topics. Until then, a name can mean the replaced topic.
+     */
     void checkVisible(List<RestoredTopic> topics) {
         Set<Uuid> ids = topics.stream().map(RestoredTopic::id).collect(Collectors.toSet());
         for (int broker : liveBrokers()) {

@@ -4,11 +4,11 @@ import com.google.common.base.Splitter;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Streams;
 import io.tidemark.backup.format.BackupException;
+import io.tidemark.backup.format.BackupListing;
 import io.tidemark.backup.format.Backups;
 import io.tidemark.backup.format.Catalog;
-import io.tidemark.backup.format.Listing;
 import io.tidemark.backup.format.Summary;
-import io.tidemark.backup.restore.Source;
+import io.tidemark.backup.restore.TopicBackup;
 import io.tidemark.cli.common.Failure;
 import io.tidemark.node.Moment;
 import java.io.IOException;
@@ -57,18 +57,18 @@ final class RestorePoint {
         }
 
         /** @param catalog that of {@link #backup} */
-        List<Source> sources(Backups backups, Catalog catalog, Predicate<String> names, Consumer<String> warnings)
+        List<TopicBackup> sources(Backups backups, Catalog catalog, Predicate<String> names, Consumer<String> warnings)
                 throws IOException {
             Stream.of(backup, next)
                     .filter(one -> one != null && !one.atomic())
                     .map(RestorePoint::flaws)
                     .forEach(warnings);
             if (next == null) {
-                return Source.of(catalog, names);
+                return TopicBackup.of(catalog, names);
             }
             warnings.accept("--exact can tear the transactions of that moment, and groups keep the offsets of "
                     + BackupList.time(backup));
-            return Source.at(
+            return TopicBackup.at(
                     timeMs, backups, catalog, backups.load(next.id(), backups.catalogs(), catalog), names, warnings);
         }
     }
@@ -122,9 +122,9 @@ final class RestorePoint {
                     + BackupList.time(backup) + "; create one first, or leave out --exact");
         } else if (!exact && !backup.successful()) {
             throw new Failure(flaws(backup) + ". To restore it anyway, choose it with --id "
-                    + Listing.number(backup.id())
+                    + BackupListing.number(backup.id())
                     + Streams.findLast(all.stream().limit(all.indexOf(backup)).filter(Summary::successful))
-                            .map(whole -> "; --id " + Listing.number(whole.id()) + " is the complete one of "
+                            .map(whole -> "; --id " + BackupListing.number(whole.id()) + " is the complete one of "
                                     + BackupList.time(whole))
                             .orElse(""));
         }

@@ -42,7 +42,9 @@ import org.apache.kafka.common.resource.ResourceType;
 record RestoredAccess(Cluster cluster, Contents contents, boolean withAcls, Consumer<String> differing) {
     private static final int ROWS_PER_REQUEST = 1_000;
 
-    /** Changes nothing. Fails if the ACLs would have no effect, or could take away a right that the restore still needs. */
+    /**
+     * Changes nothing. Fails if the ACLs would have no effect, or could take away a right that the restore still needs.
+     */
     void check() throws IOException {
         alterQuotas(true);
         if (acls().isEmpty()) {

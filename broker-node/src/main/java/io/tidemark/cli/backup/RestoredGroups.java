@@ -1,8 +1,6 @@
 package io.tidemark.cli.backup;
 
-import com.google.common.base.Utf8;
 import com.google.common.collect.ArrayListMultimap;
-import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Multimap;
 import io.tidemark.backup.format.Contents.GroupOffset;
@@ -11,20 +9,17 @@ import io.tidemark.backup.restore.RestoredTopic;
 import io.tidemark.cli.common.Cluster;
 import io.tidemark.cli.common.Failure;
 import io.tidemark.cli.common.Group;
-import io.tidemark.node.OffsetBatches;
+import io.tidemark.client.GroupOffsets;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.AuthorizationException;
@@ -34,9 +29,9 @@ import org.apache.kafka.common.errors.UnknownMemberIdException;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Gives groups their offsets in restored topics, and reads them back (W9). Most offsets arrive with a topic's name. This
- * class sets the others: those of share groups, and those beyond what the metadata saves. It moves no offset that a
- * group has already, so a repeated restore rewinds no consumer.
+ * Gives groups their offsets in restored topics, and reads them back (W9). Most offsets take effect when the hidden
+ * topic gets its name. This class sets the others: those of share groups, and those beyond what the metadata saves. It
+ * moves no offset that a group has already, so a repeated restore rewinds no consumer.
  */
 final class RestoredGroups {
     private record Id(String name, boolean share) {}
@@ -122,7 +117,7 @@ final class RestoredGroups {
             }
         });
         try {
-            write(id, missing);
+            cluster.groupOffsets().set(new GroupOffsets.Change(id.name, id.share, missing), note -> {});
         } catch (UnknownMemberIdException joinedMeanwhile) {
             if (present.size() < wanted.size()) {
                 throw joinedMeanwhile;
@@ -136,35 +131,10 @@ final class RestoredGroups {
 
     private Map<TopicPartition, Long> read(Id id, Set<TopicPartition> partitions) {
         // A share group needs this request too: it waits until the coordinator has let go of a replaced topic (R7.86).
-        var committed = cluster.await(cluster.admin
-                .listConsumerGroupOffsets(
-                        Map.of(id.name, new ListConsumerGroupOffsetsSpec().topicPartitions(partitions)))
-                .partitionsToOffsetAndMetadata(id.name));
+        Map<TopicPartition, Long> committed = cluster.groupOffsets().committed(id.name, partitions);
         return id.share
                 ? Maps.filterKeys(
                         Group.find(cluster, id.name).map(Group::offsets).orElse(Map.of()), partitions::contains)
-                : Maps.transformValues(Maps.filterValues(committed, Objects::nonNull), OffsetAndMetadata::offset);
-    }
-
-    private void write(Id id, Map<TopicPartition, OffsetAndMetadata> offsets) {
-        // The metadata of a commit takes room in the coordinator's batch, as the group's name does.
-        String longest = offsets.values().stream()
-                .map(OffsetAndMetadata::metadata)
-                .max(Comparator.comparingInt(Utf8::encodedLength))
-                .orElse("");
-        int size = OffsetBatches.offsetsPerRequest(
-                id.name + longest, offsets.keySet().stream().map(TopicPartition::topic));
-        for (List<TopicPartition> some : Iterables.partition(offsets.keySet(), size)) {
-            Map<TopicPartition, OffsetAndMetadata> step = Maps.toMap(some, offsets::get);
-            cluster.await(
-                    id.share
-                            ? cluster.admin
-                                    .alterShareGroupOffsets(
-                                            id.name, Maps.transformValues(step, OffsetAndMetadata::offset))
-                                    .all()
-                            : cluster.admin
-                                    .alterConsumerGroupOffsets(id.name, step)
-                                    .all());
-        }
+                : committed;
     }
 }

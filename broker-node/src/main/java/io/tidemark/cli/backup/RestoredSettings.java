@@ -54,7 +54,8 @@ final class RestoredSettings {
     /**
      * Changes nothing, and fails if the cluster would refuse a setting.
      *
-     * @param otherTopics true if the cluster has topics that are not restored. A new default could delete their records.
+     * @param otherTopics true if the cluster has topics that are not restored. A new default could delete their
+     *     records.
      * @param differing receives a line for each setting that is not added
      */
     void check(List<Contents.Settings> all, boolean otherTopics, Consumer<String> differing) {

@@ -1,7 +1,7 @@
 package io.tidemark.cli.backup;
 
 import io.tidemark.backup.format.Backups;
-import io.tidemark.backup.upkeep.Host;
+import io.tidemark.backup.upkeep.BackupHost;
 import io.tidemark.backup.upkeep.LocalHost;
 import io.tidemark.cli.common.Failure;
 import io.tidemark.cli.common.Terminal;
@@ -29,7 +29,7 @@ abstract class StoreCommand implements Callable<Integer> {
 
     protected Terminal terminal;
 
-    protected abstract void run(Backups backups, Host host) throws IOException;
+    protected abstract void run(Backups backups, BackupHost host) throws IOException;
 
     @Override
     public final Integer call() {

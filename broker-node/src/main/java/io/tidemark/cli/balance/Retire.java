@@ -24,8 +24,8 @@ import picocli.CommandLine.Parameters;
 
 /**
  * Runs {@code tidemark retire}: has the balancer move all replicas off a broker, or cancels that. With {@code --wait}
- * it polls until the broker is empty and stopped, and then unregisters it. If an inventory lists the broker, the command
- * stops it and takes it out of the inventory; otherwise the user stops it.
+ * it polls until the broker is empty and stopped, and then unregisters it. If an inventory lists the broker, the
+ * command stops it and takes it out of the inventory; otherwise the user stops it.
  */
 @Command(name = "retire", description = "Moves all replicas away from a broker.")
 public final class Retire extends ClientCommand {

@@ -53,7 +53,9 @@ public final class Causes {
         return causes;
     }
 
-    /** Names the first partitions of a topic that refuse clients, as the end of a message. Empty if that is not known. */
+    /**
+     * Names the first partitions of a topic that refuse clients, as the end of a message. Empty if that is not known.
+     */
     public static String ofRefusals(Cluster cluster, String topic) {
         try {
             List<Integer> live = ids(List.copyOf(cluster.await(cluster.admin

@@ -151,7 +151,8 @@ public abstract class ClientCommand implements Callable<Integer> {
 
     /**
      * True if the inventory's brokers belong to this cluster. A client may reach them under another name or on another
-     * listener; then the cluster id and a host must match, because a copy of the cluster elsewhere can have the same id.
+     * listener; then the cluster id and a host must match, because a copy of the cluster elsewhere can have the same
+     * id.
      */
     private boolean isListed(Cluster cluster, List<HostPort> brokers) throws IOException {
         if (!Collections.disjoint(brokers, Reachability.parse(servers))) {

@@ -1,6 +1,7 @@
 package io.tidemark.cli.common;
 
 import com.google.common.base.Throwables;
+import io.tidemark.client.GroupOffsets;
 import io.tidemark.config.HostPort;
 import java.time.Duration;
 import java.util.Collection;
@@ -223,6 +224,10 @@ public final class Cluster implements AutoCloseable {
                     .forEach((partition, found) -> offsets.put(partition, found.offset()));
         }
         return offsets;
+    }
+
+    public GroupOffsets groupOffsets() {
+        return new GroupOffsets(admin, this::await);
     }
 
     @Override

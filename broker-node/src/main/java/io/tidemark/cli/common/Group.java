@@ -63,12 +63,7 @@ public record Group(
         try {
             ConsumerGroupDescription description = describe(cluster, name);
             Map<TopicPartition, Long> offsets = new TreeMap<>(Cluster.ORDER);
-            cluster.await(cluster.admin.listConsumerGroupOffsets(name).partitionsToOffsetAndMetadata())
-                    .forEach((partition, committed) -> {
-                        if (committed != null) {
-                            offsets.put(partition, committed.offset());
-                        }
-                    });
+            offsets.putAll(cluster.groupOffsets().committed(name));
             return new Group(description, offsets, Map.of());
         } catch (GroupIdNotFoundException e) {
             return ShareGroups.describe(cluster, name);

@@ -11,7 +11,10 @@ import org.apache.kafka.common.TopicPartition;
 public final class Offsets {
     private Offsets() {}
 
-    /** Returns an offset in each log. A time stands for the first record that is not older. An offset beyond a log fails. */
+    /**
+     * Returns an offset in each log. A time stands for the first record that is not older. An offset beyond a log
+     * fails.
+     */
     public static Map<TopicPartition, Long> at(
             Position position, Cluster cluster, Collection<TopicPartition> partitions, IsolationLevel isolation) {
         if (position.equals(Position.START)) {

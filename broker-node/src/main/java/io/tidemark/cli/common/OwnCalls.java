@@ -2,6 +2,7 @@ package io.tidemark.cli.common;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.tidemark.client.Retry;
 import io.tidemark.json.Mappers;
 import io.tidemark.model.LatencySummary;
 import io.tidemark.model.metadata.BackupOrder;
@@ -34,6 +35,11 @@ public record OwnCalls(Cluster cluster) {
     /** Loads with this class, so that the time for it does not count against the deadline of a call. */
     private static final ObjectMapper JSON = Mappers.lenient();
 
+    /** How long {@link #keptOf} waits for a broker to learn of a deletion. */
+    private static final long LAG_MS = 1_000;
+
+    private static final Retry.Pause PAUSE = waitedMs -> Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(50));
+
     /** Returns the restorable topics, newest first; none if the cluster cannot restore topics. */
     public List<DeletedTopic> deleted() throws IOException {
         return read(OwnResource.DELETED, DeletedTopic[].class).map(List::of).orElse(List.of());
@@ -51,7 +57,10 @@ public record OwnCalls(Cluster cluster) {
         return found;
     }
 
-    /** Returns the verdicts on a group; nothing if the broker that answers is Kafka, or of version 0.3. */
+    /**
+     * Returns, by partition, whether a group is stuck or slow; nothing if the broker that answers is Kafka, or of
+     * version 0.3.
+     */
     public Optional<List<PartitionPace>> paces(String group) throws IOException {
         String resource = OwnResource.PACE + "?group=" + URLEncoder.encode(group, StandardCharsets.UTF_8);
         // The longest group ids leave no room for the prefix in a string of the protocol.
@@ -113,35 +122,26 @@ public record OwnCalls(Cluster cluster) {
      * of that yet, so an empty answer counts only after a second.
      */
     public List<DeletedTopic> keptOf(Set<Uuid> ids) throws IOException {
-        long deadline = System.nanoTime() + Duration.ofSeconds(1).toNanos();
-        while (true) {
-            Optional<DeletedTopic[]> all = read(OwnResource.DELETED, DeletedTopic[].class);
-            List<DeletedTopic> kept = all.stream()
-                    .flatMap(Stream::of)
-                    .filter(topic -> ids.contains(Uuid.fromString(topic.id())))
-                    .toList();
-            if (all.isEmpty() || !kept.isEmpty() || System.nanoTime() - deadline > 0) {
-                return kept;
-            }
-            Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(50));
-        }
+        return Retry.within(LAG_MS, PAUSE)
+                .poll(
+                        () -> read(OwnResource.DELETED, DeletedTopic[].class)
+                                .map(all -> Stream.of(all)
+                                        .filter(topic -> ids.contains(Uuid.fromString(topic.id())))
+                                        .toList()),
+                        kept -> kept.isEmpty() || !kept.get().isEmpty())
+                .orElse(List.of());
     }
 
     /** Erases a topic that was deleted a moment ago. The broker that is asked may not know of that yet. */
     public void purgeIfKept(Uuid id) throws IOException {
-        long deadline = System.nanoTime() + cluster.timeout.toNanos();
-        while (read(OwnResource.DELETED, DeletedTopic[].class).isPresent()) {
-            try {
-                order(OwnResource.DELETED, OwnResource.PURGE, id);
-                return;
-            } catch (UnknownTopicIdException erasedAlready) {
-                return;
-            } catch (OperationNotAttemptedException e) {
-                if (System.nanoTime() - deadline > 0) {
-                    throw e;
+        Retry.within(cluster.timeout.toMillis(), PAUSE).run(OperationNotAttemptedException.class, () -> {
+            if (read(OwnResource.DELETED, DeletedTopic[].class).isPresent()) {
+                try {
+                    order(OwnResource.DELETED, OwnResource.PURGE, id);
+                } catch (UnknownTopicIdException e) {
+                    // The topic is erased already.
                 }
-                Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(50));
             }
-        }
+        });
     }
 }

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.TopicPartition;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -37,13 +38,9 @@ final class GroupDelete extends ClientCommand {
                         .toList());
         Map<String, KafkaFuture<Void>> answers = new HashMap<>();
         for (Group group : groups) {
-            answers.put(
-                    group.name(),
-                    new OffsetSteps(cluster, terminal, group.name())
-                            .delete(
-                                    group.isShareGroup()
-                                            ? Set.of()
-                                            : group.offsets().keySet()));
+            Set<TopicPartition> committed =
+                    group.isShareGroup() ? Set.of() : group.offsets().keySet();
+            answers.put(group.name(), cluster.groupOffsets().deleteGroup(group.name(), committed, terminal::note));
         }
         printDeleted(cluster, answers);
     }

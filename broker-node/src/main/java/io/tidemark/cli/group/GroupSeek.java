@@ -1,6 +1,5 @@
 package io.tidemark.cli.group;
 
-import com.google.common.collect.Maps;
 import io.tidemark.cli.common.ClientCommand;
 import io.tidemark.cli.common.Cluster;
 import io.tidemark.cli.common.Confirmation;
@@ -10,6 +9,7 @@ import io.tidemark.cli.common.Offsets;
 import io.tidemark.cli.common.PartitionChoice;
 import io.tidemark.cli.common.Table;
 import io.tidemark.cli.common.Text;
+import io.tidemark.client.GroupOffsets;
 import io.tidemark.node.Position;
 import java.io.IOException;
 import java.util.Collection;
@@ -89,13 +89,7 @@ final class GroupSeek extends ClientCommand {
                     Math.max(0, -moved));
         });
         confirmation.require(terminal, table.lines());
-        if (ofShareGroup) {
-            cluster.await(cluster.admin
-                    .alterShareGroupOffsets(name, Maps.transformValues(offsets, OffsetAndMetadata::offset))
-                    .all());
-        } else {
-            new OffsetSteps(cluster, terminal, name).set(offsets);
-        }
+        cluster.groupOffsets().set(new GroupOffsets.Change(name, ofShareGroup, offsets), terminal::note);
         print(
                 Table.object("group", name, "offsets", table.rows()),
                 List.of("set " + Text.count(offsets.size(), "offset") + " of "

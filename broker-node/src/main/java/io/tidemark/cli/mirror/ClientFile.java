@@ -20,7 +20,10 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.apache.kafka.common.KafkaException;
 
-/** A file with the properties of a Kafka client for the other cluster. The tool connects with it, or passes it on to the brokers (M3). */
+/**
+ * A file with the properties of a Kafka client for the other cluster. The tool connects with it, or passes it on to the
+ * brokers (M3).
+ */
 record ClientFile(Path path, Map<String, String> properties) {
     /** Makes the paths of key stores absolute, because brokers have another working directory. */
     static ClientFile read(Path path) throws IOException {
@@ -44,7 +47,7 @@ record ClientFile(Path path, Map<String, String> properties) {
     }
 
     /** Reads the given file, or without one the mirror's file of a broker on this machine. */
-    static ClientFile orOfBrokers(Path given, LiveSite site, String mirror) throws IOException {
+    static ClientFile orOfBrokers(Path given, LiveMirrorCluster site, String mirror) throws IOException {
         return read(
                 given != null
                         ? given
@@ -55,9 +58,9 @@ record ClientFile(Path path, Map<String, String> properties) {
                                         + ".properties; name the other cluster with --from FILE")));
     }
 
-    LiveSite connect(Duration timeout, Terminal terminal) {
+    LiveMirrorCluster connect(Duration timeout, Terminal terminal) {
         try {
-            return new LiveSite(Cluster.connect(properties, "in that file", timeout, terminal));
+            return new LiveMirrorCluster(Cluster.connect(properties, "in that file", timeout, terminal));
         } catch (Failure | KafkaException e) {
             throw new Failure(path + ": "
                     + Failure.describe(e)
@@ -67,7 +70,7 @@ record ClientFile(Path path, Map<String, String> properties) {
     }
 
     /** Writes the file for the brokers on this machine. */
-    void install(LiveSite site, String mirror, Terminal terminal) throws IOException {
+    void install(LiveMirrorCluster site, String mirror, Terminal terminal) throws IOException {
         for (Path file : localFiles(site, mirror).toList()) {
             if (!Files.isReadable(file) || !SavedText.properties(file).equals(properties)) {
                 write(file, terminal);
@@ -76,7 +79,8 @@ record ClientFile(Path path, Map<String, String> properties) {
     }
 
     /** Fails unless every running broker reaches that source with its file. */
-    static void checkBrokers(LiveSite site, String mirror, String sourceId, Terminal terminal) throws IOException {
+    static void checkBrokers(LiveMirrorCluster site, String mirror, String sourceId, Terminal terminal)
+            throws IOException {
         List<Integer> live = site.liveBrokers();
         boolean failed = false;
         for (SourceCheck check : checks(site, mirror)) {
@@ -110,11 +114,11 @@ record ClientFile(Path path, Map<String, String> properties) {
         }
     }
 
-    private static List<SourceCheck> checks(LiveSite site, String mirror) throws IOException {
+    private static List<SourceCheck> checks(LiveMirrorCluster site, String mirror) throws IOException {
         return List.of(site.read(SourceCheck.RESOURCE + "?name=" + mirror, SourceCheck[].class));
     }
 
-    private static Stream<Path> localFiles(LiveSite site, String mirror) throws IOException {
+    private static Stream<Path> localFiles(LiveMirrorCluster site, String mirror) throws IOException {
         return checks(site, mirror).stream()
                 .filter(check -> check.file() != null && isThisMachine(check.host()))
                 .map(check -> Path.of(check.file()))

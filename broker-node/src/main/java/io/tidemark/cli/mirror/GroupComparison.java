@@ -1,6 +1,6 @@
 package io.tidemark.cli.mirror;
 
-import io.tidemark.mirror.Site;
+import io.tidemark.mirror.MirrorCluster;
 import io.tidemark.model.metadata.MirrorStatus;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,7 +15,8 @@ import org.apache.kafka.common.TopicPartition;
  *
  * @param driver null if it has not reported
  */
-record GroupComparison(GroupOffsets before, GroupOffsets copied, GroupOffsets after, MirrorStatus.DriverReport driver) {
+record GroupComparison(
+        ClusterOffsets before, ClusterOffsets copied, ClusterOffsets after, MirrorStatus.DriverReport driver) {
     /**
      * @param firstEnds the ends of the copied logs, read earlier than {@code before}; some may be missing
      * @param ends their ends between {@code before} and {@code after}
@@ -46,7 +47,7 @@ record GroupComparison(GroupOffsets before, GroupOffsets copied, GroupOffsets af
         return differences.stream().sorted().toList();
     }
 
-    private boolean isDrained(Site.Reader reader) {
+    private boolean isDrained(MirrorCluster.Reader reader) {
         return before.drained().contains(reader) && after.drained().contains(reader);
     }
 }

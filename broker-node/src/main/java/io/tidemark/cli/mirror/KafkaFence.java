@@ -4,11 +4,11 @@ import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
+import io.tidemark.client.Leaders;
+import io.tidemark.client.NotYet;
+import io.tidemark.client.TopicLayout;
 import io.tidemark.json.Mappers;
-import io.tidemark.mirror.Fence;
-import io.tidemark.mirror.Leaders;
-import io.tidemark.mirror.Patience;
-import io.tidemark.mirror.Site;
+import io.tidemark.mirror.SourceFence;
 import io.tidemark.model.metadata.Mirror;
 import io.tidemark.model.metadata.MirrorStatus;
 import io.tidemark.model.metadata.MirrorView;
@@ -56,7 +56,7 @@ import org.apache.kafka.common.resource.ResourceType;
  * gets one that denies Write to everyone, and only that if the source refuses the limit. No other topic gets this ACL,
  * because its first ACL could lock its readers out.
  */
-record KafkaFence(LiveSite source) implements Fence {
+record KafkaFence(LiveMirrorCluster source) implements SourceFence {
     private static final String LIMIT = TopicConfig.MAX_MESSAGE_BYTES_CONFIG;
 
     /** With a lower limit, open transactions could not end. */
@@ -66,7 +66,8 @@ record KafkaFence(LiveSite source) implements Fence {
     private static final int PER_REQUEST = 2_000;
 
     /**
-     * The changes that make the fence. The note names every topic, because a copy can be deleted before an undo.
+     * The changes that make the fence, which the mirror stores as its note. The note names every topic, because a copy
+     * can be deleted before an undo.
      *
      * @param limits the topics that get the limit, each with its own earlier value or an empty text
      * @param denied the topics that get the denying ACL; not those that had it already
@@ -201,7 +202,7 @@ record KafkaFence(LiveSite source) implements Fence {
     }
 
     @Override
-    public boolean shown(Mirror mirror, List<MirrorView.Topic> topics, Map<String, Site.Layout> layout)
+    public boolean shown(Mirror mirror, List<MirrorView.Topic> topics, Map<String, TopicLayout> layout)
             throws IOException {
         Note note = Note.of(mirror);
         return source.liveBrokers().stream()
@@ -232,7 +233,7 @@ record KafkaFence(LiveSite source) implements Fence {
                             .anyMatch(topic -> !note.limits().get(topic).equals(MARKER_BYTES))) {
                 throw refusal != null
                         ? refusal
-                        : new Patience.NotYet("broker " + broker + " of the source still shows the fence");
+                        : new NotYet("broker " + broker + " of the source still shows the fence");
             }
         }
     }

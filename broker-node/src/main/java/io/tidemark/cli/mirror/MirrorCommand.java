@@ -1,10 +1,10 @@
 package io.tidemark.cli.mirror;
 
-import io.tidemark.backup.upkeep.LocalHost;
 import io.tidemark.cli.common.ClientCommand;
 import io.tidemark.cli.common.Cluster;
 import io.tidemark.cli.common.Failure;
 import io.tidemark.cli.common.Text;
+import io.tidemark.client.LocalEnvironment;
 import io.tidemark.mirror.MirrorHandle;
 import io.tidemark.mirror.Patience;
 import io.tidemark.model.metadata.Mirror;
@@ -12,7 +12,9 @@ import java.io.IOException;
 import java.io.PrintStream;
 import picocli.CommandLine.Parameters;
 
-/** The base class of the commands for one mirror. It takes the name, and reads the mirror in the cluster that holds it. */
+/**
+ * The base class of the commands for one mirror. It takes the name, and reads the mirror in the cluster that holds it.
+ */
 abstract class MirrorCommand extends ClientCommand {
     static final String FROM = "properties of a Kafka client that may read the other cluster; else the brokers' file";
     static final String ADMIN = "properties of a Kafka client that may change the source's ACLs and settings";
@@ -21,7 +23,7 @@ abstract class MirrorCommand extends ClientCommand {
     String name;
 
     /** The cluster that holds the mirror. */
-    LiveSite site;
+    LiveMirrorCluster site;
 
     Patience patience;
 
@@ -29,10 +31,10 @@ abstract class MirrorCommand extends ClientCommand {
 
     @Override
     protected final void run(Cluster cluster) throws IOException {
-        try (LocalHost host = new LocalHost();
-                LiveSite opened = new LiveSite(cluster)) {
+        try (LocalEnvironment environment = new LocalEnvironment("mirror");
+                LiveMirrorCluster opened = new LiveMirrorCluster(cluster)) {
             site = opened;
-            patience = new Patience(host, cluster.timeout.toMillis());
+            patience = new Patience(environment, cluster.timeout.toMillis());
             run(new MirrorHandle(site, name, patience));
         }
     }
@@ -48,7 +50,7 @@ abstract class MirrorCommand extends ClientCommand {
         }
     }
 
-    LiveSite connect(ClientFile file) {
+    LiveMirrorCluster connect(ClientFile file) {
         return file.connect(site.cluster.timeout, terminal);
     }
 
@@ -60,7 +62,7 @@ abstract class MirrorCommand extends ClientCommand {
     }
 
     /**
-     * A topic that left the mirror while a fence stands would stay fenced at the source. No undo follows a forced
+     * A topic that left the mirror while the source is fenced would stay fenced at the source. No undo follows a forced
      * switch.
      */
     static void requireNoFence(Mirror mirror) {

@@ -1,15 +1,13 @@
 package io.tidemark.cli.mirror;
 
 import com.google.common.collect.Lists;
-import com.google.common.collect.Maps;
 import com.google.common.collect.Multimaps;
 import io.tidemark.cli.common.Cluster;
-import io.tidemark.mirror.Patience;
-import io.tidemark.mirror.Site;
+import io.tidemark.client.GroupOffsets;
+import io.tidemark.client.NotYet;
+import io.tidemark.client.Reasons;
+import io.tidemark.mirror.MirrorCluster;
 import io.tidemark.model.metadata.MirrorStatus;
-import io.tidemark.node.OffsetBatches;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -17,30 +15,15 @@ import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.RemoveMembersFromConsumerGroupOptions;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.KafkaFuture;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Sets the offsets of many groups back, for {@code rewind} and {@code rejoin}. It divides the offsets of a group into
- * steps that fit a batch of its coordinator. A group that fails does not keep the others from their offsets. Used once.
+ * Sets the offsets of many groups back, for {@code rewind} and {@code rejoin}. It removes the members of a group that
+ * refuses because of them, and explains each failure. Used once.
  */
 final class OffsetLowering {
-    /** The admin client sends one request at a time to each broker, and a step's timeout runs while it waits. */
-    private static final int STEPS_AT_A_TIME = 20;
-
-    /** Some offsets of one group. */
-    private record Step(List<Site.Reader> readers) {
-        String group() {
-            return readers.get(0).group();
-        }
-    }
-
-    private record Sent(Step step, KafkaFuture<Void> answer) {}
-
     private final Cluster cluster;
-    private final Deque<Step> waiting = new ArrayDeque<>();
     /** The reason for each group that has failed. */
     private final Map<String, String> failures = new TreeMap<>();
     /** True if a repetition cannot mend one of the failures. */
@@ -54,62 +37,29 @@ final class OffsetLowering {
      * Blocks. Throws a KafkaException that names the failed groups and the reasons; a retriable one if all of them may
      * pass.
      */
-    void commit(Map<Site.Reader, Long> offsets) {
-        Multimaps.index(offsets.keySet(), Site.Reader::group)
-                .asMap()
-                .forEach((group, readers) -> divide(
-                        List.copyOf(readers),
-                        OffsetBatches.offsetsPerRequest(
-                                group,
-                                readers.stream().map(one -> one.partition().topic()))));
-        Deque<Sent> sent = new ArrayDeque<>();
-        while (!waiting.isEmpty() || !sent.isEmpty()) {
-            if (waiting.isEmpty() || sent.size() == STEPS_AT_A_TIME) {
-                await(sent.remove());
-            } else if (failures.containsKey(waiting.peek().group())) {
-                waiting.remove();
-            } else {
-                sent.add(send(waiting.remove(), offsets));
-            }
-        }
+    void commit(Map<MirrorCluster.Reader, Long> offsets) {
+        List<GroupOffsets.Change> changes =
+                Multimaps.index(offsets.keySet(), MirrorCluster.Reader::group).asMap().values().stream()
+                        .map(readers -> change(List.copyOf(readers), offsets))
+                        .toList();
+        cluster.groupOffsets().setAll(changes, (group, failure) -> failures.put(group, reason(group, failure)));
         if (!failures.isEmpty()) {
-            String reasons = Patience.some(
+            String reasons = Reasons.some(
                     Lists.transform(MirrorStatus.ofGroups(failures), "cannot lower the offsets of "::concat));
-            throw hopeless ? new KafkaException(reasons) : new Patience.NotYet(reasons);
+            throw hopeless ? new KafkaException(reasons) : new NotYet(reasons);
         }
     }
 
-    private void divide(List<Site.Reader> readers, int size) {
-        Lists.partition(readers, size).forEach(some -> waiting.addFirst(new Step(some)));
-    }
-
-    private Sent send(Step step, Map<Site.Reader, Long> offsets) {
-        Map<TopicPartition, Long> own =
-                step.readers().stream().collect(Collectors.toMap(Site.Reader::partition, offsets::get));
-        return new Sent(
-                step,
-                step.readers().get(0).share()
-                        ? cluster.admin
-                                .alterShareGroupOffsets(step.group(), own)
-                                .all()
-                        : cluster.admin
-                                .alterConsumerGroupOffsets(
-                                        step.group(), Maps.transformValues(own, OffsetAndMetadata::new))
-                                .all());
-    }
-
-    private void await(Sent sent) {
-        try {
-            cluster.await(sent.answer());
-        } catch (KafkaException e) {
-            List<Site.Reader> readers = sent.step().readers();
-            if (OffsetBatches.mayBeTooLarge(Errors.forException(e)) && readers.size() > 1) {
-                // This cluster may allow smaller batches than usual.
-                divide(readers, (readers.size() + 1) / 2);
-            } else {
-                failures.computeIfAbsent(sent.step().group(), group -> reason(group, e));
-            }
-        }
+    /** @param readers those of one group */
+    private static GroupOffsets.Change change(
+            List<MirrorCluster.Reader> readers, Map<MirrorCluster.Reader, Long> offsets) {
+        return new GroupOffsets.Change(
+                readers.get(0).group(),
+                readers.get(0).share(),
+                readers.stream()
+                        .collect(Collectors.toMap(
+                                MirrorCluster.Reader::partition,
+                                reader -> new OffsetAndMetadata(offsets.get(reader)))));
     }
 
     /** The admin client's own message lists all partitions of the request, and no reason. */

@@ -39,7 +39,7 @@ final class RejoinTwin extends MirrorCommand {
     @Override
     void run(MirrorHandle local) throws IOException {
         ClientFile file = ClientFile.orOfBrokers(from, site, name);
-        try (LiveSite twin = connect(file)) {
+        try (LiveMirrorCluster twin = connect(file)) {
             if (local.exists()) {
                 local.requireSource(twin);
             }
@@ -63,7 +63,7 @@ final class RejoinTwin extends MirrorCommand {
         }
     }
 
-    private String switchedMirror(LiveSite twin) throws IOException {
+    private String switchedMirror(LiveMirrorCluster twin) throws IOException {
         String own = site.clusterId();
         List<String> found = twin.view().mirrors().stream()
                 .filter(one -> one.phase().switched()

@@ -42,7 +42,8 @@ final class RewindMirror extends MirrorCommand {
         if (!plan.isEmpty()) {
             // The controllers refuse too, but only after the offsets of groups were lowered.
             site.settings(Stream.concat(
-                                    plan.anew().stream(), plan.cuts().stream().map(MirrorProgress::topic))
+                                    plan.anew().stream(),
+                                    plan.truncations().stream().map(MirrorProgress::topic))
                             .distinct()
                             .toList())
                     .forEach((topic, config) -> {
@@ -62,7 +63,7 @@ final class RewindMirror extends MirrorCommand {
 
     static List<String> lines(Rewind plan) {
         return Stream.concat(
-                        plan.cuts().stream()
+                        plan.truncations().stream()
                                 .map(row -> MirrorHandle.partitionOf(row) + ": the offsets "
                                         + row.stop().cutAt() + " to " + (row.logEnd() - 1)
                                         + " are set aside at its leader"),
@@ -75,7 +76,7 @@ final class RewindMirror extends MirrorCommand {
 
     static Map<String, Object> asJson(String mirror, Rewind plan) {
         Table cuts = new Table("topic", "partition", "from", "end");
-        plan.cuts()
+        plan.truncations()
                 .forEach(
                         row -> cuts.row(row.topic(), row.partition(), row.stop().cutAt(), row.logEnd()));
         return Table.object("mirror", mirror, "setAside", cuts.rows(), "copiedAnew", plan.anew());

@@ -1,15 +1,15 @@
 package io.tidemark.cli.mirror;
 
-import static io.tidemark.mirror.Patience.expect;
-import static io.tidemark.mirror.Patience.expectNone;
+import static io.tidemark.client.NotYet.expect;
+import static io.tidemark.client.NotYet.expectNone;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.tidemark.backup.upkeep.LocalHost;
 import io.tidemark.cli.common.ClientCommand;
 import io.tidemark.cli.common.Cluster;
 import io.tidemark.cli.common.Failure;
 import io.tidemark.cli.common.Table;
 import io.tidemark.cli.common.Text;
+import io.tidemark.client.LocalEnvironment;
 import io.tidemark.json.Mappers;
 import io.tidemark.mirror.MirrorHandle;
 import io.tidemark.mirror.Patience;
@@ -52,25 +52,25 @@ final class ShowMirrors extends ClientCommand {
 
     @Override
     protected void run(Cluster cluster) throws IOException {
-        try (LocalHost host = new LocalHost();
-                LiveSite site = new LiveSite(cluster)) {
+        try (LocalEnvironment environment = new LocalEnvironment("mirror");
+                LiveMirrorCluster site = new LiveMirrorCluster(cluster)) {
             if (name == null) {
                 show(List.of(site.read(MirrorStatus.RESOURCE, MirrorStatus[].class)));
                 return;
             }
-            Patience patience = new Patience(host, cluster.timeout.toMillis());
+            Patience patience = new Patience(environment, cluster.timeout.toMillis());
             MirrorHandle local = new MirrorHandle(site, name, patience);
             boolean waits = (local.mirror().phase().fetches() || local.mirror().phase() == Phase.SWITCHED)
                     && longestWait != null;
             show(List.of(
                     waits
-                            ? awaitCaughtUp(local, new Patience(host, longestWait.toMillis()))
+                            ? awaitCaughtUp(local, new Patience(environment, longestWait.toMillis()))
                             : patience.get(local::status)));
         }
     }
 
     private MirrorStatus awaitCaughtUp(MirrorHandle local, Patience limit) throws IOException {
-        long beganMs = limit.host().nowMs();
+        long beganMs = limit.environment().nowMs();
         limit.get(local::status).obstacles().forEach(line -> terminal.note("waiting, but this is in the way: " + line));
         local.sync(limit.since(beganMs));
         return limit.since(beganMs).get(() -> {

@@ -3,7 +3,7 @@ package io.tidemark.cli.mirror;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.tidemark.cli.common.Failure;
-import io.tidemark.mirror.Site;
+import io.tidemark.client.TopicLayout;
 import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.Mirror;
 import io.tidemark.model.metadata.MirrorStatus;
@@ -28,7 +28,8 @@ import org.apache.kafka.common.errors.AuthorizationException;
  *
  * @param topics those of the source that the mirror would copy
  */
-record StartChecks(LiveSite site, LiveSite source, Mirror.Settings settings, Map<String, Site.Layout> topics) {
+record StartChecks(
+        LiveMirrorCluster site, LiveMirrorCluster source, Mirror.Settings settings, Map<String, TopicLayout> topics) {
     private static final long SHORT_DELETE_RETENTION_MS = Duration.ofHours(1).toMillis();
 
     /** Throws {@link Failure} if the mirror cannot work, and otherwise returns warnings. */
@@ -86,7 +87,7 @@ record StartChecks(LiveSite site, LiveSite source, Mirror.Settings settings, Map
                 warnings,
                 Maps.filterValues(
                                 configs,
-                                config -> LiveSite.isCompacted(config)
+                                config -> LiveMirrorCluster.isCompacted(config)
                                         && Long.parseLong(value(config, TopicConfig.DELETE_RETENTION_MS_CONFIG))
                                                 < SHORT_DELETE_RETENTION_MS)
                         .keySet(),
@@ -103,7 +104,8 @@ record StartChecks(LiveSite site, LiveSite source, Mirror.Settings settings, Map
     }
 
     /**
-     * Names the topics of providers that stay behind: some hold the state of an application, such as those of ksqlDB.
+     * Names the internal topics of Kafka's vendors that the mirror does not copy: some hold the state of an
+     * application, such as those of ksqlDB.
      */
     static List<String> leftOut(Mirror.Settings settings, Set<String> atSource, MirrorView local) {
         Set<String> names =

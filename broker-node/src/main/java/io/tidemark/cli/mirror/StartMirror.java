@@ -4,8 +4,8 @@ import com.google.common.collect.Maps;
 import io.tidemark.cli.common.Failure;
 import io.tidemark.cli.common.Table;
 import io.tidemark.cli.common.Text;
+import io.tidemark.client.TopicLayout;
 import io.tidemark.mirror.MirrorHandle;
-import io.tidemark.mirror.Site;
 import io.tidemark.model.metadata.Mirror;
 import io.tidemark.model.metadata.Mirror.Phase;
 import io.tidemark.model.metadata.MirrorOrder;
@@ -72,7 +72,7 @@ final class StartMirror extends MirrorCommand {
     @Override
     void run(MirrorHandle local) throws IOException {
         ClientFile file = ClientFile.orOfBrokers(from, site, name);
-        try (LiveSite source = connect(file)) {
+        try (LiveMirrorCluster source = connect(file)) {
             if (local.exists()) {
                 local.requireSource(source);
             }
@@ -82,8 +82,8 @@ final class StartMirror extends MirrorCommand {
                             : new Mirror.Settings(source.clusterId(), List.of("*"), 0, -1, Map.of(), true));
             boolean keepsDropped = local.exists()
                     && settings.patterns().equals(local.mirror().settings().patterns());
-            Map<String, Site.Layout> all = patience.get(source::topics);
-            Map<String, Site.Layout> topics =
+            Map<String, TopicLayout> all = patience.get(source::topics);
+            Map<String, TopicLayout> topics =
                     new TreeMap<>(Maps.filterKeys(all, keepsDropped ? local.mirror()::matches : settings::matches));
             List<String> warnings = new StartChecks(site, source, settings, topics).run(local.view(), name);
             warnings.addAll(StartChecks.leftOut(settings, all.keySet(), local.view()));

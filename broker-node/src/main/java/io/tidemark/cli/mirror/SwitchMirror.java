@@ -26,7 +26,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Runs {@code tidemark mirror switch}: a planned {@link Switch}, for a twin followed by a {@link Rejoin}; or a {@link ForcedSwitch}. */
+/**
+ * Runs {@code tidemark mirror switch}: a planned {@link Switch}, for a twin followed by a {@link Rejoin}; or a
+ * {@link ForcedSwitch}.
+ */
 @Command(
         name = "switch",
         description =
@@ -74,7 +77,7 @@ final class SwitchMirror extends MirrorCommand {
             force(local);
             return;
         }
-        try (LiveSite source = connect(ClientFile.read(admin))) {
+        try (LiveMirrorCluster source = connect(ClientFile.read(admin))) {
             terminal.note(
                     "waiting until the copy has caught up; 'tidemark mirror status " + name + "' shows how far it is");
             if (local.exists() && local.mirror().copiesSettings()) {
@@ -97,8 +100,8 @@ final class SwitchMirror extends MirrorCommand {
         }
     }
 
-    /** Checks the way back before the source is fenced. */
-    private OptionalLong changeSides(MirrorHandle local, LiveSite source) throws IOException {
+    /** Checks that the source can follow this cluster afterwards, before the source is fenced. */
+    private OptionalLong changeSides(MirrorHandle local, LiveMirrorCluster source) throws IOException {
         MirrorHandle reverse = new MirrorHandle(source, back, patience);
         if (reverse.exists()) {
             reverse.requireSource(site);
@@ -138,7 +141,8 @@ final class SwitchMirror extends MirrorCommand {
                             "If the source returns, it accepts writes until 'tidemark mirror rejoin'; keep clients away from it."));
         }
         Set<String> compacted = Maps.filterValues(
-                        site.settings(Lists.transform(local.topics(), MirrorView.Topic::name)), LiveSite::isCompacted)
+                        site.settings(Lists.transform(local.topics(), MirrorView.Topic::name)),
+                        LiveMirrorCluster::isCompacted)
                 .keySet();
         ForcedSwitch done = ForcedSwitch.run(local, this::report);
         Map<TopicPartition, MirrorProgress> before = new HashMap<>();

@@ -17,7 +17,7 @@ final class UndoSwitch extends MirrorCommand {
 
     @Override
     void run(MirrorHandle local) throws IOException {
-        try (LiveSite source = connect(ClientFile.read(admin))) {
+        try (LiveMirrorCluster source = connect(ClientFile.read(admin))) {
             new Switch(local, source, this::report).undo();
         }
         print(

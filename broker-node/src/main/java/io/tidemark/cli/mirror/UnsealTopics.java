@@ -34,7 +34,7 @@ final class UnsealTopics extends ClientCommand {
 
     @Override
     protected void run(Cluster cluster) throws IOException {
-        try (LiveSite site = new LiveSite(cluster)) {
+        try (LiveMirrorCluster site = new LiveMirrorCluster(cluster)) {
             MirrorView view = site.view();
             List<MirrorView.Topic> sealed = view.topics().stream()
                     .filter(topic -> topic.mode() == CopyState.Mode.SEALED

@@ -2,17 +2,17 @@ package io.tidemark.cli.mirror;
 
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
-import io.tidemark.backup.client.Meter;
 import io.tidemark.cli.common.Failure;
 import io.tidemark.cli.common.Progress;
 import io.tidemark.cli.common.Table;
 import io.tidemark.cli.common.Text;
-import io.tidemark.mirror.Leaders;
+import io.tidemark.client.Leaders;
+import io.tidemark.client.Meter;
+import io.tidemark.client.TopicLayout;
 import io.tidemark.mirror.MirrorException;
 import io.tidemark.mirror.MirrorHandle;
-import io.tidemark.mirror.Site;
-import io.tidemark.mirror.verify.Comparison;
-import io.tidemark.mirror.verify.LogReader;
+import io.tidemark.mirror.verify.BatchFetcher;
+import io.tidemark.mirror.verify.MirrorComparison;
 import io.tidemark.mirror.verify.PartitionComparison;
 import io.tidemark.model.metadata.Mirror;
 import io.tidemark.model.metadata.MirrorProgress;
@@ -37,8 +37,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * Runs {@code tidemark mirror verify} (M32). The source may be in use: the command notes where it stands, waits for the copy,
- * and compares up to there. After a switch it compares only the records, up to the forks.
+ * Runs {@code tidemark mirror verify} (M32). The source may be in use: the command notes where it stands, waits for the
+ * copy, and compares up to there. After a switch it compares only the records, up to the offsets at which the copy
+ * became writable.
  */
 @Command(
         name = "verify",
@@ -53,23 +54,23 @@ final class VerifyMirror extends MirrorCommand {
     private List<String> warnings = List.of();
 
     private Mirror mirror;
-    private LiveSite source;
+    private LiveMirrorCluster source;
     /** The clusters whose groups have taken the whole timeout once. */
-    private final Set<LiveSite> failing = new HashSet<>();
+    private final Set<LiveMirrorCluster> failing = new HashSet<>();
 
     @Override
     void run(MirrorHandle local) throws IOException {
         mirror = local.mirror();
-        Meter meter = new Meter(patience.host()::nowMs);
+        Meter meter = new Meter(patience.environment()::nowMs);
         List<PartitionComparison> logs;
-        try (LiveSite opened = connect(ClientFile.orOfBrokers(from, site, name));
+        try (LiveMirrorCluster opened = connect(ClientFile.orOfBrokers(from, site, name));
                 Progress progress = site.cluster.progress(meter::text)) {
             source = opened;
             local.requireSource(source);
             meter.begin("waiting for the copy", 0);
             logs = compareAllButRecords(local);
             meter.begin("comparing", 0);
-            new Comparison(reader(source), reader(site), patience, meter).run(logs);
+            new MirrorComparison(reader(source), reader(site), patience, meter).run(logs);
         }
         logs.forEach(log -> log.difference().ifPresent(differences::add));
         long records = logs.stream().mapToLong(PartitionComparison::records).sum();
@@ -102,10 +103,10 @@ final class VerifyMirror extends MirrorCommand {
 
     /** Returns the ranges whose records remain to be compared. */
     private List<PartitionComparison> compareAllButRecords(MirrorHandle local) throws IOException {
-        Map<String, Site.Layout> originals = patience.get(source::topics);
+        Map<String, TopicLayout> originals = patience.get(source::topics);
         Map<TopicPartition, Long> firstEnds = patience.get(local::status).partitions().stream()
                 .collect(Collectors.toMap(MirrorHandle::partitionOf, MirrorProgress::highWatermark, Math::min));
-        GroupOffsets groupsBefore = mirror.copiesSettings() ? groups(source, "at the source") : null;
+        ClusterOffsets groupsBefore = mirror.copiesSettings() ? groups(source, "at the source") : null;
         MirrorStatus.DriverReport synced = null;
         if (mirror.phase().fetches()) {
             try {
@@ -136,7 +137,7 @@ final class VerifyMirror extends MirrorCommand {
         if (mirror.copiesSettings()) {
             theirs.forEach((topic, config) -> compareSettings(topic, config, ours.get(topic)));
             source.aclsMissingAt(site, local).forEach(acl -> differences.add("the copy lacks the ACL " + acl));
-            GroupOffsets copied = groups(site, "here");
+            ClusterOffsets copied = groups(site, "here");
             differences.addAll(new GroupComparison(groupsBefore, copied, groups(source, "at the source"), driver)
                     .differences(firstEnds, ourEnds));
         }
@@ -157,17 +158,18 @@ final class VerifyMirror extends MirrorCommand {
                     one,
                     Math.max(ourStarts.get(one), theirStarts.get(one)),
                     Math.min(end, theirEnds.get(one)),
-                    LiveSite.isCompacted(theirs.get(one.topic())) || LiveSite.isCompacted(ours.get(one.topic()))));
+                    LiveMirrorCluster.isCompacted(theirs.get(one.topic()))
+                            || LiveMirrorCluster.isCompacted(ours.get(one.topic()))));
         }
         return logs;
     }
 
     /** Returns the copies whose source topics exist. */
     private Map<String, MirrorView.Topic> compareTopics(
-            Map<String, Site.Layout> originals, List<MirrorView.Topic> copies) {
+            Map<String, TopicLayout> originals, List<MirrorView.Topic> copies) {
         Map<String, MirrorView.Topic> paired = new TreeMap<>();
         for (MirrorView.Topic copy : copies) {
-            Site.Layout original = originals.get(copy.name());
+            TopicLayout original = originals.get(copy.name());
             if (original != null && original.id().equals(copy.sourceId())) {
                 paired.put(copy.name(), copy);
             } else {
@@ -206,7 +208,7 @@ final class VerifyMirror extends MirrorCommand {
     }
 
     /** A group that cannot be read within the timeout is a difference, and the others are compared all the same. */
-    private GroupOffsets groups(LiveSite side, String where) throws IOException {
+    private ClusterOffsets groups(LiveMirrorCluster side, String where) throws IOException {
         if (!failing.contains(side)) {
             try {
                 return patience.get(() -> side.groups().complete());
@@ -214,7 +216,7 @@ final class VerifyMirror extends MirrorCommand {
                 failing.add(side);
             }
         }
-        GroupOffsets some = patience.get(side::groups);
+        ClusterOffsets some = patience.get(side::groups);
         some.problems().stream()
                 .map(line -> where + ", " + line)
                 .filter(line -> !differences.contains(line))
@@ -222,12 +224,13 @@ final class VerifyMirror extends MirrorCommand {
         return some;
     }
 
-    private static Map<TopicPartition, Long> offsets(LiveSite side, List<TopicPartition> partitions, OffsetSpec which) {
+    private static Map<TopicPartition, Long> offsets(
+            LiveMirrorCluster side, List<TopicPartition> partitions, OffsetSpec which) {
         return side.cluster.offsets(partitions, which, IsolationLevel.READ_COMMITTED);
     }
 
-    private static LogReader reader(LiveSite side) {
-        return new LogReader(
+    private static BatchFetcher reader(LiveMirrorCluster side) {
+        return new BatchFetcher(
                 side,
                 partition ->
                         offsets(side, List.of(partition), OffsetSpec.earliest()).get(partition));

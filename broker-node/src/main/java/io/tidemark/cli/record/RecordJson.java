@@ -71,7 +71,9 @@ final class RecordJson {
         return object;
     }
 
-    /** Ignores the line's topic and offset. Throws IllegalArgumentException with the reason if the line is no record. */
+    /**
+     * Ignores the line's topic and offset. Throws IllegalArgumentException with the reason if the line is no record.
+     */
     static ProducerRecord<byte[], byte[]> parse(String topic, byte[] line) throws IOException {
         try (JsonParser parser = JSON.createParser(line)) {
             parser.nextToken();

@@ -26,7 +26,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Runs {@code tidemark tier adopt}: commits the newest complete manifest of each partition whose pointer is outdated (H15). */
+/**
+ * Runs {@code tidemark tier adopt}: commits the newest complete manifest of each partition for which the metadata names
+ * an outdated one (H15).
+ */
 @Command(
         name = "adopt",
         description =

@@ -1,6 +1,5 @@
 package io.tidemark.cli.tier;
 
-import io.tidemark.backup.client.Meter;
 import io.tidemark.backup.tier.LostRecords;
 import io.tidemark.backup.tier.StoredPartition;
 import io.tidemark.cli.common.Cluster;
@@ -8,6 +7,7 @@ import io.tidemark.cli.common.Confirmation;
 import io.tidemark.cli.common.Failure;
 import io.tidemark.cli.common.Progress;
 import io.tidemark.cli.common.Table;
+import io.tidemark.client.Meter;
 import io.tidemark.model.metadata.QuorumCommand.Adoption;
 import io.tidemark.model.metadata.TierPointer;
 import io.tidemark.model.metadata.TierView;

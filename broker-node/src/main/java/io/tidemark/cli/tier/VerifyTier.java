@@ -1,7 +1,6 @@
 package io.tidemark.cli.tier;
 
 import com.google.common.collect.Streams;
-import io.tidemark.backup.client.Meter;
 import io.tidemark.backup.tier.PartitionCheck;
 import io.tidemark.backup.tier.PartitionCheck.Verdict;
 import io.tidemark.backup.tier.StoredPartition;
@@ -9,6 +8,7 @@ import io.tidemark.cli.common.Cluster;
 import io.tidemark.cli.common.Failure;
 import io.tidemark.cli.common.Progress;
 import io.tidemark.cli.common.Text;
+import io.tidemark.client.Meter;
 import io.tidemark.model.Quantities;
 import io.tidemark.model.codec.Json;
 import io.tidemark.model.metadata.TierView;

@@ -20,10 +20,12 @@ import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 
 /**
- * Compares one partition of a copy with its source, from the batches that the caller fetches at {@link #offset}. It has no I/O.
+ * Compares one partition of a copy with its source, from the batches that the caller fetches at {@link #offset}. It has
+ * no I/O.
  *
- * <p>Batches with equal offsets, epochs and checksums are equal. Others may be converted or trimmed, so their records are
- * compared. Each cluster compacts by itself, so a compacted partition may lack any record but the last one of a key.
+ * <p>Batches with equal offsets, epochs and checksums are equal. Others may be converted or trimmed, so their records
+ * are compared. Each cluster compacts by itself, so a compacted partition may lack any record but the last one of a
+ * key.
  */
 public final class PartitionComparison {
     /** The offset of a key that has no value. */
@@ -46,7 +48,9 @@ public final class PartitionComparison {
     final long end;
     private final boolean compacted;
 
-    /** By the hash of a key, the offset of its last value in the source and in the copy. Only for a compacted partition. */
+    /**
+     * By the hash of a key, the offset of its last value in the source and in the copy. Only for a compacted partition.
+     */
     private Map<Long, long[]> lastValues = new HashMap<>();
 
     private long offset;
@@ -88,7 +92,7 @@ public final class PartitionComparison {
         }
     }
 
-    void compare(Stretch source, Stretch copy) {
+    void compare(FetchedBatches source, FetchedBatches copy) {
         long until = Math.min(end, Math.min(source.reached(), copy.reached()));
         NavigableMap<Long, RecordBatch> ofSource = batches(source, until, "the source");
         NavigableMap<Long, RecordBatch> ofCopy = batches(copy, until, "the copy");
@@ -124,7 +128,7 @@ public final class PartitionComparison {
     }
 
     /** Returns the batches that begin below the offset, by their last offsets. */
-    private NavigableMap<Long, RecordBatch> batches(Stretch stretch, long until, String side) {
+    private NavigableMap<Long, RecordBatch> batches(FetchedBatches stretch, long until, String side) {
         NavigableMap<Long, RecordBatch> batches = new TreeMap<>();
         for (RecordBatch batch : stretch.batches()) {
             if (!batch.isValid()) {
@@ -158,7 +162,7 @@ public final class PartitionComparison {
         }
     }
 
-    private void noteValues(Stretch stretch, Collection<RecordBatch> batches, long until, int side) {
+    private void noteValues(FetchedBatches stretch, Collection<RecordBatch> batches, long until, int side) {
         for (Record record : Iterables.concat(Iterables.filter(batches, stretch::delivers))) {
             if (record.hasKey() && record.offset() >= offset && record.offset() < until) {
                 lastValues.computeIfAbsent(hash(record), key -> new long[] {NONE, NONE})[side] =
@@ -167,8 +171,11 @@ public final class PartitionComparison {
         }
     }
 
-    /** Takes records from beyond {@link #end}. For their keys, one side may already have removed the value that was compared. */
-    void excuse(Stretch later) {
+    /**
+     * Takes records from beyond {@link #end}. For their keys, one side may already have removed the value that was
+     * compared.
+     */
+    void excuse(FetchedBatches later) {
         for (Record record : Iterables.concat(Iterables.filter(later.batches(), later::delivers))) {
             if (record.hasKey() && record.offset() >= end) {
                 lastValues.remove(hash(record));

@@ -2,6 +2,7 @@ package io.tidemark.tools.log;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.util.concurrent.RateLimiter;
+import io.tidemark.client.Retry;
 import io.tidemark.config.QuorumVoter;
 import io.tidemark.json.Mappers;
 import io.tidemark.model.OffsetRange;
@@ -165,23 +166,19 @@ final class LivePartition {
     }
 
     private List<Answer> await(RepairOrder order, List<Integer> replicas) throws IOException, InterruptedException {
-        long startNanos = System.nanoTime();
         RateLimiter looks = RateLimiter.create(LOOKS_PER_SECOND);
-        while (true) {
-            looks.acquire();
-            List<Answer> answers = ask(replicas);
-            List<Integer> busy = answers.stream()
-                    .filter(answer -> !answer.done(order))
-                    .map(Answer::broker)
-                    .toList();
-            if (busy.isEmpty()) {
-                return answers;
-            }
-            if (System.nanoTime() - startNanos > TimeUnit.SECONDS.toNanos(timeout.toSeconds())) {
-                throw new IOException("brokers " + busy + " are not done after " + timeout.toSeconds()
-                        + " s. They go on, which this shows: " + ClusterCommand.of("why " + arguments()));
-            }
+        looks.acquire();
+        List<Answer> answers = Retry.within(TimeUnit.SECONDS.toMillis(timeout.toSeconds()), waitedMs -> looks.acquire())
+                .poll(() -> ask(replicas), all -> all.stream().allMatch(answer -> answer.done(order)));
+        List<Integer> busy = answers.stream()
+                .filter(answer -> !answer.done(order))
+                .map(Answer::broker)
+                .toList();
+        if (!busy.isEmpty()) {
+            throw new IOException("brokers " + busy + " are not done after " + timeout.toSeconds()
+                    + " s. They go on, which this shows: " + ClusterCommand.of("why " + arguments()));
         }
+        return answers;
     }
 
     private List<Answer> ask(List<Integer> replicas) throws IOException, InterruptedException {

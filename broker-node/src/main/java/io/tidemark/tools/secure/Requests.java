@@ -1,5 +1,7 @@
 package io.tidemark.tools.secure;
 
+import io.tidemark.client.Retry;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -38,13 +40,11 @@ final class Requests {
     }
 
     /** Repeats a check until it finds no problem; throws SecureException with the last problem if time runs out. */
-    static void await(Duration limit, Supplier<Optional<String>> check) {
-        long deadline = System.nanoTime() + limit.toNanos();
-        for (Optional<String> problem = check.get(); problem.isPresent(); problem = check.get()) {
-            if (System.nanoTime() - deadline > 0) {
-                throw new SecureException("after " + limit.toSeconds() + " s, " + problem.get());
-            }
-            pause(PAUSE);
+    static void await(Duration limit, Supplier<Optional<String>> check) throws IOException {
+        Optional<String> problem =
+                Retry.within(limit.toMillis(), waitedMs -> pause(PAUSE)).poll(check::get, Optional::isEmpty);
+        if (problem.isPresent()) {
+            throw new SecureException("after " + limit.toSeconds() + " s, " + problem.get());
         }
     }
 

@@ -61,7 +61,7 @@ final class SetUp {
         }
     }
 
-    private void raiseLevel() {
+    private void raiseLevel() throws IOException {
         if (level() >= MetadataLevel.ACCESS) {
             return;
         }

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.google.common.collect.Iterables;
+import io.tidemark.backup.format.BackupListing;
 import io.tidemark.backup.format.Contents;
-import io.tidemark.backup.format.Listing;
 import io.tidemark.backup.format.Summary;
 import io.tidemark.backup.upkeep.Pruner;
 import io.tidemark.broker.core.replica.CompactedTo;
@@ -336,7 +336,7 @@ class BackupRunTest {
     }
 
     private void flipCatalog(Summary backup) {
-        cluster.store.flipBit(Listing.catalog(backup.id(), false), 50);
+        cluster.store.flipBit(BackupListing.catalog(backup.id(), false), 50);
     }
 
     @Test

@@ -1,18 +1,18 @@
 package io.tidemark.backup.create;
 
 import com.google.common.util.concurrent.Futures;
-import io.tidemark.backup.client.Brokers;
-import io.tidemark.backup.client.Meter;
 import io.tidemark.backup.format.Backups;
-import io.tidemark.backup.format.Block;
 import io.tidemark.backup.format.BlockReader;
 import io.tidemark.backup.format.Catalog;
+import io.tidemark.backup.format.PackBlock;
 import io.tidemark.backup.format.Summary;
-import io.tidemark.backup.upkeep.Host;
+import io.tidemark.backup.upkeep.BackupHost;
 import io.tidemark.backup.upkeep.Verifier;
 import io.tidemark.broker.core.replica.CompactedTo;
 import io.tidemark.broker.partition.traffic.CompactionFields;
 import io.tidemark.broker.storage.log.Batches;
+import io.tidemark.client.Brokers;
+import io.tidemark.client.Meter;
 import io.tidemark.model.Cut;
 import io.tidemark.model.EpochAndOffset;
 import io.tidemark.model.EpochHistory;
@@ -59,7 +59,7 @@ import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.FetchResponse;
 
 /** One broker whose logs a test edits by hand, with a store in memory and a clock that moves only while the tool waits. */
-public final class ScriptedCluster implements Source, Brokers, Host {
+public final class ScriptedCluster implements BackupSource, Brokers, BackupHost {
     /** The only partition of a topic. */
     public final class Log {
         public final PartitionId id = new PartitionId(new TopicId(7, logs.size() + 1L), 0);
@@ -209,7 +209,7 @@ public final class ScriptedCluster implements Source, Brokers, Host {
         BlockReader reader = backups()
                 .read(catalog, log.id, catalog.contents().logs().get(log.id).start());
         List<ByteBuffer> blocks = new ArrayList<>();
-        for (Block block = reader.next(); block != null; block = reader.next()) {
+        for (PackBlock block = reader.next(); block != null; block = reader.next()) {
             blocks.add(block.batches());
         }
         return joined(blocks);

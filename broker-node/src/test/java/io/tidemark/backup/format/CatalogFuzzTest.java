@@ -7,7 +7,7 @@ import com.code_intelligence.jazzer.junit.FuzzTest;
 import com.google.common.collect.Lists;
 import io.tidemark.backup.create.ScriptedCluster;
 import io.tidemark.backup.restore.RestoredTopic;
-import io.tidemark.backup.restore.Source;
+import io.tidemark.backup.restore.TopicBackup;
 import io.tidemark.model.fuzz.Proportion;
 import io.tidemark.model.metadata.ConfigResource;
 import io.tidemark.store.MemoryStore;
@@ -119,8 +119,8 @@ class CatalogFuzzTest {
         String id = second.summary().id();
         boolean full = sections[0].contains("\"parent\":\"\"");
         Proportion.hold(input.length, BYTES_PER_BYTE, () -> {
-            CLUSTER.store.delete(Listing.catalog(id, !full));
-            CLUSTER.store.put(Listing.catalog(id, full), file);
+            CLUSTER.store.delete(BackupListing.catalog(id, !full));
+            CLUSTER.store.put(BackupListing.catalog(id, full), file);
             Catalog catalog;
             try {
                 catalog = CLUSTER.backups().load(id);
@@ -145,15 +145,15 @@ class CatalogFuzzTest {
         contents.users().forEach(Contents.User::keys);
         contents.settings().forEach(settings -> ConfigResource.Type.valueOf(settings.type()));
         assertThat(contents.topicDefaults()).doesNotContainValue(null);
-        List<Source> sources = new ArrayList<>(Source.of(catalog, name -> true));
+        List<TopicBackup> sources = new ArrayList<>(TopicBackup.of(catalog, name -> true));
         try {
             CLUSTER.backups().requireFiles(List.of(catalog), contents.logs().keySet());
-            sources.addAll(Source.at(0, CLUSTER.backups(), first, catalog, name -> true, warning -> {}));
-            sources.addAll(Source.at(0, CLUSTER.backups(), catalog, second, name -> true, warning -> {}));
+            sources.addAll(TopicBackup.at(0, CLUSTER.backups(), first, catalog, name -> true, warning -> {}));
+            sources.addAll(TopicBackup.at(0, CLUSTER.backups(), catalog, second, name -> true, warning -> {}));
         } catch (BackupException refused) {
             // The topics of the catalog alone remain to be checked.
         }
-        for (Source source : sources) {
+        for (TopicBackup source : sources) {
             Contents.Topic topic = source.topic();
             RestoredTopic restored =
                     new RestoredTopic(source, source.copy(topic.name(), 1, topic.settings()), topic.offsets());
@@ -166,9 +166,9 @@ class CatalogFuzzTest {
         ByteBuffer file = ByteBuffer.allocate(PREFIX_BYTES + head.length + contents.length + pieces.length);
         file.put("TMBACKUP".getBytes(ISO_8859_1)).putInt(1);
         for (byte[] section : List.of(head, contents, pieces)) {
-            file.putInt(section.length).putInt(Block.checksum(ByteBuffer.wrap(section)));
+            file.putInt(section.length).putInt(PackBlock.checksum(ByteBuffer.wrap(section)));
         }
-        file.putInt(Block.checksum(file.slice(0, file.position())));
+        file.putInt(PackBlock.checksum(file.slice(0, file.position())));
         return file.put(head).put(contents).put(pieces).flip();
     }
 

@@ -35,17 +35,17 @@ class PackFuzzTest {
     static Stream<byte[]> packs() {
         ByteBuffer transaction =
                 Batches.together(Batches.transactional(2, 1, 3, 7, 0, 0), Batches.marker(5, 1, 7, 0, true, 0));
-        List<Block> blocks = List.of(
-                new Block(PARTITION, 0, 2, 1, Batches.batch(0, 0, 2, 0)),
-                new Block(PARTITION, 2, 6, 5, transaction),
-                new Block(PARTITION, 6, 9, 8, Batches.compressed(6, 2, 3, 6)));
+        List<PackBlock> blocks = List.of(
+                new PackBlock(PARTITION, 0, 2, 1, Batches.batch(0, 0, 2, 0)),
+                new PackBlock(PARTITION, 2, 6, 5, transaction),
+                new PackBlock(PARTITION, 6, 9, 8, Batches.compressed(6, 2, 3, 6)));
         return Stream.of(
                 input(9, 5, blocks), input(8, 0, blocks), input(4, 2, blocks), input(1, 0, blocks.subList(0, 1)));
     }
 
-    private static byte[] input(int end, int from, List<Block> blocks) {
-        ByteBuffer input =
-                ByteBuffer.allocate(2 + blocks.stream().mapToInt(Block::size).sum());
+    private static byte[] input(int end, int from, List<PackBlock> blocks) {
+        ByteBuffer input = ByteBuffer.allocate(
+                2 + blocks.stream().mapToInt(PackBlock::size).sum());
         input.put((byte) end).put((byte) from);
         blocks.forEach(block -> block.writeTo(input));
         return input.array();
@@ -59,11 +59,11 @@ class PackFuzzTest {
         }
         ByteBuffer pack = ByteBuffer.wrap(Arrays.copyOfRange(input, 2, input.length));
         mendChecksums(pack);
-        Piece piece = new Piece(1, 0, pack.limit(), 0, input[0]);
+        PackRange piece = new PackRange(1, 0, pack.limit(), 0, input[0]);
         Catalog catalog = new Catalog(
                 null,
                 Contents.EMPTY,
-                Map.of(PARTITION, Pieces.NONE.plus(piece)),
+                Map.of(PARTITION, PackRanges.NONE.plus(piece)),
                 new TreeMap<>(Map.of(1, "0".repeat(16))),
                 0);
         Backups backups = new Backups(new MemoryStore());
@@ -83,12 +83,12 @@ class PackFuzzTest {
 
     private static void mendChecksums(ByteBuffer pack) {
         int at = 0;
-        while (pack.limit() - at >= Block.HEADER_BYTES) {
+        while (pack.limit() - at >= PackBlock.HEADER_BYTES) {
             int size = pack.getInt(at + Integer.BYTES);
-            if (size < Block.HEADER_BYTES || size > pack.limit() - at) {
+            if (size < PackBlock.HEADER_BYTES || size > pack.limit() - at) {
                 return;
             }
-            pack.putInt(at, Block.checksum(pack.slice(at + Integer.BYTES, size - Integer.BYTES)));
+            pack.putInt(at, PackBlock.checksum(pack.slice(at + Integer.BYTES, size - Integer.BYTES)));
             at += size;
         }
     }
@@ -96,7 +96,7 @@ class PackFuzzTest {
     /** Checks that the first batch has the offset {@code from}, and that each other one follows the one before. */
     private static long endOfBatches(BlockReader reader, long from) throws IOException {
         long end = -1;
-        for (Block block = reader.next(); block != null; block = reader.next()) {
+        for (PackBlock block = reader.next(); block != null; block = reader.next()) {
             int at = 0;
             while (at < block.batches().limit()) {
                 BatchHeader batch = BatchHeader.read(block.batches(), at);

@@ -23,7 +23,7 @@ class RestoredTopicTest {
         Path folder = Path.of(getClass().getResource("backup-0.4").toURI());
         try (Store store = Store.open(folder.toString())) {
             Backups backups = new Backups(store);
-            Source source = Source.of(backups.load(backups.catalogs().lastKey()), "orders"::equals)
+            TopicBackup source = TopicBackup.of(backups.load(backups.catalogs().lastKey()), "orders"::equals)
                     .get(0);
             topic = new RestoredTopic(source, source.copy("orders", 1, Map.of()), List.of());
         }

@@ -6,16 +6,16 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.Maps;
-import io.tidemark.backup.client.Brokers;
-import io.tidemark.backup.client.Meter;
-import io.tidemark.backup.client.NetworkBrokers;
 import io.tidemark.backup.format.Backups;
-import io.tidemark.backup.upkeep.Host;
 import io.tidemark.broker.api.admin.BackupHandler;
 import io.tidemark.broker.app.BrokerCluster;
 import io.tidemark.broker.app.GroupClients;
 import io.tidemark.broker.app.TransactionClients;
 import io.tidemark.broker.partition.traffic.CopyRequest;
+import io.tidemark.client.Brokers;
+import io.tidemark.client.Environment;
+import io.tidemark.client.Meter;
+import io.tidemark.client.NetworkBrokers;
 import io.tidemark.json.Mappers;
 import io.tidemark.model.metadata.BackupOrder;
 import io.tidemark.model.metadata.OwnResource;
@@ -368,10 +368,10 @@ class SameClusterRestoreTest {
         try (Store store = Store.open(folder.toString());
                 NetworkBrokers network = new NetworkBrokers(clients.admin(), shell.client())) {
             Backups backups = new Backups(store);
-            Source source = Source.of(backups.load(backups.catalogs().lastKey()), topic::equals)
+            TopicBackup source = TopicBackup.of(backups.load(backups.catalogs().lastKey()), topic::equals)
                     .get(0);
             Watched watched = new Watched(new OwnAdmin(clients.admin()), network, watcher);
-            Restore restore = new Restore(
+            RestoreRun restore = new RestoreRun(
                     backups,
                     new Destination(watched, watched, Runnable::run, System::currentTimeMillis, PATIENCE.toMillis(), 1),
                     name,
@@ -402,7 +402,7 @@ class SameClusterRestoreTest {
         @Override
         public void give(BackupOrder order) throws IOException {
             watcher.accept(order);
-            Host.await(admin.order(
+            Environment.await(admin.order(
                     OwnResource.BACKUP, order.verb(), Mappers.lenient().writeValueAsString(order)));
         }
 

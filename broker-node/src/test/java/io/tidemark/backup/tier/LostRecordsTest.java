@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.ListMultimap;
-import io.tidemark.backup.format.Block;
+import io.tidemark.backup.format.PackBlock;
 import io.tidemark.broker.storage.io.AbortedTransaction;
 import io.tidemark.broker.storage.log.ProducerStates;
 import io.tidemark.broker.storage.remote.Footer;
@@ -114,7 +114,7 @@ class LostRecordsTest {
                 files.manifest(RemoteName.parse(pointer.manifest()).orElseThrow())
                         .allObjects(files),
                 0);
-        for (Block block = blocks.next(); block != null; block = blocks.next()) {
+        for (PackBlock block = blocks.next(); block != null; block = blocks.next()) {
             for (RecordBatch batch :
                     MemoryRecords.readableRecords(block.batches()).batches()) {
                 assertThat(batch.partitionLeaderEpoch())

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.collect.Iterables;
 import io.tidemark.backup.format.Archive;
-import io.tidemark.backup.format.Block;
 import io.tidemark.backup.format.Catalog;
 import io.tidemark.backup.format.Contents;
+import io.tidemark.backup.format.PackBlock;
 import io.tidemark.backup.restore.RestoredTopic;
-import io.tidemark.backup.restore.Source;
+import io.tidemark.backup.restore.TopicBackup;
 import io.tidemark.broker.storage.remote.Manifest;
 import io.tidemark.broker.storage.remote.ManifestEdit;
 import io.tidemark.broker.storage.remote.ObjectWriter;
@@ -143,7 +143,7 @@ class StoredPartitionTest {
         for (long from = 0; from <= 30; from++) {
             List<Long> offsets = new ArrayList<>();
             Archive.Reader reader = archive.read(archive.catalog(any -> true), folder.partition(), from);
-            for (Block block = reader.next(); block != null; block = reader.next()) {
+            for (PackBlock block = reader.next(); block != null; block = reader.next()) {
                 MemoryRecords.readableRecords(block.batches())
                         .records()
                         .forEach(record -> offsets.add(record.offset()));
@@ -155,7 +155,7 @@ class StoredPartitionTest {
     @Test
     void restoreNeedsRoomOnlyForTheLocalPartOfATieredTopic() throws IOException {
         long bytes = commit(null, 0).bytes();
-        Source source = Source.of(
+        TopicBackup source = TopicBackup.of(
                         TierArchive.find(store, null, Set.of()).orElseThrow().catalog(any -> true), any -> true)
                 .get(0);
         BiFunction<String, String, Long> room = (tiered, kept) -> new RestoredTopic(

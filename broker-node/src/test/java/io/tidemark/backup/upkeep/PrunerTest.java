@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.tidemark.backup.create.ScriptedCluster;
-import io.tidemark.backup.format.Listing;
+import io.tidemark.backup.format.BackupListing;
 import io.tidemark.backup.format.Summary;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -43,7 +43,7 @@ class PrunerTest {
         int calls = 0;
         do {
             backUp();
-            cluster.store.put(Listing.pack(99, cluster.randomName()), ByteBuffer.allocate(1));
+            cluster.store.put(BackupListing.pack(99, cluster.randomName()), ByteBuffer.allocate(1));
             cluster.store.put("packs/notes.txt", ByteBuffer.allocate(1));
             cluster.killAfter(calls++);
             killed = catchThrowable(() -> prune(Long.MAX_VALUE));
@@ -53,7 +53,8 @@ class PrunerTest {
             assertThat(cluster.damaged()).isEmpty();
             assertThat(cluster.files(""))
                     .hasSize(4)
-                    .contains("packs/notes.txt", Listing.catalog(all.get(2).id(), true));
+                    .contains(
+                            "packs/notes.txt", BackupListing.catalog(all.get(2).id(), true));
         } while (killed != null);
     }
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.backup.create.ScriptedCluster;
-import io.tidemark.backup.format.Listing;
+import io.tidemark.backup.format.BackupListing;
 import io.tidemark.store.MemoryStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -45,7 +45,7 @@ class WriterLockTest {
 
     @Test
     void commandGivesWayToOneThatLocksAtTheSameTime() throws IOException {
-        String other = Listing.lock("other", cluster.randomName());
+        String other = BackupListing.lock("other", cluster.randomName());
         cluster.store.before((call, name) -> {
             if (call == MemoryStore.Call.PUT && !name.equals(other)) {
                 cluster.store.put(other, ByteBuffer.allocate(0));

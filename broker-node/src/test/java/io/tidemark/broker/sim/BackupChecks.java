@@ -3,7 +3,7 @@ package io.tidemark.broker.sim;
 import com.google.common.collect.Streams;
 import io.tidemark.backup.format.Catalog;
 import io.tidemark.backup.format.Contents;
-import io.tidemark.backup.format.Piece;
+import io.tidemark.backup.format.PackRange;
 import io.tidemark.backup.format.Summary;
 import io.tidemark.model.Cut;
 import io.tidemark.model.PartitionId;
@@ -136,7 +136,7 @@ record BackupChecks(Simulation sim, BackupChecks.Run run, KeptBackups.Backup bac
         Catalog catalog = backup.catalog();
         long earlier = Streams.stream(catalog.piecesOf(id))
                 .filter(piece -> !backup.id().endsWith(catalog.run(piece.pack())))
-                .mapToLong(Piece::length)
+                .mapToLong(PackRange::length)
                 .sum();
         boolean fetched = earlier < catalog.piecesOf(id).bytes();
         if (fetched && size != null && size.leaderEpoch == log.leaderEpoch() && size.compactedTo > log.start()) {

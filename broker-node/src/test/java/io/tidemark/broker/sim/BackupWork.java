@@ -2,16 +2,16 @@ package io.tidemark.broker.sim;
 
 import com.google.common.collect.Multiset;
 import com.google.common.collect.TreeMultiset;
-import io.tidemark.backup.client.Meter;
 import io.tidemark.backup.create.BackupRun;
 import io.tidemark.backup.create.Sizes;
 import io.tidemark.backup.format.Backups;
 import io.tidemark.backup.restore.Destination;
-import io.tidemark.backup.restore.Restore;
+import io.tidemark.backup.restore.RestoreRun;
 import io.tidemark.backup.restore.RestoredTopic;
-import io.tidemark.backup.restore.Source;
+import io.tidemark.backup.restore.TopicBackup;
 import io.tidemark.backup.upkeep.Pruner;
 import io.tidemark.backup.upkeep.Verifier;
+import io.tidemark.client.Meter;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.TopicState;
@@ -279,10 +279,10 @@ final class BackupWork {
 
     private void restore(ToolPorts ports, Backups backups, CopiedTopicChecks.Origin origin, String name)
             throws IOException {
-        Source source = Source.of(
+        TopicBackup source = TopicBackup.of(
                         backups.load(origin.backup().id()), origin.topic().name()::equals)
                 .get(0);
-        Restore restore = new Restore(
+        RestoreRun restore = new RestoreRun(
                 backups,
                 new Destination(ports, ports, ports, ports::nowMs, sizes.patienceMs(), sizes.blockBytes()),
                 restoring,

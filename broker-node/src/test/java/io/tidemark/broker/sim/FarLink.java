@@ -2,7 +2,7 @@ package io.tidemark.broker.sim;
 
 import io.tidemark.broker.net.peer.PeerCallback;
 import io.tidemark.broker.net.peer.PeerLink;
-import io.tidemark.mirror.Site;
+import io.tidemark.client.TopicLayout;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -117,7 +117,7 @@ final class FarLink implements PeerLink {
     }
 
     private MetadataResponse metadata(MetadataRequest request) {
-        Map<String, Site.Layout> topics = side.topics(broker);
+        Map<String, TopicLayout> topics = side.topics(broker);
         if (topics == null) {
             return null;
         }
@@ -130,7 +130,7 @@ final class FarLink implements PeerLink {
                             .setPort(id));
         }
         for (String name : request.topics()) {
-            Site.Layout layout = topics.get(name);
+            TopicLayout layout = topics.get(name);
             var topic = new MetadataResponseData.MetadataResponseTopic().setName(name);
             data.topics()
                     .add(

@@ -1,8 +1,8 @@
 package io.tidemark.broker.sim;
 
 import io.tidemark.broker.core.mirror.driver.SourceCluster;
-import io.tidemark.mirror.Fence;
-import io.tidemark.mirror.Site;
+import io.tidemark.client.TopicLayout;
+import io.tidemark.mirror.SourceFence;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.Mirror;
@@ -25,7 +25,7 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
  * Stands in for a Kafka cluster as the source of a mirror, with its producers and its faults. Leaders change and lose
  * records, retention overtakes readers, high watermarks stall, and the fence leaks. {@link KafkaAnswers} serves its logs.
  */
-final class KafkaModel implements Side, Fence {
+final class KafkaModel implements Side, SourceFence {
     /** Kafka counts producer ids from 0. The first two have transactions. */
     static final int PRODUCERS = 3;
 
@@ -143,11 +143,11 @@ final class KafkaModel implements Side, Fence {
     }
 
     @Override
-    public SortedMap<String, Site.Layout> topics(int broker) {
-        SortedMap<String, Site.Layout> layout = new TreeMap<>();
+    public SortedMap<String, TopicLayout> topics(int broker) {
+        SortedMap<String, TopicLayout> layout = new TreeMap<>();
         topics.forEach((name, logs) -> layout.put(
                 name,
-                new Site.Layout(
+                new TopicLayout(
                         idOf(name).toString(),
                         logs.stream().map(log -> log.leader).toList(),
                         logs.stream().map(log -> log.epoch).toList())));
@@ -221,7 +221,7 @@ final class KafkaModel implements Side, Fence {
     }
 
     @Override
-    public boolean shown(Mirror mirror, List<MirrorView.Topic> copies, Map<String, Site.Layout> layout) {
+    public boolean shown(Mirror mirror, List<MirrorView.Topic> copies, Map<String, TopicLayout> layout) {
         return copies.stream().allMatch(copy -> fenced.contains(copy.name()));
     }
 

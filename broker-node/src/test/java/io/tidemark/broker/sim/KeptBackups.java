@@ -1,12 +1,12 @@
 package io.tidemark.broker.sim;
 
 import com.google.common.collect.Iterables;
+import io.tidemark.backup.format.BackupListing;
 import io.tidemark.backup.format.Backups;
-import io.tidemark.backup.format.Block;
 import io.tidemark.backup.format.BlockReader;
 import io.tidemark.backup.format.Catalog;
 import io.tidemark.backup.format.Contents;
-import io.tidemark.backup.format.Listing;
+import io.tidemark.backup.format.PackBlock;
 import io.tidemark.backup.format.Summary;
 import io.tidemark.model.PartitionId;
 import io.tidemark.store.MemoryStore;
@@ -91,7 +91,7 @@ final class KeptBackups {
     private static List<StoredRecord> read(BlockReader reader, Contents.Log log) throws IOException {
         List<StoredRecord> records = new ArrayList<>();
         long next = log.start();
-        for (Block block = reader.next(); block != null; block = reader.next()) {
+        for (PackBlock block = reader.next(); block != null; block = reader.next()) {
             for (RecordBatch batch :
                     MemoryRecords.readableRecords(block.batches()).batches()) {
                 if (Math.max(batch.baseOffset(), log.start()) != next) {
@@ -162,7 +162,7 @@ final class KeptBackups {
     /** After an undisturbed prune of all but the newest backup, no other catalog or pack exists. */
     void checkNothingElseIsLeft() throws IOException {
         Catalog last = byId.lastEntry().getValue().catalog;
-        Listing listing = new Backups(files).files();
+        BackupListing listing = new Backups(files).files();
         Set<String> left = new TreeSet<>(listing.packSizes().keySet());
         left.addAll(listing.catalogs().keySet());
         left.remove(last.summary().id());

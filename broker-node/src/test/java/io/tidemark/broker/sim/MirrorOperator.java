@@ -1,11 +1,11 @@
 package io.tidemark.broker.sim;
 
 import io.tidemark.mirror.ForcedSwitch;
+import io.tidemark.mirror.MirrorCluster;
 import io.tidemark.mirror.MirrorHandle;
 import io.tidemark.mirror.Patience;
 import io.tidemark.mirror.Rejoin;
 import io.tidemark.mirror.Rewind;
-import io.tidemark.mirror.Site;
 import io.tidemark.mirror.Switch;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.CopyState;
@@ -29,7 +29,7 @@ final class MirrorOperator {
     private static final long PATIENCE_MS = 4_000;
 
     private interface Command {
-        void run(MirrorHandle local, Site source, Patience patience) throws IOException;
+        void run(MirrorHandle local, MirrorCluster source, Patience patience) throws IOException;
     }
 
     private final MirrorWork work;
@@ -289,8 +289,8 @@ final class MirrorOperator {
                 process -> {
                     Patience patience = new Patience(new ToolPorts(sim, process, own), PATIENCE_MS);
                     MirrorHandle local = new MirrorHandle(
-                            new SimSite(work, work.copy, process, own), work.source.clusterId(), patience);
-                    command.run(local, new SimSite(work, work.source, process, own), patience);
+                            new SimMirrorCluster(work, work.copy, process, own), work.source.clusterId(), patience);
+                    command.run(local, new SimMirrorCluster(work, work.source, process, own), patience);
                 },
                 error -> {
                     if (error == null) {

@@ -4,7 +4,7 @@ import com.google.common.collect.Multiset;
 import com.google.common.collect.TreeMultiset;
 import io.tidemark.broker.core.mirror.CopyLimits;
 import io.tidemark.broker.core.mirror.driver.SourceCluster;
-import io.tidemark.mirror.Site;
+import io.tidemark.client.TopicLayout;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.Mirror;
@@ -196,7 +196,7 @@ final class MirrorWork {
     }
 
     private void disturb(Side side) {
-        Map<String, Site.Layout> topics = side.topics(Side.CONTROLLERS);
+        Map<String, TopicLayout> topics = side.topics(Side.CONTROLLERS);
         int draw = chance.between(0, 11);
         first.trace().note("mirror fault", draw);
         if (draw < 2 && !first.scheduled()) {

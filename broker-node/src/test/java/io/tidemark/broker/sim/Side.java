@@ -1,7 +1,7 @@
 package io.tidemark.broker.sim;
 
 import io.tidemark.broker.core.mirror.driver.SourceCluster;
-import io.tidemark.mirror.Site;
+import io.tidemark.client.TopicLayout;
 import io.tidemark.model.PartitionId;
 import java.util.Map;
 import java.util.SortedMap;
@@ -30,7 +30,7 @@ interface Side {
     Server connect(int broker);
 
     /** Returns the mirrored topics as that broker knows them; null if it is down. */
-    SortedMap<String, Site.Layout> topics(int broker);
+    SortedMap<String, TopicLayout> topics(int broker);
 
     /** Returns the offsets of the one simulated group. The map stands in for its coordinator. */
     Map<PartitionId, SourceCluster.Offset> group();

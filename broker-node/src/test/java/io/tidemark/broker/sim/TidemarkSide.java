@@ -4,7 +4,7 @@ import com.google.common.collect.Lists;
 import io.tidemark.broker.core.mirror.driver.SourceCluster;
 import io.tidemark.broker.core.transaction.StateRecord;
 import io.tidemark.broker.partition.PartitionHost;
-import io.tidemark.mirror.Site;
+import io.tidemark.client.TopicLayout;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ErrorCode;
@@ -130,18 +130,18 @@ final class TidemarkSide implements Side {
     }
 
     @Override
-    public SortedMap<String, Site.Layout> topics(int broker) {
+    public SortedMap<String, TopicLayout> topics(int broker) {
         if (broker != CONTROLLERS && serving(broker) == null) {
             return null;
         }
         ClusterImage image = broker == CONTROLLERS ? image() : serving(broker).image();
-        SortedMap<String, Site.Layout> layout = new TreeMap<>();
+        SortedMap<String, TopicLayout> layout = new TreeMap<>();
         for (String name : MirrorWork.TOPICS) {
             TopicState topic = image.topic(name);
             if (topic != null) {
                 layout.put(
                         name,
-                        new Site.Layout(
+                        new TopicLayout(
                                 topic.id().toString(),
                                 Lists.transform(topic.partitions(), PartitionState::leader),
                                 Lists.transform(topic.partitions(), PartitionState::leaderEpoch)));

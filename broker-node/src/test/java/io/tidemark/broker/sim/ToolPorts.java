@@ -1,12 +1,12 @@
 package io.tidemark.broker.sim;
 
 import com.google.common.collect.Maps;
-import io.tidemark.backup.client.Brokers;
-import io.tidemark.backup.create.Source;
+import io.tidemark.backup.create.BackupSource;
 import io.tidemark.backup.restore.Destination;
-import io.tidemark.backup.upkeep.Host;
+import io.tidemark.backup.upkeep.BackupHost;
 import io.tidemark.broker.api.admin.BackupHandler;
 import io.tidemark.broker.partition.PartitionHost;
+import io.tidemark.client.Brokers;
 import io.tidemark.model.Cut;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.BackupOrder;
@@ -30,7 +30,7 @@ import org.apache.kafka.common.requests.FetchResponse;
  * Gives one process of the backup tool its machine and its cluster. Fetches and copied batches reach the brokers' real
  * handlers. The calls of the admin client go straight to the code that would answer them.
  */
-final class ToolPorts implements Host, Brokers, Source, Destination.Orders {
+final class ToolPorts implements BackupHost, Brokers, BackupSource, Destination.Orders {
     static final int NODE = 297;
     private static final long LOOK_MICROS = 200_000;
     private static final long CUT_MICROS = 30_000_000;

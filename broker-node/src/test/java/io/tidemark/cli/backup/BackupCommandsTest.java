@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.tidemark.backup.format.BackupListing;
 import io.tidemark.backup.format.Backups;
 import io.tidemark.backup.format.Contents;
-import io.tidemark.backup.format.Listing;
 import io.tidemark.cli.CliMain;
 import io.tidemark.cli.common.Terminal;
 import io.tidemark.junit.Tidemark;
@@ -113,7 +113,7 @@ class BackupCommandsTest {
         assertThat(run(0, "prune --keep 0s --dry-run")).contains("would delete " + ids.get(0));
         assertThat(ids).hasSize(2);
         assertThat(json("prune --keep 0s").get("deleted")).hasSize(1);
-        assertThat(run(0, "verify --id " + Listing.number(ids.get(1)))).contains("no damage");
+        assertThat(run(0, "verify --id " + BackupListing.number(ids.get(1)))).contains("no damage");
         assertThat(run(1, "verify --id 1")).contains("there is no backup 1");
 
         String pack = Store.open(folder.toString()).list("packs/").get(0).name();

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.tidemark.backup.create.ScriptedCluster;
 import io.tidemark.backup.format.Backups;
 import io.tidemark.backup.format.Summary;
-import io.tidemark.backup.restore.Source;
+import io.tidemark.backup.restore.TopicBackup;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -55,7 +55,7 @@ class RestorePointTest {
         Summary earlier = cluster.backUp();
         log.append(1).deleteBelow(4);
         Backups backups = cluster.backups();
-        Source source = new RestorePoint.Choice(earlier, cluster.backUp(), earlier.timeMs() + 1)
+        TopicBackup source = new RestorePoint.Choice(earlier, cluster.backUp(), earlier.timeMs() + 1)
                 .sources(backups, backups.load(earlier.id()), name -> true, cluster.notes::add)
                 .get(0);
         assertThat(source.topic().partitions().get(0).start()).isZero();

@@ -12,7 +12,7 @@ import io.tidemark.broker.coordinator.share.QueueClients;
 import io.tidemark.cli.common.Cluster;
 import io.tidemark.cli.common.Terminal;
 import io.tidemark.json.Mappers;
-import io.tidemark.mirror.Site;
+import io.tidemark.mirror.MirrorCluster;
 import io.tidemark.model.metadata.ConfigResource;
 import io.tidemark.model.metadata.MirrorOrder;
 import io.tidemark.model.metadata.OwnResource;
@@ -381,7 +381,8 @@ class MirrorRemediesTest {
                 "",
                 BrokerCluster.PATIENCE,
                 new Terminal(InputStream.nullInputStream(), quiet, quiet, Map.of(), false, false))) {
-            new OffsetLowering(cluster).commit(Map.of(new Site.Reader(name, false, new TopicPartition(name, 0)), 0L));
+            new OffsetLowering(cluster)
+                    .commit(Map.of(new MirrorCluster.Reader(name, false, new TopicPartition(name, 0)), 0L));
         }
     }
 

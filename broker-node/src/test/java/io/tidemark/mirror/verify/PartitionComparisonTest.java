@@ -67,7 +67,7 @@ class PartitionComparisonTest {
         assertThat(comparison.records()).isEqualTo(3);
     }
 
-    private static Stretch log(String text) {
+    private static FetchedBatches log(String text) {
         ByteBuffer bytes = ByteBuffer.allocate(1024);
         var row = new FetchResponseData.PartitionData();
         String[] words = text.split(" ", -1);
@@ -93,6 +93,6 @@ class PartitionComparisonTest {
             };
             bytes.put(batch.buffer());
         }
-        return Stretch.of(row.setRecords(MemoryRecords.readableRecords(bytes.flip())), 0, false);
+        return FetchedBatches.of(row.setRecords(MemoryRecords.readableRecords(bytes.flip())), 0, false);
     }
 }

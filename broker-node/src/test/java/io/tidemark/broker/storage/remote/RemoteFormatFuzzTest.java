@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.tidemark.backup.format.Archive;
-import io.tidemark.backup.restore.Source;
+import io.tidemark.backup.restore.TopicBackup;
 import io.tidemark.backup.tier.TierArchive;
 import io.tidemark.broker.storage.io.AbortedTransaction;
 import io.tidemark.broker.storage.log.BatchHeader;
@@ -125,7 +125,7 @@ class RemoteFormatFuzzTest {
     private static void planRestore(Manifest manifest) throws IOException {
         MemoryStore store = new MemoryStore();
         store.put(FOLDER.path(PAGE.name()), PAGE.write());
-        for (Source source : Source.of(archive(store, manifest).catalog(name -> true), name -> true)) {
+        for (TopicBackup source : TopicBackup.of(archive(store, manifest).catalog(name -> true), name -> true)) {
             assertThat(source.copy("copy", 1, Map.of()).partitions()).isPositive();
         }
     }

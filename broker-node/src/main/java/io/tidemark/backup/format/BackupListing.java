@@ -1,0 +1,156 @@
+package io.tidemark.backup.format;
+
+import com.google.common.base.Strings;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Maps;
+import io.tidemark.model.PartitionId;
+import io.tidemark.store.Store;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The files of a store at one moment, sorted by their kind. This class also makes all file names. They consist of
+ * numbers and random parts, so no name from a cluster or a catalog can lead out of the folder, and no file is written
+ * over another.
+ */
+public final class BackupListing {
+    public static final String LOCKS = "locks/";
+    static final String CATALOGS = "catalogs/";
+    static final String RUN = "[0-9a-f]{16}";
+
+    private static final Pattern CATALOG = Pattern.compile(CATALOGS + "(\\d{8}-" + RUN + ")\\.(full|delta)");
+    private static final Pattern PACK = Pattern.compile("packs/(\\d{9})-" + RUN + "\\.pack");
+
+    /** Follows the name of a pack in that of the empty file with which {@code verify} marks it as damaged. */
+    private static final String MARK = ".damaged";
+
+    private static final Pattern MARKED = Pattern.compile("(" + PACK.pattern() + ")" + Pattern.quote(MARK));
+
+    /** The files that macOS and Windows leave in a folder unasked. */
+    private static final Pattern LITTER = Pattern.compile("(.*/)?(\\.DS_Store|Thumbs\\.db|\\._[^/]*)");
+
+    /** The file of each catalog by its id. If a catalog has both files, the full one counts. */
+    private final NavigableMap<String, String> catalogs = new TreeMap<>();
+
+    private final Map<String, Long> packSizes = new HashMap<>();
+    private final Set<String> marked = new HashSet<>();
+    private final List<String> replaced = new ArrayList<>();
+    private final List<String> strangers = new ArrayList<>();
+    private int lastPack;
+
+    BackupListing(List<Store.Entry> files) {
+        for (Store.Entry file : files) {
+            Matcher catalog = CATALOG.matcher(file.name());
+            Matcher pack = PACK.matcher(file.name());
+            if (pack.matches()) {
+                packSizes.put(file.name(), file.size());
+                lastPack = Math.max(lastPack, Integer.parseInt(pack.group(1)));
+            } else if (MARKED.matcher(file.name()).matches()) {
+                marked.add(file.name().substring(0, file.name().length() - MARK.length()));
+            } else if (!catalog.matches()) {
+                strangers.add(file.name());
+            } else if (catalogs.put(catalog.group(1), file.name()) != null) {
+                catalogs.put(catalog.group(1), catalog(catalog.group(1), true));
+                replaced.add(catalog(catalog.group(1), false));
+            }
+        }
+        strangers.removeIf(name -> isLock(name) || LITTER.matcher(name).matches());
+    }
+
+    public static String lock(String process, String random) {
+        return LOCKS + process + "-" + random + ".lock";
+    }
+
+    public static boolean isLock(String name) {
+        return name.matches(LOCKS + "[^/]+-" + RUN + "\\.lock");
+    }
+
+    public static String pack(int number, String run) {
+        return "packs/" + Strings.padStart(Integer.toString(number), 9, '0') + "-" + run + ".pack";
+    }
+
+    /** Returns the file that marks a pack as damaged. */
+    public static String mark(String pack) {
+        return pack + MARK;
+    }
+
+    public static String catalog(String id, boolean full) {
+        return CATALOGS + id + (full ? ".full" : ".delta");
+    }
+
+    /** Returns the id of a run's catalog with that number. */
+    public static String id(int number, String run) {
+        return Strings.padStart(Integer.toString(number), 8, '0') + "-" + run;
+    }
+
+    /** Returns the number with which an id begins. */
+    public static int number(String id) {
+        return Integer.parseInt(id.substring(0, id.indexOf('-')));
+    }
+
+    /** Returns the file names by id, oldest first. */
+    public NavigableMap<String, String> catalogs() {
+        return catalogs;
+    }
+
+    public Map<String, Long> packSizes() {
+        return packSizes;
+    }
+
+    /** Returns the packs in which {@code verify} has found damage. */
+    public Set<String> marked() {
+        return marked;
+    }
+
+    /** Returns the highest number of a pack; 0 if there is none. */
+    public int lastPack() {
+        return lastPack;
+    }
+
+    /** Returns the files of catalogs that a full file has replaced. */
+    public List<String> replaced() {
+        return replaced;
+    }
+
+    /** Returns the files that are no part of a backup. */
+    public List<String> strangers() {
+        return strangers;
+    }
+
+    /** Fails unless every pack of these partitions exists in its full length. */
+    public void requirePacks(Catalog catalog, Predicate<PartitionId> wanted) throws BackupException {
+        PackRange lost = Iterables.getFirst(
+                missing(Maps.filterKeys(catalog.pieces(), wanted::test), catalog.runs())
+                        .values(),
+                null);
+        if (lost != null) {
+            throw new BackupException.Damaged(catalog.pack(lost.pack()), "is missing or too short");
+        }
+    }
+
+    /** Returns the first piece of each partition whose pack is missing or too short. */
+    public Map<PartitionId, PackRange> missing(Map<PartitionId, PackRanges> all, NavigableMap<Integer, String> runs) {
+        Map<Integer, Long> sizes = new HashMap<>();
+        Function<Integer, Long> size = number ->
+                packSizes.getOrDefault(pack(number, runs.floorEntry(number).getValue()), 0L);
+        Map<PartitionId, PackRange> missing = new TreeMap<>();
+        all.forEach((partition, pieces) -> {
+            for (PackRange piece : pieces) {
+                if (sizes.computeIfAbsent(piece.pack(), size) < (long) piece.position() + piece.length()) {
+                    missing.putIfAbsent(partition, piece);
+                }
+            }
+        });
+        return missing;
+    }
+}
