@@ -14,6 +14,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Holds periodic elections: returns leadership to the first replica where that one may lead (R7.71), and elects leaders
@@ -105,11 +106,17 @@ public final class LeaderBalance {
             PartitionState state,
             LeaderElection.Mode mode,
             List<PartitionChanged> changes) {
-        return changes.size() < MAX_ELECTIONS
-                && new PartitionChange(state, image.level(), PartitionMoves.acceptable(image, outOfService, state))
-                        .mode(mode)
-                        .build()
-                        .map(changes::add)
-                        .isPresent();
+        if (changes.size() >= MAX_ELECTIONS) {
+            return false;
+        }
+        Optional<PartitionChanged> change = new PartitionChange(
+                        state, image.level(), PartitionMoves.acceptable(image, outOfService, state))
+                .mode(mode)
+                .build();
+        if (change.isEmpty()) {
+            return false;
+        }
+        changes.add(change.get());
+        return true;
     }
 }
