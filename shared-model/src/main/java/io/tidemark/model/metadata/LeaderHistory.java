@@ -2,6 +2,7 @@ package io.tidemark.model.metadata;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * The newest elections of one partition, oldest first. They tell a replica who wrote the records of a leader epoch, and
@@ -42,6 +43,14 @@ public record LeaderHistory(List<Election> elections, int uncommittedFrom, int e
 
     /** The broker led from this leader epoch until the next election. */
     public record Election(int epoch, int leader, Basis basis) {
+        private boolean isUnclean() {
+            return basis == Basis.UNCLEAN;
+        }
+
+        private boolean isFromOutsideIsr() {
+            return basis != Basis.ISR;
+        }
+
         /** True if the election was clean, but no running leader had checked the log of the winner. */
         public boolean followsLossOfIsr() {
             return basis == Basis.ELR || basis == Basis.LONGER_LOG;
@@ -79,7 +88,10 @@ public record LeaderHistory(List<Election> elections, int uncommittedFrom, int e
         int dropped = Math.max(0, more.size() - (isShort ? KEPT_IF_SHORT : KEPT));
         List<Election> noted = more.subList(0, level >= MetadataLevel.LASTING_LOSS ? dropped : 0);
         return new LeaderHistory(
-                more.subList(dropped, more.size()), uncommitted, lastLossAmong(noted), lastUncleanAmong(noted));
+                more.subList(dropped, more.size()),
+                uncommitted,
+                lastEpoch(noted, Election::isFromOutsideIsr, earlierLoss),
+                lastEpoch(noted, Election::isUnclean, earlierUnclean));
     }
 
     /** Returns the history of a partition whose ISR reaches the min ISR. */
@@ -112,23 +124,19 @@ public record LeaderHistory(List<Election> elections, int uncommittedFrom, int e
 
     /** True if no election after this leader epoch is known to be unclean. */
     public boolean cleanSince(int epoch) {
-        int unclean = lastUncleanAmong(elections);
+        int unclean = lastEpoch(elections, Election::isUnclean, earlierUnclean);
         return unclean < 0 || unclean <= epoch;
     }
 
-    private int lastUncleanAmong(List<Election> some) {
-        return some.stream()
-                .filter(election -> election.basis() == Basis.UNCLEAN)
-                .mapToInt(Election::epoch)
-                .max()
-                .orElse(earlierUnclean);
+    /** Returns the epoch of the last election of that kind, or {@code earlier} if the list has none. */
+    private static int lastEpoch(List<Election> some, Predicate<Election> kind, int earlier) {
+        return some.stream().filter(kind).mapToInt(Election::epoch).max().orElse(earlier);
     }
 
     /** True if an election between these two leader epochs, both excluded, was unclean or may have been. */
     public boolean maybeUncleanBetween(int first, int last) {
         return earlierLoss > first
-                || elections.stream()
-                        .anyMatch(one -> one.basis() == Basis.UNCLEAN && one.epoch() > first && one.epoch() < last);
+                || elections.stream().anyMatch(one -> one.isUnclean() && one.epoch() > first && one.epoch() < last);
     }
 
     /**
@@ -137,15 +145,7 @@ public record LeaderHistory(List<Election> elections, int uncommittedFrom, int e
      * for intact.
      */
     public int lastLoss() {
-        return lastLossAmong(elections);
-    }
-
-    private int lastLossAmong(List<Election> some) {
-        return some.stream()
-                .filter(election -> election.basis() != Basis.ISR)
-                .mapToInt(Election::epoch)
-                .max()
-                .orElse(earlierLoss);
+        return lastEpoch(elections, Election::isFromOutsideIsr, earlierLoss);
     }
 
     /**
