@@ -26,12 +26,7 @@ record BackupPlots(Simulation sim, Chance chance, QuorumClient quorum) {
                     sim.network().cut(controller, state.leader());
                     sim.faultAfter(SECOND, () -> sim.network().mend(controller, state.leader()));
                 });
-        resize(
-                state,
-                state.replicas().stream()
-                        .filter(broker -> broker != state.leader())
-                        .toList());
-        sim.queue().after(2 * SECOND, () -> resize(state, state.replicas()));
+        removeLeaderFor(state, 2 * SECOND);
     }
 
     /** W5: takes from a broker all partitions that it leads. It stays unfenced, and learns nothing for that long. */
@@ -42,14 +37,19 @@ record BackupPlots(Simulation sim, Chance chance, QuorumClient quorum) {
         machine.process().holdFeed(micros);
         for (PartitionState state : sim.topic().partitions()) {
             if (state.leader() == machine.id()) {
-                resize(
-                        state,
-                        state.replicas().stream()
-                                .filter(broker -> broker != machine.id())
-                                .toList());
-                sim.queue().after(micros, () -> resize(state, state.replicas()));
+                removeLeaderFor(state, micros);
             }
         }
+    }
+
+    /** Takes the leader out of the partition's replicas, and puts it back after that time. */
+    private void removeLeaderFor(PartitionState state, long micros) {
+        resize(
+                state,
+                state.replicas().stream()
+                        .filter(broker -> broker != state.leader())
+                        .toList());
+        sim.queue().after(micros, () -> resize(state, state.replicas()));
     }
 
     /** Reassigns a partition, and allows its replication factor to change. */

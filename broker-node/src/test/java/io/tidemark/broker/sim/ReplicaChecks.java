@@ -258,7 +258,10 @@ final class ReplicaChecks {
         }
     }
 
-    /** G3.15: a replica may guess the leader epoch of an offset only if the simulation has damaged its log. */
+    /**
+     * G3.15: a replica may guess the leader epoch of an offset only if the simulation has damaged its log. A flipped
+     * bit counts only while it is in a file, because its repair ends the guess.
+     */
     private static boolean mayGuess(Machine machine, PartitionHost host, long offset) {
         return host.replica().guessesEpochAt(offset)
                 && (machine.segments.hasLost(host.id())
