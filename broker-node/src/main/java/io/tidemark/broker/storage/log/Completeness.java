@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Completeness {
     static final String FILE = "compaction-checkpoint";
-    static final NotedCheckpoint.Kind KIND = new NotedCheckpoint.Kind(FILE, 3);
+    static final NoteFile.Kind KIND = new NoteFile.Kind(FILE, 3);
 
     private static final Logger LOG = LoggerFactory.getLogger(Completeness.class);
 

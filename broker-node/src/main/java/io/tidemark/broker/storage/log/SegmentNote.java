@@ -4,23 +4,15 @@ import io.tidemark.broker.storage.io.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
- * Names the first and the last segment of a log, so that recovery notices if one of them is lost (G3.14). The note is
- * the name of an empty file, {@code FIRST.LAST.SYNCED.segments.cleaned}, so a change is one rename and waits for no
- * sync. It is durable after the next sync of the log's directory.
- *
- * <p>Releases that keep no note delete all files with that ending when they open a log. So their retention never leaves
- * an outdated note behind.
+ * Names the first and the last segment of a log, so that recovery notices if one of them is lost (G3.14). The
+ * {@link NoteFile} is named {@code FIRST.LAST.SYNCED.segments.cleaned}, and no change waits for a sync.
  *
  * <p>All changes block. A roll, a flush and a deletion of segments may make them at the same time.
  */
 final class SegmentNote {
-    private static final String SUFFIX = ".segments" + NewSegment.SUFFIX;
-    private static final Pattern NAME =
-            Pattern.compile("(\\d{1,19})\\.(\\d{1,19})\\.(-1|\\d{1,19})" + Pattern.quote(SUFFIX));
+    private static final NoteFile.Kind KIND = new NoteFile.Kind("segments", "(\\d{1,19}\\.){2}(-1|\\d{1,19})\\.");
 
     /**
      * The base offsets of three segments.
@@ -34,30 +26,21 @@ final class SegmentNote {
         static final Bases UNKNOWN = new Bases(Long.MAX_VALUE, -1, -1);
 
         String fileName() {
-            return first + "." + last + "." + synced + SUFFIX;
+            return KIND.nameOf(first, last, synced);
         }
     }
 
-    private final Disk disk;
-    private final Path directory;
+    private final NoteFile file;
     private volatile Bases bases = Bases.UNKNOWN;
 
     SegmentNote(Disk disk, Path directory) {
-        this.disk = disk;
-        this.directory = directory;
+        this.file = new NoteFile(disk, directory, KIND);
     }
 
-    /**
-     * Finds the note among the names of the directory. Several come from files that were copied by hand: none counts.
-     */
+    /** Finds the note among the names of the directory. */
     void find(List<String> names) {
-        List<Matcher> notes =
-                names.stream().map(NAME::matcher).filter(Matcher::matches).toList();
-        if (notes.size() == 1) {
-            Matcher note = notes.get(0);
-            bases = new Bases(
-                    Long.parseLong(note.group(1)), Long.parseLong(note.group(2)), Long.parseLong(note.group(3)));
-        }
+        file.find(names);
+        file.offsets().ifPresent(offsets -> bases = new Bases(offsets[0], offsets[1], offsets[2]));
     }
 
     Bases bases() {
@@ -96,7 +79,7 @@ final class SegmentNote {
     /** Called before the log deletes its only segment. */
     synchronized void delete() throws IOException {
         if (exists()) {
-            disk.delete(directory.resolve(bases.fileName()));
+            file.delete();
             bases = Bases.UNKNOWN;
         }
     }
@@ -105,14 +88,7 @@ final class SegmentNote {
         if (changed.equals(bases)) {
             return false;
         }
-        Path old = directory.resolve(bases.fileName());
-        Path path = directory.resolve(changed.fileName());
-        // An operator may have deleted the file, which is no reason to fail the disk.
-        if (exists() && disk.exists(old)) {
-            disk.move(old, path);
-        } else {
-            disk.create(path).close();
-        }
+        file.set(changed.first, changed.last, changed.synced);
         bases = changed;
         return true;
     }

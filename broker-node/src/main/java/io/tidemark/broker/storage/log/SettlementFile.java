@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  */
 final class SettlementFile {
     static final String FILE = "settled-checkpoint";
-    static final NotedCheckpoint.Kind KIND = new NotedCheckpoint.Kind(FILE, 2);
+    static final NoteFile.Kind KIND = new NoteFile.Kind(FILE, 2);
 
     private static final Logger LOG = LoggerFactory.getLogger(SettlementFile.class);
     private static final int FIELDS = 6;
