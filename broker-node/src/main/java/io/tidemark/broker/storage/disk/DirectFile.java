@@ -1,8 +1,6 @@
 package io.tidemark.broker.storage.disk;
 
-import com.google.common.base.Throwables;
 import com.sun.nio.file.ExtendedOpenOption;
-import io.tidemark.broker.storage.io.Disk;
 import io.tidemark.broker.storage.io.ReadOnlyFile;
 import io.tidemark.broker.storage.io.UnreadableException;
 import java.io.IOException;
@@ -42,19 +40,6 @@ final class DirectFile extends ReadOnlyFile {
     /** Throws UnsupportedOperationException or FileSystemException if the file system cannot do this. */
     static DirectFile open(Path path, int block) throws IOException {
         return new DirectFile(path, FileChannel.open(path, StandardOpenOption.READ, ExtendedOpenOption.DIRECT), block);
-    }
-
-    /**
-     * True if the file system has opened the file for direct reads, but refuses them. Some on FUSE do that. It says
-     * nothing about the device, unlike any other error, which is left to the reads that need the bytes.
-     */
-    static boolean refusesReads(Disk.File direct) {
-        try {
-            direct.read(ByteBuffer.allocate(1), 0);
-            return false;
-        } catch (IOException e) {
-            return "Invalid argument".equals(Throwables.getRootCause(e).getMessage());
-        }
     }
 
     @Override

@@ -38,10 +38,9 @@ public final class RealDisk implements Disk {
     private final LongConsumer synced;
     private final OpenFiles openFiles;
     private final Deletions deletions = new Deletions();
+    private final DirectReads directReads = new DirectReads(this::openDirect, this::open);
     /** The block size of the file system, 0 until it is needed. Java reads the table of all mounts to find it. */
     private volatile int blockBytes;
-    /** True once the file system has not refused a direct read of a file with content. */
-    private volatile boolean readsDirectly;
 
     public RealDisk() {
         this(OpenFiles.UNLIMITED);
@@ -75,22 +74,15 @@ public final class RealDisk implements Disk {
 
     @Override
     public File openPastCache(Path path) throws IOException {
-        try {
-            if (blockBytes == 0) {
-                blockBytes = Math.toIntExact(
-                        patiently(() -> Files.getFileStore(path)).getBlockSize());
-            }
-            File direct = patiently(() -> DirectFile.open(path, blockBytes));
-            if (!readsDirectly && DirectFile.refusesReads(direct)) {
-                direct.close();
-                return open(path);
-            }
-            readsDirectly = readsDirectly || path.toFile().length() > 0;
-            return direct;
-        } catch (UnsupportedOperationException | FileSystemException e) {
-            // Not every file system can do this. A missing file is reported by the next line.
-            return open(path);
+        return directReads.open(path);
+    }
+
+    private File openDirect(Path path) throws IOException {
+        if (blockBytes == 0) {
+            blockBytes =
+                    Math.toIntExact(patiently(() -> Files.getFileStore(path)).getBlockSize());
         }
+        return patiently(() -> DirectFile.open(path, blockBytes));
     }
 
     @Override

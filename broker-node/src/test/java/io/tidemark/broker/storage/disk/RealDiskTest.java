@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.broker.storage.io.Disk;
-import io.tidemark.broker.storage.io.ReadOnlyFile;
-import io.tidemark.broker.storage.io.UnreadableException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -16,8 +14,6 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("core")
 class RealDiskTest {
@@ -34,28 +30,6 @@ class RealDiskTest {
         assertThatThrownBy(() -> disk.exists(loop.resolve("checkpoint"))).isInstanceOf(IOException.class);
         assertThat(disk.exists(root.resolve("gone/checkpoint"))).isFalse();
         assertThat(disk.exists(root)).isTrue();
-    }
-
-    /** Taken for damage, a refusal would make recovery cut sound records, and the scrubber fail the disk. */
-    @ParameterizedTest
-    @CsvSource({"Invalid argument, true", "Input/output error, false"})
-    void refusalOfDirectReadsIsToldFromDamage(String error, boolean refusal) {
-        Disk.File file = new ReadOnlyFile() {
-            @Override
-            public int read(ByteBuffer target, long position) throws IOException {
-                throw new UnreadableException(root, new IOException(error));
-            }
-
-            @Override
-            public long size() {
-                return 1;
-            }
-
-            @Override
-            public void close() {}
-        };
-
-        assertThat(DirectFile.refusesReads(file)).isEqualTo(refusal);
     }
 
     @Test
