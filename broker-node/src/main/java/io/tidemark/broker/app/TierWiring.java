@@ -48,12 +48,11 @@ final class TierWiring implements Part {
     private final RemoteCache cache;
     private final StoreProbe probe =
             new StoreProbe(this::readStoreId, () -> MonoClock.SYSTEM.now().ms());
-
-    /** True once {@link #prepareClient} has called the store. Only the thread {@link #home} uses it. */
-    private boolean prepared;
+    private final StoreWarmUp warmUp;
 
     TierWiring(BrokerContext broker, String url, Partitions partitions, QuorumPort quorum, ClockWatch clocks) {
         this.broker = broker;
+        this.warmUp = new StoreWarmUp(broker.id(), TierWiring::needsStore, this::readStoreId);
         TierConfig config = broker.config().tier();
         String name = "broker-" + broker.id() + "-tier";
         // Calls to the store may still end when this part has closed.
@@ -116,25 +115,11 @@ final class TierWiring implements Part {
             probe.check();
         }
         probe.tick();
-        prepareClient();
+        warmUp.tick(broker.image().get());
     }
 
-    /**
-     * Calls the store once when this broker has caught up, and so may be elected. Loading the client of S3 takes seconds
-     * of a core, which would otherwise be missing just when the broker takes partitions over.
-     */
-    private void prepareClient() {
-        ClusterImage image = broker.image().get();
-        if (!prepared
-                && needsStore(image)
-                && image.partitionsOf(broker.id()).stream()
-                        .allMatch(id -> image.partition(id).isr().contains(broker.id()))) {
-            prepared = true;
-            readStoreId();
-        }
-    }
-
-    private static boolean needsStore(ClusterImage image) {
+    /** True if the cluster has used its store, and a topic has the tier. */
+    static boolean needsStore(ClusterImage image) {
         return !image.tier().storeId().isEmpty()
                 && image.topics().values().stream().anyMatch(topic -> Tiering.covers(image, topic.name()));
     }
