@@ -329,6 +329,8 @@ memory_options() {
 
 # Sets JVM_OPTIONS for a node of the role $1 that logs to the directory $2. The option $3 names another log configuration.
 jvm_options() {
+  # A node knows some errors of the system, such as a shortage of descriptors, only by their English text.
+  export LANGUAGE=C
   memory_options "$1"
   JVM_OPTIONS=()
   # Most of a broker's time goes to the kernel. Small compiled units that keep their rare branches cost little speed, and

@@ -52,6 +52,19 @@ class ScriptsTest {
         assertThat(result.err).isNotEmpty();
     }
 
+    /** A node that waits for a free descriptor knows that error only by its English text. */
+    @Test
+    void nodeGetsTheErrorsOfTheSystemInEnglish() throws Exception {
+        Result result = run(
+                List.of(
+                        "-euc",
+                        "source \"$0\"; require_java; CLASS_PATH=.; jvm_options broker logs; printenv LANGUAGE",
+                        Path.of("../scripts/lib.sh").toAbsolutePath().toString()),
+                Map.of("JAVA_HOME", System.getProperty("java.home"), "LANGUAGE", "de"));
+
+        assertThat(result.out().strip()).as(result.err()).isEqualTo("C");
+    }
+
     @Test
     void mistakeInInventoryIsReportedWithItsLine(@TempDir Path directory) throws Exception {
         Path inventory = directory.resolve("bad.conf");
