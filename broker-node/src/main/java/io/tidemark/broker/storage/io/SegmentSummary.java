@@ -7,7 +7,8 @@ package io.tidemark.broker.storage.io;
  * @param maxTimestamp largest record timestamp, ms; -1 if there is none
  * @param lastEpoch leader epoch of the last batch at or before the end of the segment; -1 if the log is empty up to
  *     there
- * @param sealedMs the clock when retention found the segment sealed, if its records have no timestamps; else -1
+ * @param sealedMs the clock when retention found the segment sealed, if its records have no timestamps; the first
+ *     timestamp of the next segment, if damage hides the end of this one (G3.13); else -1
  * @param checkedMs the clock when the scrubber last found it whole (G3.1); -1 if it never has, 0 if it is damaged
  */
 public record SegmentSummary(

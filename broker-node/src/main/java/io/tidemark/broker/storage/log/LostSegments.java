@@ -93,7 +93,9 @@ final class LostSegments {
         while (segment != segments.active() && segments.endOf(segment, 0) <= durableTo) {
             long next = segments.endOf(segment, 0);
             Optional<SegmentSummary> summary = index.summary(id, segment.base());
-            long to = segment.size == 0 ? formerEnd(segment, summary, next) : endOfBatches(segment, summary, next);
+            long to = segment.size == 0
+                    ? formerEnd(segment, summary, next)
+                    : endOfBatches(segment, summary, next, known.logStart());
             if (to < next) {
                 segments.addEmpty(to);
             }
@@ -119,8 +121,12 @@ final class LostSegments {
                 .orElse(next);
     }
 
-    /** Returns the offset at which the file ends; {@code next} if damage hides that and no summary says it. */
-    private long endOfBatches(Segment segment, Optional<SegmentSummary> stored, long next) throws IOException {
+    /**
+     * Returns the offset at which the file ends, and rebuilds its summary if that is missing. If damage hides the end,
+     * the segment counts as damaged up to {@code next}, and the log as one that has lost records.
+     */
+    private long endOfBatches(Segment segment, Optional<SegmentSummary> stored, long next, long logStart)
+            throws IOException {
         Optional<SegmentSummary> summary = stored.filter(found -> found.size() == segment.size);
         // A segment that is known to be damaged may be the beginning of a lost one, whose rest no replica had.
         if (summary.isPresent()
@@ -128,33 +134,64 @@ final class LostSegments {
                 && summary.get().checkedMs() != 0) {
             return next;
         }
-        long to;
-        try {
-            to = Math.min(
-                    next,
-                    readToEnd(segment)
-                            .or(() -> summary.map(SegmentSummary::endOffset))
-                            .orElse(next));
-        } catch (UnreadableException e) {
-            // The first read of those bytes reports the damage.
-            return next;
+        Optional<Long> found = readToEnd(segment).or(() -> summary.map(SegmentSummary::endOffset));
+        if (found.isEmpty()) {
+            found = endBehindDamage(segment, next);
         }
+        if (found.isEmpty() && next > logStart) {
+            // First, because the new summary tells the next start that the loss is known.
+            guard.beforeLoss();
+            LOG.warn(
+                    "{} is damaged at its end, which may hide the loss of further segment files below offset {}. The"
+                            + " broker copies these records from another replica; check the disk",
+                    segment.path(),
+                    next);
+        }
+        long to = Math.min(next, found.orElse(next));
         if (summary.isEmpty()) {
-            LogScan.summaryOf(id, segment, index, to, settings);
+            summarize(segment, to, found.isEmpty());
         }
         return to;
     }
 
-    private Optional<Long> readToEnd(Segment segment) throws IOException {
-        List<IndexEntry> entries = LogScan.trustedEntries(id, segment, index, Long.MAX_VALUE);
-        IndexEntry from = entries.isEmpty() ? new IndexEntry(segment.base(), 0, -1) : entries.get(entries.size() - 1);
-        BatchScanner scanner =
-                segment.scanner(from.position(), BatchScanner.BULK, 0).inOrderFrom(from.offset());
-        long offset = from.offset();
-        for (BatchHeader header = scanner.next(); header != null; header = scanner.next()) {
-            offset = header.nextOffset();
+    /** Reads the whole file. Returns nothing if its last batch is damaged. */
+    private static Optional<Long> endBehindDamage(Segment segment, long next) throws IOException {
+        for (Gap gap : GapSearch.of(segment, segment.size, next)) {
+            if (gap.offsets().to() == next) {
+                return gap.hasNoBytes() ? Optional.of(gap.offsets().from()) : Optional.empty();
+            }
         }
-        return scanner.damage() == null ? Optional.of(offset) : Optional.empty();
+        return Optional.of(next);
+    }
+
+    private void summarize(Segment segment, long to, boolean endIsHidden) throws IOException {
+        try {
+            SegmentSummary summary = LogScan.summaryOf(id, segment, index, to, settings);
+            if (endIsHidden) {
+                // The hidden records may be far younger than the readable ones, and must not expire with them.
+                index.putSummary(id, segment.base(), summary.sealedAt(LogScan.firstTimestamp(segments.holding(to))));
+            }
+        } catch (UnreadableException e) {
+            // The first read of those bytes reports the damage.
+        }
+    }
+
+    /** Reads the file from its last index entry on. Returns nothing if that part is damaged or unreadable. */
+    private Optional<Long> readToEnd(Segment segment) throws IOException {
+        try {
+            List<IndexEntry> entries = LogScan.trustedEntries(id, segment, index, Long.MAX_VALUE);
+            IndexEntry from =
+                    entries.isEmpty() ? new IndexEntry(segment.base(), 0, -1) : entries.get(entries.size() - 1);
+            BatchScanner scanner =
+                    segment.scanner(from.position(), BatchScanner.BULK, 0).inOrderFrom(from.offset());
+            long offset = from.offset();
+            for (BatchHeader header = scanner.next(); header != null; header = scanner.next()) {
+                offset = header.nextOffset();
+            }
+            return scanner.damage() == null ? Optional.of(offset) : Optional.empty();
+        } catch (UnreadableException e) {
+            return Optional.empty();
+        }
     }
 
     /** Marks an empty segment as damaged. Returns true if it stands for readable records whose loss was not known. */

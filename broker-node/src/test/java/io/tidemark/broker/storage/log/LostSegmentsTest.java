@@ -109,17 +109,109 @@ class LostSegmentsTest {
         }
     }
 
-    @Test
-    void damageAtTheEndOfTheSegmentBeforeDoesNotHideTheLoss() throws IOException {
-        create(Stop.ORDERLY);
-        int size = log().segments().first().size;
-        stop(Stop.ORDERLY);
-        rig.disk.rot(FOLDER.resolve(Segment.fileName(0)), size - 1);
-        rig.disk.lose(FOLDER.resolve(Segment.fileName(8)));
+    /** What is wrong with the segment at offset 8, whose batches begin at 8 and 10. */
+    enum Damage {
+        FIRST_BATCH,
+        LAST_BATCH,
+        /** The file ends inside its last batch, and so matches no summary. */
+        CUT,
+        UNREADABLE
+    }
 
+    /** Damages the segment at offset 8 of a stopped broker, and starts the broker without these segments. */
+    private void restartWithDamage(Stop stop, Damage damage, boolean summarized, long... lost) throws IOException {
+        create(stop);
+        int size = log().segments().holding(8).size;
+        rig.index.flush();
+        stop(stop);
+        Path file = FOLDER.resolve(Segment.fileName(8));
+        switch (damage) {
+            case FIRST_BATCH -> rig.disk.rot(file, BatchHeader.SIZE);
+            case LAST_BATCH -> rig.disk.rot(file, size - 1);
+            case CUT -> rig.disk.cut(file, size - 1);
+            case UNREADABLE -> rig.disk.failReads(file, size - 1, size);
+        }
+        if (!summarized) {
+            rig.index.deleteSegment(CrashRig.ID, 8);
+        }
+        for (long base : lost) {
+            rig.disk.lose(FOLDER.resolve(Segment.fileName(base)));
+        }
         rig.start();
+    }
 
-        assertThat(log().lost()).extracting(OffsetRange::from).containsExactly(8L);
+    private static Stream<Arguments> withEachStop(Damage damage, boolean summarized) {
+        return Stream.of(Stop.values()).map(stop -> Arguments.of(stop, damage, summarized));
+    }
+
+    static Stream<Arguments> damageWithAKnownEnd() {
+        return Stream.of(
+                        withEachStop(Damage.FIRST_BATCH, true),
+                        withEachStop(Damage.FIRST_BATCH, false),
+                        withEachStop(Damage.LAST_BATCH, true),
+                        withEachStop(Damage.UNREADABLE, true))
+                .flatMap(cases -> cases);
+    }
+
+    @ParameterizedTest
+    @MethodSource("damageWithAKnownEnd")
+    void damageInTheSegmentBeforeDoesNotHideTheLoss(Stop stop, Damage damage, boolean summarized) throws IOException {
+        restartWithDamage(stop, damage, summarized, 15);
+
+        assertThat(log().lost()).containsExactly(new OffsetRange(15, 20));
+        assertThat(doubted()).isTrue();
+    }
+
+    @ParameterizedTest
+    @MethodSource("damageWithAKnownEnd")
+    void damageAloneIsNoLoss(Stop stop, Damage damage, boolean summarized) throws IOException {
+        restartWithDamage(stop, damage, summarized);
+
+        assertThat(log().lost()).isEmpty();
+        assertThat(doubted()).isFalse();
+    }
+
+    /** Neither the file nor the index says where the damaged segment ends. */
+    @ParameterizedTest
+    @CsvSource({
+        "ORDERLY, LAST_BATCH, false",
+        "KILLED, LAST_BATCH, false",
+        "POWER_LOST, LAST_BATCH, false",
+        "ORDERLY, CUT, true",
+        "KILLED, CUT, false",
+        "ORDERLY, UNREADABLE, false"
+    })
+    void damageThatMayHideALossCountsAsOne(Stop stop, Damage damage, boolean summarized) throws IOException {
+        restartWithDamage(stop, damage, summarized, 15);
+
+        assertThat(doubted()).isTrue();
+        BatchCheck check = log().check(15);
+        check.run();
+        log().completed(check);
+        for (long offset = 10; offset < 20; offset++) {
+            assertThat(log().read(offset, 29, 100, true)).isInstanceOf(ReadResult.Damaged.class);
+        }
+    }
+
+    @Test
+    void hiddenLossIsJudgedOnce() throws IOException {
+        restartWithDamage(Stop.ORDERLY, Damage.LAST_BATCH, false, 15);
+        rig.directory.judged(6, false);
+
+        restartWithout(Stop.ORDERLY);
+
+        assertThat(doubted()).isFalse();
+    }
+
+    @Test
+    void recordsOfAHiddenLossDoNotExpireWithTheSegmentBeforeThem() throws IOException {
+        restartWithDamage(Stop.ORDERLY, Damage.LAST_BATCH, false, 15);
+        long lostMs = BatchHeader.read(rig.log().written(17), 0).maxTimestamp();
+        log().settings(log().settings().withRetention(1_000, -1));
+
+        LogRig.deleteOldSegments(log(), lostMs + 1_000, 26, Runnable::run);
+
+        assertThat(log().logStartOffset()).isEqualTo(8);
     }
 
     @Test
