@@ -27,7 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Taken for damage, a refusal of direct reads would make recovery cut sound records, and the scrubber fail the disk. */
+/** Taken for damage, a refusal would make recovery cut sound records, and the scrubber fail the disk. */
 @Tag("core")
 class DirectReadsTest {
     private final RealDisk disk = new RealDisk();
