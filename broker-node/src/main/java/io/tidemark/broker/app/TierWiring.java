@@ -12,6 +12,7 @@ import io.tidemark.broker.partition.remote.RemoteCache;
 import io.tidemark.broker.partition.tier.Tier;
 import io.tidemark.broker.storage.directory.Removal;
 import io.tidemark.broker.storage.log.SegmentLog;
+import io.tidemark.broker.storage.remote.PooledStore;
 import io.tidemark.broker.storage.remote.RemoteFolder;
 import io.tidemark.broker.storage.remote.RemoteSizes;
 import io.tidemark.broker.storage.remote.RemoteStore.Lane;

@@ -55,7 +55,7 @@ record PartitionFigures(
                 host.stableOffset(),
                 host.log().sizeInBytes(),
                 host.log().segmentCount(),
-                host.replica().followerLag(),
+                host.replica().role().followerLag(),
                 host.log().producers().size(),
                 host.paused() ? Long.MAX_VALUE : host.log().producers().oldestOpenWriteMs(),
                 host.writes().waitingAppends(),

@@ -41,7 +41,7 @@ record Standing(
                 host.outOfService(),
                 host.paused(),
                 host.lacksRoom(),
-                host.log() == null ? null : host.log().heldBy().orElse(null),
+                host.log() == null ? null : host.log().retention().heldBy().orElse(null),
                 host.compaction().wanted() ? host.compaction().status() : null,
                 host.replica() == null
                         ? SettledBound.UNKNOWN

@@ -191,7 +191,10 @@ class Append extends Work {
     /** Called at the leader. Returns null if the batch has been answered, or waits and runs again later. */
     ProducerVerdict verdict(BatchHeader header) {
         return header.hasProducerId()
-                ? partition.log().producers().check(header, partition.log().sequencesFrom())
+                ? partition
+                        .log()
+                        .producers()
+                        .check(header, partition.log().origin().sequencesFrom())
                 : ProducerVerdict.FRESH;
     }
 

@@ -45,7 +45,7 @@ final class CatchUpRoom {
      * @param backlog the bytes of the leader's log that follow the answer; 0 if unknown
      */
     boolean admits(ReplicaEvent.FetchAnswered answer, int bytes, long backlog) {
-        if (!partition.replica().fetchMayWait()) {
+        if (!partition.replica().role().fetchMayWait()) {
             beganEmpty = false;
             release();
             return true;
@@ -104,7 +104,7 @@ final class CatchUpRoom {
     /** True if the next fetch would be in vain. */
     boolean waits() {
         return needed > 0
-                && partition.replica().fetchMayWait()
+                && partition.replica().role().fetchMayWait()
                 && partition.loop().now().ms() - refusedMs < FETCH_ANYWAY_MS
                 && needed > partition.directory().room().roomForCopies();
     }

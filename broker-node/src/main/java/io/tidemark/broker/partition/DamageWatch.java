@@ -80,7 +80,7 @@ public final class DamageWatch {
         }
         looked.add(offset);
         looking = true;
-        BatchCheck check = log.check(offset);
+        BatchCheck check = log.damage().check(offset);
         run(check, () -> {
             looking = false;
             look(check.continuesAt());
@@ -93,7 +93,7 @@ public final class DamageWatch {
             then.run();
             return;
         }
-        BatchCheck check = partition.log().check(from).ofWholeSegment();
+        BatchCheck check = partition.log().damage().check(from).ofWholeSegment();
         run(check, () -> search(check.segmentEnd(), to, then));
     }
 
@@ -102,7 +102,7 @@ public final class DamageWatch {
         partition.read(
                 check::run,
                 problem -> work.run(() -> {
-                    if (problem != null && !partition.log().outdated(check)) {
+                    if (problem != null && !partition.log().damage().outdated(check)) {
                         work.fail(problem);
                     } else if (check.deviceError() != null
                             && directory == partition.directory()
@@ -111,7 +111,7 @@ public final class DamageWatch {
                                     .tooMany(partition.loop().now().ms())) {
                         work.fail(check.deviceError());
                     } else {
-                        partition.log().completed(check);
+                        partition.log().damage().completed(check);
                         tell();
                         then.run();
                     }
@@ -128,7 +128,7 @@ public final class DamageWatch {
      * on its way.
      */
     void tell() {
-        List<Gap> gaps = partition.log().gaps();
+        List<Gap> gaps = partition.log().damage().gaps();
         if (!gaps.equals(told)) {
             told = gaps;
             if (gaps.isEmpty()) {
@@ -139,7 +139,7 @@ public final class DamageWatch {
                         partition.name(),
                         Gap.words(gaps));
             }
-            work.tell(new ReplicaEvent.RecordsDamaged(partition.log().damaged()));
+            work.tell(new ReplicaEvent.RecordsDamaged(partition.log().damage().offsets()));
         }
     }
 

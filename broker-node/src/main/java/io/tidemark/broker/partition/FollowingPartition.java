@@ -55,7 +55,7 @@ public final class FollowingPartition {
     /** G2.10: returns true if a sync must come before the next fetch, and requests that sync. */
     private boolean awaitsSync() {
         LoopServices loop = partition.loop();
-        if (partition.log().recoveryPoint() >= partition.replica().syncedBeforeFetch()
+        if (partition.log().recoveryPoint() >= partition.replica().role().syncedBeforeFetch()
                 || loop.backgroundSyncs(partition.directory()) == null) {
             return false;
         }
@@ -77,12 +77,15 @@ public final class FollowingPartition {
                 ? Long.MAX_VALUE
                 : room.waits()
                         ? room.nextCheckMs()
-                        : partition.replica().fetchDeadlineMs(partition.loop().now());
+                        : partition
+                                .replica()
+                                .role()
+                                .fetchDeadlineMs(partition.loop().now());
     }
 
     /** True if the partition has no position only because its last records are being synced. */
     public boolean syncing() {
-        return !idle() && partition.replica().fetchWaitsForSync();
+        return !idle() && partition.replica().role().fetchWaitsForSync();
     }
 
     private boolean idle() {
@@ -91,11 +94,11 @@ public final class FollowingPartition {
 
     /** R4.23: the quota that limits the fetches of this partition, null if none does. */
     public ReplicationQuota quota() {
-        if (partition.replica() == null || !partition.replica().fetchIsPaced()) {
+        if (partition.replica() == null || !partition.replica().role().fetchIsPaced()) {
             return null;
         }
         ReplicationQuotas quotas = partition.loop().ports().quotas();
-        if (partition.replica().isTargetOfMove()) {
+        if (partition.replica().role().isTargetOfMove()) {
             return quotas.movesIn();
         }
         return partition.settings().followerThrottled().contains(partition.id().partition()) ? quotas.follower() : null;

@@ -77,7 +77,7 @@ final class LogRepair {
 
             @Override
             public ReplicaEvent run() {
-                work.pause(partition.log()::sealDamage, () -> {
+                work.pause(partition.log().damage()::seal, () -> {
                     sealed = partition.log().sealedForRepair(Long.MAX_VALUE);
                     segments = sealed.segments().stream()
                             .filter(SealedSegment::damaged)
@@ -133,8 +133,9 @@ final class LogRepair {
 
     private void swap() {
         if (finished == null
-                || !partition.replica().mayRepairWith(source, repair.cleanedTo())
-                || (skip == null && !partition.replica().mayLearnEpochsFrom(source, repair.learnedTo()))) {
+                || !partition.replica().repairSources().mayRepairWith(source, repair.cleanedTo())
+                || (skip == null
+                        && !partition.replica().repairSources().mayLearnEpochsFrom(source, repair.learnedTo()))) {
             close();
             return;
         }

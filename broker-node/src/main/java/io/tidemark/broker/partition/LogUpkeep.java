@@ -115,20 +115,20 @@ public final class LogUpkeep {
             SegmentLog log = partition.log();
             WorkOrder work = partition.work();
             long limit = limit(wallClockMs);
-            log.release(releasedTo());
+            log.retention().release(releasedTo());
             takesBase = lacksBase();
-            if (!takesBase && !log.needsRetention(wallClockMs, limit)) {
+            if (!takesBase && !log.retention().due(wallClockMs, limit)) {
                 checked(before);
             } else if (work.swapping()) {
                 work.betweenSwaps(() -> work.add(this), () -> {});
             } else {
                 WorkOrder.Blocking expire = () -> {
                     if (takesBase) {
-                        log.takeBase();
+                        log.retention().takeBase();
                     }
-                    deleted = log.expireSegments(wallClockMs, limit);
+                    deleted = log.retention().round(wallClockMs, limit);
                 };
-                if (log.flushesOldestSegment()) {
+                if (log.retention().flushesOldestSegment()) {
                     work.pause(expire, this::done);
                 } else {
                     work.pauseAtOnce(expire, this::done);
@@ -143,7 +143,7 @@ public final class LogUpkeep {
                 deleteFiles(log, Math.min(deleted.to(), log.logStartOffset()));
             }
             DeletedSegments all = before == null ? deleted : before.and(deleted);
-            if (deleted.segments() > 0 && log.needsRetention(wallClockMs, limit(wallClockMs))) {
+            if (deleted.segments() > 0 && log.retention().due(wallClockMs, limit(wallClockMs))) {
                 partition.loop().post(() -> partition.work().add(new Round(wallClockMs, all)));
             } else {
                 checked(all);
@@ -156,13 +156,16 @@ public final class LogUpkeep {
     /** R3.27: until the files below {@code firstKept} are gone, a crash brings their records back. */
     private void deleteFiles(SegmentLog log, long firstKept) {
         WorkOrder work = partition.work();
-        work.swap(() -> log.deleteExpired(partition.directory().workers().blocking()), problem -> {
-            if (problem == null) {
-                work.tell(new ReplicaEvent.LogStartStored(firstKept));
-            } else {
-                work.fail(problem);
-            }
-        });
+        work.swap(
+                () -> log.retention()
+                        .deleteExpired(partition.directory().workers().blocking()),
+                problem -> {
+                    if (problem == null) {
+                        work.tell(new ReplicaEvent.LogStartStored(firstKept));
+                    } else {
+                        work.fail(problem);
+                    }
+                });
     }
 
     /** @param deleted null if there was nothing to do */
@@ -172,7 +175,8 @@ public final class LogUpkeep {
             OpenPartition.LOG.info("[{}] {}{}", partition.name(), deleted.words(log.settings()), youngest(deleted));
         }
         endAtLastCheck = log.logEndOffset();
-        long future = log.heldBy().map(TimestampLookup.Found::timestamp).orElse(-1L);
+        long future =
+                log.retention().heldBy().map(TimestampLookup.Found::timestamp).orElse(-1L);
         if (future >= 0 && future != complainedOf) {
             OpenPartition.LOG.warn(
                     "[{}] retention.ms deletes no records from offset {} on, because the record at offset {} has the"
@@ -180,7 +184,7 @@ public final class LogUpkeep {
                             + " retention.bytes and DeleteRecords delete them",
                     partition.name(),
                     log.logStartOffset(),
-                    log.heldBy().get().offset(),
+                    log.retention().heldBy().get().offset(),
                     Instant.ofEpochMilli(future));
         }
         complainedOf = future;

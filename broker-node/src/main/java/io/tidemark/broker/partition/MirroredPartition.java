@@ -355,7 +355,7 @@ public final class MirroredPartition {
                 replica.fork(),
                 openTransactions,
                 copy == null ? null : copy.source(lacksRoom(), sources().contactMs(this), nowMs()),
-                copy == null ? null : copy.obstacle(lowestCut()));
+                copy == null ? null : copy.obstacle(lowestTruncation()));
     }
 
     private int countOpenTransactions() {
@@ -364,8 +364,8 @@ public final class MirroredPartition {
         return openTransactions;
     }
 
-    /** A rewind cuts neither compacted records nor those of the cold tier (M18). */
-    private long lowestCut() {
+    /** A rewind truncates neither compacted records nor those of the cold tier (M18). */
+    private long lowestTruncation() {
         return Math.max(
                 partition.log().cleaned().completeFrom(),
                 sources().image().tier().pointer(id()).remoteEnd());

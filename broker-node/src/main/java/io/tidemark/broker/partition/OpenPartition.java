@@ -4,6 +4,7 @@ import io.tidemark.broker.core.replica.Effect;
 import io.tidemark.broker.core.replica.Effects;
 import io.tidemark.broker.core.replica.Replica;
 import io.tidemark.broker.core.replica.ReplicaSettings;
+import io.tidemark.broker.core.replica.Role;
 import io.tidemark.broker.latency.BatchStamper;
 import io.tidemark.broker.latency.Cause;
 import io.tidemark.broker.partition.traffic.Counted;
@@ -225,7 +226,7 @@ final class OpenPartition {
 
     RemoteReads remote() {
         if (remote == null) {
-            remote = new RemoteReads(id, this::name, loop, this::pointer);
+            remote = new RemoteReads(this);
         }
         return remote;
     }
@@ -302,7 +303,7 @@ final class OpenPartition {
      * @param fetcher the follower whose fetch that is; -1 for an event
      */
     void noteAwaited(int fetcher) {
-        Replica.Holdup holdup = replica.holdup(loop.now());
+        Role.Holdup holdup = replica.role().holdup(loop.now());
         int follower = holdup == null ? fetcher : holdup.follower();
         boolean ownSync = follower < 0 && settings.log().disk().synced();
         stamper.awaited(ownSync ? Cause.SYNC : Cause.FOLLOWER, follower, holdup == null ? 0 : holdup.ms());

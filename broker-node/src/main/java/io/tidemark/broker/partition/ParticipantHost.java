@@ -61,7 +61,7 @@ final class ParticipantHost {
             tell(new ParticipantEvent.FoundUploaded(producerId));
         }
         tell(
-                state.openTransactionStart() < partition.log().copiedEnd()
+                state.openTransactionStart() < partition.log().origin().copiedEnd()
                         ? new ParticipantEvent.FoundCopied(producerId)
                         : new ParticipantEvent.FoundOpen(producerId));
     }

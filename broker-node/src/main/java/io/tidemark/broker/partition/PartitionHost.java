@@ -33,7 +33,7 @@ import java.util.function.BiConsumer;
  * <pre>
  *   1. WorkOrder  begins the next piece of work, for example a produce request; it may return an event
  *   2. Turn       passes the event to the replica, which returns effects
- *   3. Turn       carries out the effects in order: stage a batch, answer a client, truncate the log
+ *   3. Turn       has the EffectRunner carry them out in order: stage a batch, answer a client, truncate the log
  *   4. Turn       goes back to step 2 if an effect leads to an event, such as "written" or "truncated"
  *   5. WorkOrder  ends the work when no effect is left, and begins the next one
  * </pre>
@@ -353,7 +353,7 @@ public final class PartitionHost {
             @Override
             public ReplicaEvent run() {
                 partition.loop().rosterChanged();
-                log().origin(changed.state().copy());
+                log().origin().update(changed.state().copy());
                 return !replica().beginsEpoch(changed.state()) || writer.allCounts(this) ? changed : null;
             }
         });

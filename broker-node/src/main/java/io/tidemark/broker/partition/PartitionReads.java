@@ -138,14 +138,18 @@ public final class PartitionReads {
         private void search() throws IOException {
             SegmentLog log = partition.log();
             boolean largest = timestamp == ListOffsetsRequest.MAX_TIMESTAMP;
-            Optional<TimestampLookup.Found> local =
-                    largest ? log.offsetOfMaxTimestamp(Long.MAX_VALUE) : log.offsetForTimestamp(timestamp, limit);
+            Optional<TimestampLookup.Found> local = largest
+                    ? log.times().offsetOfMaxTimestamp(Long.MAX_VALUE)
+                    : log.times().offsetForTimestamp(timestamp, limit);
             // G3.13: a consumer that began at a later record would skip the lost ones.
             boolean unsure = largest
-                    ? log.mayHaveLost(
-                            local.map(TimestampLookup.Found::timestamp).orElse(0L), limit)
-                    : log.mayHaveLost(
-                            timestamp, local.map(TimestampLookup.Found::offset).orElse(limit));
+                    ? log.times()
+                            .mayHaveLost(
+                                    local.map(TimestampLookup.Found::timestamp).orElse(0L), limit)
+                    : log.times()
+                            .mayHaveLost(
+                                    timestamp,
+                                    local.map(TimestampLookup.Found::offset).orElse(limit));
             found = unsure ? null : local;
         }
 

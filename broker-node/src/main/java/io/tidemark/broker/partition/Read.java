@@ -6,7 +6,6 @@ import io.tidemark.broker.core.replica.Fetch;
 import io.tidemark.broker.core.replica.ReadVerdict;
 import io.tidemark.broker.core.replica.ReplicaEvent;
 import io.tidemark.broker.latency.Cause;
-import io.tidemark.broker.partition.remote.NotLoaded;
 import io.tidemark.broker.partition.remote.RemoteLog;
 import io.tidemark.broker.partition.traffic.Counted;
 import io.tidemark.broker.partition.traffic.ReplicationQuota;
@@ -133,8 +132,8 @@ final class Read extends Work {
             nothing(allowed);
             return;
         }
-        if (isCold()) {
-            fromStore(allowed);
+        if (RemoteReads.isCold(partition, fetch, offset)) {
+            askStore(allowed);
             return;
         }
         ReadResult result;
@@ -175,7 +174,7 @@ final class Read extends Work {
         }
     }
 
-    private void give(ReadResult.Slice read, ReadVerdict.Allowed allowed, List<AbortedTransaction> aborted) {
+    void give(ReadResult.Slice read, ReadVerdict.Allowed allowed, List<AbortedTransaction> aborted) {
         if (fetch instanceof Fetch.OfConsumer && sink.sendsAll()) {
             partition.countForTopic(Counted.BYTES_OUT, read.slice().length());
         }
@@ -196,51 +195,28 @@ final class Read extends Work {
         }
     }
 
-    // ---- cold records ----
+    // ---- records in the cold tier ----
 
-    private boolean isCold() {
-        long end = fetch instanceof Fetch.OfConsumer
-                ? partition.coldEnd()
-                : partition.log().localStartOffset();
-        return offset < end && offset >= partition.log().logStartOffset();
-    }
-
-    /** No failure here counts against the replica or its disk (H18). A follower starts over at its next fetch (H10). */
-    private void fromStore(ReadVerdict.Allowed allowed) {
+    /** Only consumers and repairs read from the store. A follower starts over at its next fetch (H10). */
+    private void askStore(ReadVerdict.Allowed allowed) {
         if (!(fetch instanceof Fetch.OfConsumer) || offset >= allowed.limit() || sink.declinesCostlyRead()) {
             nothing(allowed);
-            return;
-        }
-        RemoteReads remote = partition.remote();
-        RemoteLog.Batches found;
-        try {
-            found = remote.log.read(
-                    new RemoteLog.Query(
-                            offset, allowed.limit(), maxBytes, atLeastOneBatch, !forRepair(), sink.isFetch()),
-                    partition.coldEnd());
-        } catch (NotLoaded missing) {
-            remote.await(missing, offset, sink.awaitsStore(missing.limit));
-            if (missing.error == ErrorCode.NONE) {
-                nothing(allowed);
-            } else {
-                sink.refused(missing.error, allowed.highWatermark(), allowed.logStart());
-            }
-            return;
-        }
-        remote.succeeded(offset);
-        if (found.result() instanceof ReadResult.Slice read) {
-            give(read, allowed, committed() ? found.aborted() : List.of());
-        } else if (found.result() instanceof ReadResult.Skipped skipped) {
-            offset = skipped.nextOffset();
-            partition.loop().post(() -> repeat(null));
         } else {
-            nothingFits(allowed);
+            RemoteLog.Query query = new RemoteLog.Query(
+                    offset, allowed.limit(), maxBytes, atLeastOneBatch, !forRepair(), sink.isFetch());
+            partition.remote().fromStore(this, query, allowed, sink);
         }
+    }
+
+    /** Repeats the read at a later offset, because compaction has removed the records before it. */
+    void continueAt(long nextOffset) {
+        offset = nextOffset;
+        partition.loop().post(() -> repeat(null));
     }
 
     // ---- read_committed ----
 
-    private boolean committed() {
+    boolean committed() {
         return fetch instanceof Fetch.OfConsumer consumer && consumer.committed();
     }
 
@@ -258,7 +234,7 @@ final class Read extends Work {
         }
     }
 
-    /** Searches on another thread. If the transactions are replaced or the log moves meanwhile, the whole read is repeated. */
+    /** Searches on another thread. The read is repeated if the transactions are replaced or the log moves meanwhile. */
     private void searchIndex(ReadResult.Slice read, ReadVerdict.Allowed allowed, LogTransactions searched) {
         AbortedTransactions list = searched.aborted().copy();
         List<AbortedTransaction> found = new ArrayList<>();
@@ -302,8 +278,8 @@ final class Read extends Work {
     }
 
     /**
-     * G1.37: a follower learns from the high watermark how far the batches may be compacted. That of a new leader can be
-     * lower for a moment, although everything that was compacted is committed.
+     * G1.37: a follower learns from the high watermark how far the batches may be compacted. That of a new leader can
+     * be lower for a moment, although everything that was compacted is committed.
      */
     private long highWatermark(ReadVerdict.Allowed allowed) {
         return fetch instanceof Fetch.OfFollower
@@ -346,9 +322,9 @@ final class Read extends Work {
         }
     }
 
-    /** Describes the tier that has the offset. The store is its only compacted copy, and so its own bound (H21). */
+    /** Says how far the records at the offset are compacted. The cold tier has no other copy to wait for (H21). */
     private CompactedTo compaction() {
-        if (forRepair() && isCold()) {
+        if (forRepair() && RemoteReads.isCold(partition, fetch, offset)) {
             TierPointer pointer = partition.pointer();
             return new CompactedTo(
                     partition.replica().coldCompleteFrom(pointer),
@@ -364,14 +340,14 @@ final class Read extends Work {
                         partition.replica().settledBound().offset());
     }
 
-    private void nothingFits(ReadVerdict.Allowed allowed) {
+    void nothingFits(ReadVerdict.Allowed allowed) {
         if (offset < allowed.limit()) {
             sink.batchTooLarge();
         }
         nothing(allowed);
     }
 
-    private void nothing(ReadVerdict.Allowed allowed) {
+    void nothing(ReadVerdict.Allowed allowed) {
         tellCompaction();
         sink.read(null, offset < allowed.limit(), allowed.highWatermark(), allowed.stableOffset(), allowed.logStart());
     }

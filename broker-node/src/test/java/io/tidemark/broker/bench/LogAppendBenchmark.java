@@ -88,7 +88,7 @@ public class LogAppendBenchmark {
     @Benchmark
     public long append() throws IOException {
         if (log.sizeInBytes() > START_OVER_BYTES) {
-            log.truncateFullyAndStartAt(0);
+            log.truncation().fullyAndStartAt(0);
             log.persistEpochs(log.epochs().assign(EPOCH, 0));
         }
         batch.putLong(0, log.stagedEndOffset());

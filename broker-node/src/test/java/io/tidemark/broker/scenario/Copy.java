@@ -139,12 +139,12 @@ final class Copy {
         } else if (effect instanceof Effect.SetAside aside) {
             out.say("%s: sets aside %d..%d: %s", name(), aside.offset(), log.logEndOffset() - 1, aside.reason());
         } else if (effect instanceof Effect.Truncate cut) {
-            long to = log.truncateTo(cut.offset());
+            long to = log.truncation().to(cut.offset());
             out.say("%s: %s%s", name(), reason, to == cut.offset() ? "" : ", in fact to " + to);
             step(new ReplicaEvent.LogTruncated(log.logStartOffset(), log.logEndOffset(), log.epochs()));
         } else if (effect instanceof Effect.TruncateFully restart) {
             out.say("%s: drops everything up to %d, starts at %d", name(), log.logEndOffset(), restart.offset());
-            log.truncateFullyAndStartAt(restart.offset());
+            log.truncation().fullyAndStartAt(restart.offset());
             step(new ReplicaEvent.LogTruncated(log.logStartOffset(), log.logEndOffset(), log.epochs()));
         } else if (effect instanceof Effect.RaiseLogStart raise) {
             log.raiseLogStart(raise.logStart());

@@ -116,7 +116,8 @@ final class CompactionChecks {
                 MemoryRecords.readableRecords(machine.file(file)).batches().forEach(log::add);
             }
         }
-        for (OffsetRange lost : machine.segments.hasLost(host.id()) ? host.log().lost() : List.<OffsetRange>of()) {
+        for (OffsetRange lost :
+                machine.segments.hasLost(host.id()) ? host.log().damage().lost() : List.<OffsetRange>of()) {
             for (long offset = lost.from(); offset < lost.to(); offset++) {
                 log.awaitsRepair(new Place(offset, host.log().epochs().epochAt(offset)));
             }

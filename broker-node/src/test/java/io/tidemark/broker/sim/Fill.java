@@ -134,7 +134,7 @@ final class Fill {
         return !host.failed()
                 && host.replica() != null
                 && host.directory().path().equals(volume.root)
-                && host.replica().fetchMayWait()
-                && host.replica().fetchWaitsForSync();
+                && host.replica().role().fetchMayWait()
+                && host.replica().role().fetchWaitsForSync();
     }
 }

@@ -111,7 +111,7 @@ final class LogContent {
 
     /** G3.13: the files may lack a batch only if it was in a lost segment, and the replica knows that. */
     private void takeLost(long target, List<PartitionHistory.Batch> news) {
-        boolean known = host.log().lost().stream().anyMatch(range -> range.from() <= end && end < range.to());
+        boolean known = host.log().damage().lost().stream().anyMatch(range -> range.from() <= end && end < range.to());
         ByteBuffer bytes = known ? machine.segments.batchAt(host.id(), end) : null;
         if (bytes == null) {
             throw new Violation(

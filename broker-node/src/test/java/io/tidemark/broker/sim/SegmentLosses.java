@@ -104,7 +104,9 @@ final class SegmentLosses {
     }
 
     static boolean lacksSegment(PartitionHost host) {
-        return !host.failed() && host.replica() != null && !host.log().lost().isEmpty();
+        return !host.failed()
+                && host.replica() != null
+                && !host.log().damage().lost().isEmpty();
     }
 
     /** Returns the lost batch that contains this offset; null if there is none. */

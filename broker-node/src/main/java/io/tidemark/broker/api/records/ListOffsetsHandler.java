@@ -118,7 +118,7 @@ public final class ListOffsetsHandler implements ApiHandler {
         }
 
         private void lookUp(PartitionHost host, long timestamp, long limit) {
-            boolean markBehind = fromClient && host.replica().markBehindEpochStart();
+            boolean markBehind = fromClient && host.replica().role().markBehindEpochStart();
             if (timestamp < 0 && timestamp != ListOffsetsRequest.MAX_TIMESTAMP) {
                 done(() -> error(Errors.UNSUPPORTED_VERSION));
                 return;

@@ -187,7 +187,7 @@ public final class LocalCuts {
     /** A leader names its end only if it would name it to a client (R3.22), and no longer log can take over (B26). */
     private Position position(Replica replica, MonoTime now) {
         OffsetQuery.Answer end = replica.offset(now, new OffsetQuery(-1, OffsetQuery.Bound.LATEST, true));
-        if (end.error() != ErrorCode.NONE || replica.mayGiveWay()) {
+        if (end.error() != ErrorCode.NONE || replica.role().mayGiveWay()) {
             return unreadable(replica.id(), "cannot tell yet which records are committed");
         }
         int lastEpoch = end.offset() > replica.logStart() ? replica.epochs().epochAt(end.offset() - 1) : -1;

@@ -63,7 +63,8 @@ final class RecordDispatcher {
         asking = new Delivery(member, order, turn, committed, then);
         // The loop's turn may have begun before the request was sent, and before the lease ran out.
         place.loop().refreshTime();
-        long appendedMs = place.partition().replica().appendedMs(turn.offer().first());
+        long appendedMs =
+                place.partition().replica().role().appendedMs(turn.offer().first());
         core.step(new ShareEvent.LeaseAsked(appendedMs));
         if (asking != null) {
             proceed.run(); // Sets the timer for the end of the wait.

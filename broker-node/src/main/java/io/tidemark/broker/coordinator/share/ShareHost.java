@@ -153,7 +153,7 @@ final class ShareHost implements MarkListener, Watcher, ShareLoad.Receiver {
         // The wait for earlier leaders counts from here, and the loop's turn may have begun before they were fenced.
         loop.refreshTime();
         tell(new ShareEvent.Loaded(
-                stateEpoch, stored, start, place.partition().replica().epochStart()));
+                stateEpoch, stored, start, place.partition().replica().role().epochStart()));
         if (first && core.isLoaded()) {
             counts.loaded(loop.now().ms() - startedMs);
         }

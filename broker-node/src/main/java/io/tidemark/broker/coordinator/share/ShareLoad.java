@@ -120,7 +120,7 @@ final class ShareLoad {
      * may still give way to a longer one says nothing about the state (B26).
      */
     private void rewind(long end) {
-        if (place.partition().replica().mayGiveWay()) {
+        if (place.partition().replica().role().mayGiveWay()) {
             receiver.notLoaded(Errors.NONE, "it is ahead of this log, and a longer log may still take over");
             return;
         }

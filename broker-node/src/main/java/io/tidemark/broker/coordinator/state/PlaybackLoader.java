@@ -129,7 +129,7 @@ final class PlaybackLoader implements CoordinatorLoader<CoordinatorRecord> {
                             if (!over && highWatermark >= host.replica().logEnd()) {
                                 over = true;
                                 host.coordinator().removeMarkListener(this);
-                                if (host.replica().mayGiveWay()) {
+                                if (host.replica().role().mayGiveWay()) {
                                     awaitComparison();
                                 } else {
                                     read(host);

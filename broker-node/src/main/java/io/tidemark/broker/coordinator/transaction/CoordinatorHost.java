@@ -94,7 +94,7 @@ public final class CoordinatorHost implements MarkListener {
         image = newer;
         Leaders leaders = new ImageLeaders(newer);
         // B26: time alone can end this wait, so no metadata announces its end.
-        boolean waits = coordinator != null && partition.replica().waitsForSecond();
+        boolean waits = coordinator != null && partition.replica().role().waitsForSecond();
         if (waits) {
             waitTimer.noLaterThan(loop.now().ms() + LOOK_AGAIN_MS);
         }
@@ -142,7 +142,7 @@ public final class CoordinatorHost implements MarkListener {
         // B26: a log that may give way may be an old copy.
         return coordinator == null
                         || !coordinator.isLoaded()
-                        || partition.replica().mayGiveWay()
+                        || partition.replica().role().mayGiveWay()
                 ? ErrorCode.COORDINATOR_LOAD_IN_PROGRESS
                 : ErrorCode.NONE;
     }

@@ -3,10 +3,13 @@ package io.tidemark.broker.core.replica;
 import io.tidemark.broker.core.replica.ReplicaEvent.FetchedBatch.Shape;
 import io.tidemark.model.Check;
 import io.tidemark.model.EpochAndOffset;
+import io.tidemark.model.MonoTime;
 import io.tidemark.model.Settlement;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.PartitionState;
+import io.tidemark.model.metadata.TierPointer;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Follows the leader for one leader epoch: decides where to fetch from, what to append and when to truncate.
@@ -31,7 +34,7 @@ import java.util.List;
  * The epoch history always explains the log (B10), so every fetch carries the last epoch, and there is no separate
  * truncation phase at the start (R6.2), except in a mirrored partition.
  */
-final class Following {
+final class Following extends Role {
     private enum Phase {
         FETCHING,
         TRUNCATING,
@@ -42,8 +45,6 @@ final class Following {
     private static final long BEYOND = 1L << 62;
 
     private final ReplicaSettings settings;
-    private final LogView log;
-    private final Watchers watchers;
     private PartitionState state;
     private Phase phase = Phase.FETCHING;
 
@@ -87,9 +88,8 @@ final class Following {
     private long copiedTo;
 
     Following(ReplicaSettings settings, LogView log, Watchers watchers, PartitionState state) {
+        super(log, watchers);
         this.settings = settings;
-        this.log = log;
-        this.watchers = watchers;
         this.state = state;
         this.comparing = MirroredLog.is(state) && log.end() > 0;
     }
@@ -102,9 +102,8 @@ final class Following {
         effects.add(new Effect.StartFetching(state.leader(), state.leaderEpoch()));
         Following following = new Following(settings, log, watchers, state);
         if (log.incomplete()) {
-            // G1.37: this leader may not have the records for which the last one removed others. The cut comes before
-            // the
-            // first fetch, which could bring this replica into the ISR.
+            // G1.37: this leader may not have the records for which the last one removed others. The truncation comes
+            // before the first fetch, which could bring this replica into the ISR.
             String reason = "the copy of compacted records was interrupted before offset " + log.completeFrom();
             following.phase = Phase.TRUNCATING;
             effects.sayAlways("fetching again from the last offset at which the log was complete: %s", reason);
@@ -114,11 +113,17 @@ final class Following {
     }
 
     /** Newer metadata of the same leader epoch: fetching continues unchanged (R2.43). */
-    void metadata(PartitionState newer) {
+    @Override
+    void metadata(PartitionState newer, Map<Integer, BrokerView> views, long index, long nowMs, Effects effects) {
         state = newer;
     }
 
-    /** True once the leader has answered a fetch without finding that the logs diverge. */
+    @Override
+    void resign(Effects effects) {
+        effects.add(new Effect.StopFetching());
+    }
+
+    @Override
     boolean confirmed() {
         return confirmed;
     }
@@ -138,8 +143,28 @@ final class Following {
                 log.settlement().settledTo());
     }
 
-    /** See {@link Replica#syncedBeforeFetch}. */
-    long syncedBeforeFetch() {
+    @Override
+    public boolean fetchWaitsForSync() {
+        return log.end() < log.stagedEnd();
+    }
+
+    @Override
+    public boolean fetchMayWait() {
+        return !state.isr().contains(settings.self());
+    }
+
+    @Override
+    public boolean fetchIsPaced() {
+        return fetchMayWait() && !hasReachedLeader();
+    }
+
+    @Override
+    public boolean isTargetOfMove() {
+        return fetchMayWait() && state.isMovingTo(settings.self());
+    }
+
+    @Override
+    public long syncedBeforeFetch() {
         if (!isAdded() || state.isr().contains(settings.self())) {
             return 0;
         }
@@ -158,9 +183,9 @@ final class Following {
         return claim == null ? Math.max(log.end(), askFrom) : claim.offset;
     }
 
-    /** When a delayed fetch is due again; {@link Long#MAX_VALUE} if none is delayed. */
-    long nextDeadlineMs(long nowMs) {
-        return phase == Phase.FETCHING && delayedUntilMs > nowMs ? delayedUntilMs : Long.MAX_VALUE;
+    @Override
+    public long fetchDeadlineMs(MonoTime now) {
+        return phase == Phase.FETCHING && delayedUntilMs > now.ms() ? delayedUntilMs : Long.MAX_VALUE;
     }
 
     void fetchAnswered(ReplicaEvent.FetchAnswered answer, long nowMs, Effects effects) {
@@ -329,7 +354,8 @@ final class Following {
         return told;
     }
 
-    void written(long end, Effects effects) {
+    @Override
+    void written(long end, long nowMs, Effects effects) {
         log.written(end);
         if (end == log.stagedEnd()) {
             adoptLeaderMark(effects);
@@ -367,7 +393,11 @@ final class Following {
     }
 
     /** R4.41: consumers read from this log up to its own high watermark, which is never above the leader's. */
-    ReadVerdict consumerFetch(Fetch.OfConsumer fetch) {
+    @Override
+    ReadVerdict read(Fetch any, long nowMs, Effects effects) {
+        if (!(any instanceof Fetch.OfConsumer fetch) || !fetch.anyReplica()) {
+            return null;
+        }
         ErrorCode error = ReadRules.epochError(fetch.leaderEpoch(), state.leaderEpoch());
         ReadVerdict refusal = ReadRules.ofConsumer(error, fetch, log, state);
         return refusal != null ? refusal : ReadRules.allowed(fetch, log);
@@ -430,7 +460,8 @@ final class Following {
     }
 
     /** Starts over at the leader's first segment, because the records before it are only in the cold tier (H10). */
-    void baseOffered(ReplicaEvent.BaseOffered base, Effects effects) {
+    @Override
+    void baseOffered(ReplicaEvent.BaseOffered base, TierPointer pointer, Effects effects) {
         if (phase == Phase.FETCHING && log.stagedEnd() == log.end() && log.end() < base.offset()) {
             phase = Phase.TRUNCATING;
             askFrom = -1;
@@ -461,12 +492,12 @@ final class Following {
         effects.add(new Effect.Truncate(target, reason));
     }
 
-    /** R9.11: number of offsets by which this log ends below the leader's high watermark, as of the last answer. */
-    long lag() {
+    @Override
+    public long followerLag() {
         return Math.max(0, toldMark - log.end());
     }
 
-    /** B11. */
+    /** Describes this follower for an operator (B11). */
     Explanation.Followership explain(long nowMs) {
         boolean delayed = phase == Phase.FETCHING && delayedUntilMs > nowMs;
         return new Explanation.Followership(
@@ -479,7 +510,9 @@ final class Following {
                 toldMs == FollowerProgress.NEVER ? Explanation.NEVER_MS : nowMs - toldMs);
     }
 
-    void truncated() {
+    @Override
+    void truncated(ReplicaEvent.LogTruncated truncated, Effects effects) {
+        super.truncated(truncated, effects);
         phase = Phase.FETCHING;
     }
 
@@ -493,7 +526,7 @@ final class Following {
     }
 
     /** True if the log ends at the last high watermark that the leader has told, or above it. */
-    boolean hasReachedLeader() {
+    private boolean hasReachedLeader() {
         return toldMark >= 0 && log.end() >= toldMark;
     }
 }

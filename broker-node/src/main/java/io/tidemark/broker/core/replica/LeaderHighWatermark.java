@@ -89,10 +89,10 @@ final class LeaderHighWatermark {
     }
 
     /**
-     * See {@link Replica#holdup}. If no follower that counts is behind, the high watermark has waited for one that has
+     * See {@link Role#holdup}. If no follower that counts is behind, the high watermark has waited for one that has
      * just ceased to count, or that is missing for the min ISR.
      */
-    Replica.Holdup holdup(long nowMs) {
+    Role.Holdup holdup(long nowMs) {
         if (log.highWatermark() >= log.end() || nowMs - sinceMs < HOLDUP_MS) {
             return null;
         }
@@ -100,11 +100,11 @@ final class LeaderHighWatermark {
         for (FollowerProgress follower : leader.followers().values()) {
             long ahead = follower.end() - log.highWatermark();
             if (ahead <= 0 && holders.include(follower, nowMs)) {
-                return new Replica.Holdup(follower.id, nowMs - sinceMs);
+                return new Role.Holdup(follower.id, nowMs - sinceMs);
             } else if (ahead == 0 || leader.underMinIsr() && !leader.isr().isr().contains(follower.id)) {
                 awaited = follower.id;
             }
         }
-        return awaited < 0 ? null : new Replica.Holdup(awaited, nowMs - sinceMs);
+        return awaited < 0 ? null : new Role.Holdup(awaited, nowMs - sinceMs);
     }
 }

@@ -1,6 +1,7 @@
 package io.tidemark.broker.core.replica;
 
 import io.tidemark.model.Check;
+import io.tidemark.model.MonoTime;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.PartitionState;
 import java.util.List;
@@ -28,10 +29,8 @@ import java.util.Map;
  *
  * The table at {@link IsrState} shows the states of the ISR.
  */
-final class Leading {
+final class Leading extends Role {
     private final LeaderState leader;
-    private final LogView log;
-    private final Watchers watchers;
     private final ClientLease lease;
     private final LeaderReads reads;
     private final Overtaking overtaking;
@@ -42,9 +41,8 @@ final class Leading {
     private final SlowWatch watch;
 
     private Leading(LeaderState leader, Watchers watchers, long index, long nowMs) {
+        super(leader.log(), watchers);
         this.leader = leader;
-        this.log = leader.log();
-        this.watchers = watchers;
         this.lease = new ClientLease(leader, watchers);
         this.reads = new LeaderReads(leader, lease);
         this.overtaking = new Overtaking(nowMs);
@@ -93,7 +91,9 @@ final class Leading {
         return leading;
     }
 
-    /** B25: a leader that has left the ISR although its broker is in service must keep up for a while before it returns. */
+    /**
+     * B25: a leader that has left the ISR although its broker is in service must keep up for a while before it returns.
+     */
     void succeeds(int former, long nowMs) {
         if (leader.settings().slowTimeMinMs() > 0
                 && !leader.isr().inMaximalIsr(former)
@@ -104,10 +104,6 @@ final class Leading {
 
     LeaderState state() {
         return leader;
-    }
-
-    Replica.Holdup holdup(long nowMs) {
-        return mark.holdup(nowMs);
     }
 
     IsrState isr() {
@@ -130,6 +126,7 @@ final class Leading {
      * R2.42: newer metadata of the same leader epoch. If the partition epoch is unchanged, the pending change stays as
      * it is (B18); only the eligibility of brokers may have changed.
      */
+    @Override
     void metadata(PartitionState newer, Map<Integer, BrokerView> views, long index, long nowMs, Effects effects) {
         Check.that(
                 newer.leaderEpoch() == leader.leaderEpoch(),
@@ -154,6 +151,7 @@ final class Leading {
         feedReached(index, nowMs, effects);
     }
 
+    @Override
     void eligibility(Map<Integer, BrokerView> views, long index, long nowMs, Effects effects) {
         leader.brokers(views);
         proposals.eligibilityChanged();
@@ -181,6 +179,19 @@ final class Leading {
         mark.advance(nowMs, effects);
         proposals.proposeJoiners(nowMs, effects);
         proposals.proposeReport(nowMs, effects);
+    }
+
+    /** Counts every ISR change, whoever proposed it: the controllers themselves remove a broker that dies (R9.10). */
+    static void countIsrChange(List<Integer> before, List<Integer> after, Effects effects) {
+        if (before.equals(after)) {
+            return;
+        }
+        if (!after.containsAll(before)) {
+            effects.add(new Effect.Happened(Effect.Happening.ISR_SHRANK));
+        }
+        if (!before.containsAll(after)) {
+            effects.add(new Effect.Happened(Effect.Happening.ISR_EXPANDED));
+        }
     }
 
     // ---- appends ----
@@ -217,6 +228,7 @@ final class Leading {
         }
     }
 
+    @Override
     void written(long end, long nowMs, Effects effects) {
         appends.written(end, effects);
         offer(end, effects);
@@ -238,12 +250,25 @@ final class Leading {
         deletions.raiseStart(Math.min(logStart, log.highWatermark()), effects);
     }
 
-    /** The raised log start of this replica is durable. */
-    void logStartStored(Effects effects) {
+    @Override
+    void logStartRaised(Effects effects) {
+        watchers.startMoved(effects);
+    }
+
+    @Override
+    void logStartStored(long logStart, Effects effects) {
+        super.logStartStored(logStart, effects);
         deletions.answerReached(effects);
     }
 
-    // ---- followers ----
+    // ---- fetches ----
+
+    @Override
+    ReadVerdict read(Fetch fetch, long nowMs, Effects effects) {
+        return fetch instanceof Fetch.OfFollower follower
+                ? followerFetch(follower, nowMs, effects)
+                : reads.consumerFetch((Fetch.OfConsumer) fetch, nowMs);
+    }
 
     /** Records the follower's progress before the fetch is answered. */
     ReadVerdict followerFetch(Fetch.OfFollower fetch, long nowMs, Effects effects) {
@@ -278,8 +303,8 @@ final class Leading {
     }
 
     /**
-     * Lets a follower that has restored more than this leader keep its records, and ask again after a moment (M10). If it
-     * truncated, a delayed fetch with its old offset would count as soon as this leader had copied the same records.
+     * Lets a follower that has restored more than this leader keep its records, and ask again after a moment (M10). If
+     * it truncated, a delayed fetch with its old offset would count as soon as this leader had copied the same records.
      */
     private ReadVerdict aheadInCopy(Fetch.OfFollower fetch, long nowMs, Effects effects) {
         ReadVerdict verdict = followerFetch(fetch.at(log.writtenEnd()), nowMs, effects);
@@ -288,7 +313,10 @@ final class Leading {
                 : verdict;
     }
 
-    /** G1.31. A bound that is out of date loses nothing: each replica guards its own log (G1.33). */
+    /**
+     * Finds out below which offset no replica needs tombstones, and tells the followers (G1.31). A bound that is out of
+     * date loses nothing, because each replica guards its own log (G1.33).
+     */
     void reviewBound(Effects effects) {
         long before = log.bound().offset();
         log.bound(SettledBound.of(leader));
@@ -297,13 +325,9 @@ final class Leading {
         }
     }
 
-    /** R4.13. */
+    /** True if the follower has reached the log end offset within the lag limit (R4.13). */
     boolean keepsUp(int follower, long nowMs) {
         return leader.caughtUp(leader.followers().get(follower), nowMs);
-    }
-
-    ReadVerdict consumerFetch(Fetch.OfConsumer fetch, long nowMs) {
-        return reads.consumerFetch(fetch, nowMs);
     }
 
     void sessionLeft(SessionClock clock) {
@@ -334,11 +358,38 @@ final class Leading {
         return reads.offset(query, nowMs);
     }
 
-    long appendedMs(long offset) {
+    @Override
+    public long committedBeforeLeading() {
+        return leader.committedAtStart();
+    }
+
+    @Override
+    public long epochStart() {
+        return leader.epochStart();
+    }
+
+    @Override
+    public boolean waitsForSecond() {
+        return leader.comparison().waitsForSecond();
+    }
+
+    @Override
+    public boolean mayGiveWay() {
+        return leader.comparison().undecided();
+    }
+
+    @Override
+    public Holdup holdup(MonoTime now) {
+        return mark.holdup(now.ms());
+    }
+
+    @Override
+    public long appendedMs(long offset) {
         return appends.appendedMs(offset);
     }
 
-    boolean markBehindEpochStart() {
+    @Override
+    public boolean markBehindEpochStart() {
         return reads.markBehindEpochStart();
     }
 
@@ -346,7 +397,7 @@ final class Leading {
         return reads.epochEnd(query);
     }
 
-    /** B11. */
+    /** Describes this leadership for an operator (B11). */
     Explanation.Leadership explain(long nowMs) {
         return new LeaderExplainer(leader, mark, proposals.refusals()).explain(lease.serves(nowMs), nowMs);
     }
@@ -386,6 +437,7 @@ final class Leading {
     /**
      * The leadership ends: waiting requests fail, because this replica cannot know whether their appends will survive.
      */
+    @Override
     void resign(Effects effects) {
         appends.abandon(effects);
         deletions.abandon(effects);

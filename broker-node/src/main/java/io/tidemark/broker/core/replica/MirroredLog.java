@@ -5,8 +5,8 @@ import io.tidemark.model.metadata.CopyState;
 import io.tidemark.model.metadata.PartitionState;
 
 /**
- * The rules that keep the epoch history of a mirrored log equal to the source's, at leaders and followers (M10). A topic
- * may have been writable before it is mirrored, and its log start offset may reach its end.
+ * The rules that keep the epoch history of a mirrored log equal to the source's, at leaders and followers (M10). A
+ * topic may have been writable before it is mirrored, and its log start offset may reach its end.
  */
 final class MirroredLog {
     private MirroredLog() {}
@@ -32,7 +32,7 @@ final class MirroredLog {
 
     /**
      * Prepares the log for a new epoch. Without a history nothing tells the epoch of deleted batches that are still in
-     * the files, and recovery would cut the log at a filler with a lower one.
+     * the files, and recovery would truncate the log at a filler with a lower one.
      */
     static void beforeEpoch(LogView log, PartitionState state, Effects effects) {
         if (state.copy().mirrored() && log.epochs().isEmpty()) {
@@ -40,18 +40,21 @@ final class MirroredLog {
         }
     }
 
-    /** Cuts a leader's log as a rewind has ordered, and keeps the records. Returns false if no cut is due (M18). */
+    /**
+     * Truncates a leader's log as a rewind has ordered, and sets the records aside (M18). Returns false if no
+     * truncation is due.
+     */
     static boolean rewind(LogView log, PartitionState state, Effects effects) {
-        long cut = state.copy().cutAt();
-        if (cut == CopyState.NO_TRUNCATION || cut >= log.end()) {
+        long target = state.copy().cutAt();
+        if (target == CopyState.NO_TRUNCATION || target >= log.end()) {
             return false;
         }
         String reason = "the mirror was rewound to a source that lacks them";
         if (log.logStart() < log.end()) {
-            effects.add(new Effect.SetAside(cut, reason));
+            effects.add(new Effect.SetAside(target, reason));
         }
-        effects.sayAlways("truncating the offsets %d to %d: %s", cut, log.end() - 1, reason);
-        effects.add(new Effect.Truncate(cut, reason));
+        effects.sayAlways("truncating the offsets %d to %d: %s", target, log.end() - 1, reason);
+        effects.add(new Effect.Truncate(target, reason));
         return true;
     }
 }

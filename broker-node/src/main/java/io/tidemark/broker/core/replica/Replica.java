@@ -8,9 +8,7 @@ import io.tidemark.model.PartitionId;
 import io.tidemark.model.Settlement;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.PartitionState;
-import io.tidemark.model.metadata.SeatReport;
 import io.tidemark.model.metadata.TierPointer;
-import java.util.List;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
 
@@ -18,42 +16,41 @@ import java.util.function.Supplier;
  * Decides what one replica of a partition does: a state machine from (state, event, now) to (state, effects).
  * Questions, such as a fetch, are answered with a value. It does no I/O and has no thread or clock.
  *
+ * <p>A replica has one {@link Role} at a time, and only this class changes it:
+ *
  * <pre>
- *   Idle       --metadata: leader is self-------&gt; Leading    (R2.41)
- *   Idle       --metadata: leader is another----&gt; Following  (R2.43)
- *   Leading    --newer LE, leader is self-------&gt; Leading of that epoch; produce waiters get NOT_LEADER (O15)
- *   Leading    --newer LE, leader is another----&gt; Following
- *   Following  --newer LE, leader is self-------&gt; Leading
- *   any        --elected, lacks the remote end--&gt; Idle until it has the base of the manifest, then Leading (H8)
- *   any        --newer LE, no leader------------&gt; Idle
- *   any        --PE lower than known------------&gt; unchanged  (R2.40)
+ *   any        --newer leader epoch, this one leads--&gt; Preparing, and at once Leading if the log is fit (R2.41)
+ *   any        --newer leader epoch, another leads---&gt; Following (R2.43)
+ *   any        --newer leader epoch, no leader-------&gt; Idle
+ *   any        --the replica is removed--------------&gt; Idle
+ *   any        --partition epoch lower than known----&gt; unchanged (R2.40)
+ *   Preparing  --a mirror was rewound----------------&gt; Preparing, until the log is truncated (M18)
+ *   Preparing  --the cold tier has gone further------&gt; Preparing, until the log has started over (H8)
+ *   Preparing  --log truncated, or cold tier changed-&gt; Leading, if the log is fit
  * </pre>
+ *
+ * A leadership ends with its epoch, also if this replica is elected again: waiting producers get NOT_LEADER_OR_FOLLOWER
+ * (O15). {@link ReplicaEvent} says which part of a replica handles which event.
  */
 public final class Replica {
     private final PartitionId id;
     private final ReplicaSettings settings;
     private final LogView log;
     private final Watchers watchers = new Watchers();
+    private final DamagedRecords damage;
+    private Role role;
+
     /** Last metadata applied, null before the first. */
     private PartitionState state;
 
+    /** The index in the metadata log up to which this broker has applied it. */
     private long appliedIndex = -1;
-    /** At most one of {@code leading} and {@code following} is set. */
-    private Leading leading;
 
-    private Following following;
-    /** The metadata with which this replica leads once its log was cut or replaced; else null (M18, H8). */
-    private ReplicaEvent.MetadataChanged leadsAfterCut;
-
-    /** The lowest log start offset with which this replica may lead in the present epoch (R7.73). */
-    private long startOfMembers;
+    /** Says which of the partition's records are in the cold tier. */
+    private TierPointer pointer = TierPointer.NONE;
 
     /** The last leader epoch in which a fetch of this run has found that the logs do not diverge; -1 if none has. */
     private int confirmedIn = -1;
-
-    private TierPointer pointer = TierPointer.NONE;
-
-    private final DamagedRecords damage;
 
     /** Creates a replica of a log as recovery left it. {@code highWatermark} is the checkpointed one (R3.16). */
     public Replica(
@@ -67,6 +64,7 @@ public final class Replica {
         this.settings = settings;
         this.damage = new DamagedRecords(settings.self(), settings.lagTimeMaxMs());
         this.log = new LogView(logStart, logEnd, highWatermark, epochs);
+        this.role = new Idle(log, watchers);
     }
 
     /** Sets, before the first event, the offset from which on a compacted log is complete (G1.37). */
@@ -92,7 +90,7 @@ public final class Replica {
         log.firstUnstable(ofLog);
     }
 
-    /** Sets, before the first event, the source of the settlement that the log has stored (G1.30). */
+    /** Sets, before the first event, the source of the log's stored {@link Settlement} (G1.30). */
     public void settlement(Supplier<Settlement> ofLog) {
         log.settlement(ofLog);
     }
@@ -102,166 +100,50 @@ public final class Replica {
         log.guesses(ofLog);
     }
 
+    // ---- events, and their way to their owners ----
+
     public Effects step(MonoTime time, ReplicaEvent event) {
-        long now = time.ms();
         Effects effects = new Effects();
-        if (event instanceof ReplicaEvent.ProduceRequested produce) {
-            if (!takesWrites()) {
-                effects.add(
-                        new Effect.ProduceAnswered(produce.token(), ErrorCode.NOT_LEADER_OR_FOLLOWER, -1, -1, null));
-            } else {
-                leading.produce(produce, now, effects);
-            }
-        } else if (event instanceof ReplicaEvent.ProduceRefused) {
-            if (leading != null) {
-                leading.produceRefused(now);
-            }
-        } else if (event instanceof ReplicaEvent.Written written) {
-            written(written.end(), now, effects);
-        } else if (event instanceof ReplicaEvent.Unsynced unsynced) {
-            if (leading != null) {
-                leading.unsynced(unsynced.end(), now, effects);
-            }
-        } else if (event instanceof ReplicaEvent.FetchAnswered answer) {
-            if (following != null) {
-                following.fetchAnswered(answer, now, effects);
-                if (following.confirmed()) {
-                    confirmedIn = state.leaderEpoch();
-                }
-            }
-        } else if (event instanceof ReplicaEvent.SourceFetched fetched) {
-            Check.that(leadsMirror(), "only the leader of a mirrored partition takes batches of a source");
-            leading.copy(fetched, effects);
-        } else if (event instanceof ReplicaEvent.Tick tick) {
-            if (leading != null) {
-                leading.tick(tick.lateMs(), now, effects);
-            }
-            damage.advance(state, appliedIndex, now, effects);
-        } else if (event instanceof ReplicaEvent.Watch watch) {
-            watchers.add(watch.watcher(), watch.follower());
-        } else if (event instanceof ReplicaEvent.Unwatch unwatch) {
-            watchers.remove(unwatch.watcher());
-        } else {
-            rare(event, now, effects);
-        }
+        event.deliver(this, time.ms(), effects);
         return effects;
     }
 
-    private void rare(ReplicaEvent event, long now, Effects effects) {
-        if (event instanceof ReplicaEvent.MetadataChanged changed) {
-            metadata(changed, now, effects);
-            damage.advance(state, appliedIndex, now, effects);
-        } else if (event instanceof ReplicaEvent.EligibilityChanged changed) {
-            appliedIndex = Math.max(appliedIndex, changed.index());
-            if (leading != null) {
-                leading.eligibility(changed.brokers(), changed.index(), now, effects);
-            } else if (leadsAfterCut != null) {
-                leadsAfterCut = new ReplicaEvent.MetadataChanged(state, changed.brokers(), changed.index());
-            }
-        } else if (event instanceof ReplicaEvent.FeedReached reached) {
-            appliedIndex = Math.max(appliedIndex, reached.index());
-            if (leading != null) {
-                leading.feedReached(reached.index(), now, effects);
-            }
-            damage.advance(state, appliedIndex, now, effects);
-        } else if (event instanceof ReplicaEvent.AlterAnswered answer) {
-            if (leading != null) {
-                leading.alterAnswered(answer, now, effects);
-            }
-        } else if (event instanceof ReplicaEvent.AlterUnknown unknown) {
-            if (leading != null) {
-                leading.alterUnknown(unknown.proposal(), now);
-            }
-        } else if (event instanceof ReplicaEvent.LogTruncated truncated) {
-            log.truncated(truncated.logStart(), truncated.end(), truncated.epochs());
-            log.localStart(truncated.localStart());
-            if (following != null) {
-                following.truncated();
-            }
-            effects.add(new Effect.HighWatermarkMoved(log.highWatermark()));
-            if (log.storedStart() < log.logStart()) {
-                effects.add(new Effect.StoreLogStart(log.logStart()));
-            }
-            if (leadsAfterCut != null) {
-                leadIfReady(null, now, effects);
-            }
-        } else if (event instanceof ReplicaEvent.PointerMoved moved) {
-            pointerMoved(moved.pointer(), now, effects);
-        } else if (event instanceof ReplicaEvent.BaseOffered base) {
-            baseOffered(base, effects);
-        } else if (event instanceof ReplicaEvent.RecordsExpired expired) {
-            if (leading != null) {
-                leading.deleteBelow(expired.offset(), effects);
-            }
-        } else if (event instanceof ReplicaEvent.SourceDeleted deleted) {
-            if (leadsMirror()) {
-                leading.deleteBelow(deleted.logStart(), effects);
-            }
-        } else if (event instanceof ReplicaEvent.LogStartMoved moved) {
-            logStartMoved(moved.logStart(), effects);
-            log.localStart(moved.localStart());
-        } else if (event instanceof ReplicaEvent.LogStartStored stored) {
-            log.startStored(stored.logStart());
-            if (leading != null) {
-                leading.logStartStored(effects);
-            }
-        } else if (event instanceof ReplicaEvent.LeaderOffsets offsets) {
-            if (following != null) {
-                following.leaderOffsets(offsets, effects);
-            }
-        } else if (event instanceof ReplicaEvent.FetchFailed failed) {
-            if (following != null) {
-                following.fetchFailed(failed.leaderEpoch(), now);
-            }
-        } else if (event instanceof ReplicaEvent.RecordsGivenUp request) {
-            if (leading == null) {
-                effects.add(new Effect.RecordsDeleted(request.token(), ErrorCode.NOT_LEADER_OR_FOLLOWER, -1));
-            } else {
-                leading.giveUp(request, now, effects);
-            }
-        } else if (event instanceof ReplicaEvent.CopyRequested copy) {
-            if (leading == null) {
-                effects.add(new Effect.ProduceAnswered(copy.token(), ErrorCode.NOT_LEADER_OR_FOLLOWER, -1, -1, null));
-            } else {
-                leading.copy(copy, now, effects);
-            }
-        } else if (event instanceof ReplicaEvent.SessionLeft left) {
-            if (leading != null) {
-                leading.sessionLeft(left.clock());
-            }
-        } else if (event instanceof ReplicaEvent.RecordsDamaged found) {
-            damage.found(found.ranges(), state, now, effects);
-        } else if (event instanceof ReplicaEvent.TransactionsRebuilt) {
-            effects.add(new Effect.HighWatermarkMoved(log.highWatermark()));
-            watchers.markMoved(effects);
-        } else if (event instanceof ReplicaEvent.SettlementDue) {
-            if (leading != null) {
-                leading.reviewBound(effects);
-            }
-        } else if (event instanceof ReplicaEvent.RepairEnded) {
-            damage.repairEnded(state, now, effects);
-        } else if (event instanceof ReplicaEvent.RepairOrdered order) {
-            damage.ordered(order.skip(), state, now, effects);
-        } else if (event instanceof ReplicaEvent.RangeRead read) {
-            damage.read(read.replica(), read.range(), read.outcome(), state, now, effects);
-        } else if (event instanceof ReplicaEvent.LeaveAnswered answer) {
-            damage.answered(answer.index(), state, appliedIndex, now, effects);
-        } else if (event instanceof ReplicaEvent.LeaseRanOut) {
-            if (leading != null) {
-                leading.leaseRanOut(now, effects);
-            }
-        } else if (event instanceof ReplicaEvent.Removed) {
-            removed(effects);
+    void toLeader(ReplicaEvent.ForLeader event, long now, Effects effects) {
+        if (role instanceof Leading leading && event.isTakenBy(this)) {
+            event.applyTo(leading, now, effects);
         } else {
-            throw new Check.Violation("no rule for " + event);
+            event.refuse(effects);
         }
     }
 
-    private void metadata(ReplicaEvent.MetadataChanged changed, long now, Effects effects) {
-        PartitionState newer = changed.state();
-        if (state != null && newer.partitionEpoch() < state.partitionEpoch()) {
-            return;
+    void toFollower(ReplicaEvent.ForFollower event, long now, Effects effects) {
+        if (role instanceof Following following) {
+            event.applyTo(following, now, effects);
+            if (following.confirmed()) {
+                confirmedIn = state.leaderEpoch();
+            }
         }
+    }
+
+    void toDamage(ReplicaEvent.ForDamage event, long now, Effects effects) {
+        event.applyTo(damage, state, appliedIndex, now, effects);
+    }
+
+    Watchers watchers() {
+        return watchers;
+    }
+
+    // ---- events for the replica as a whole ----
+
+    void metadataChanged(ReplicaEvent.MetadataChanged changed, long now, Effects effects) {
+        if (state == null || changed.state().partitionEpoch() >= state.partitionEpoch()) {
+            apply(changed, now, effects);
+        }
+        damage.advance(state, appliedIndex, now, effects);
+    }
+
+    private void apply(ReplicaEvent.MetadataChanged changed, long now, Effects effects) {
+        PartitionState newer = changed.state();
         PartitionState before = state;
         boolean newEpoch = beginsEpoch(newer);
         Check.that(
@@ -272,80 +154,30 @@ public final class Replica {
         state = newer;
         appliedIndex = Math.max(appliedIndex, changed.index());
         if (newEpoch) {
-            startOfMembers = before != null && before.dependsOnReports() ? highestStartOfMembers(before) : 0;
-            newLeaderEpoch(changed, now, effects);
-            if (leading != null && before != null) {
+            newLeaderEpoch(changed, before, now, effects);
+        } else {
+            role.metadata(newer, changed.brokers(), changed.index(), now, effects);
+        }
+        if (role instanceof Leading leading && before != null) {
+            if (newEpoch) {
                 leading.succeeds(before.leader(), now);
             }
-        } else if (leading != null) {
-            leading.metadata(newer, changed.brokers(), changed.index(), now, effects);
-        } else if (following != null) {
-            following.metadata(newer);
-        } else if (leadsAfterCut != null) {
-            leadsAfterCut = changed;
-        }
-        if (leading != null && before != null) {
-            tellIsrChange(before.isr(), newer.isr(), effects);
+            Leading.countIsrChange(before.isr(), newer.isr(), effects);
         }
     }
 
-    private static long highestStartOfMembers(PartitionState leaderless) {
-        return leaderless.unproven().stream()
-                .filter(report -> !report.isOfOutsider())
-                .mapToLong(SeatReport::logStart)
-                .max()
-                .orElse(0);
-    }
-
-    /**
-     * R7.73: the winner of an unclean election starts its log no lower than the members of the last ISR and ELR. It may
-     * have been away while they deleted records.
-     */
-    private void keepDeletions(Effects effects) {
-        long start = Math.min(startOfMembers, log.end());
-        if (start > log.highWatermark()) {
-            // Only committed records are deleted.
-            log.highWatermark(start);
-            effects.add(new Effect.HighWatermarkMoved(start));
-        }
-        leading.deleteBelow(start, effects);
-    }
-
-    /** R9.10: counts every ISR change, whoever proposed it; the controllers themselves remove a broker that dies. */
-    private static void tellIsrChange(List<Integer> before, List<Integer> after, Effects effects) {
-        if (before.equals(after)) {
-            return;
-        }
-        if (!after.containsAll(before)) {
-            effects.add(new Effect.Happened(Effect.Happening.ISR_SHRANK));
-        }
-        if (!before.containsAll(after)) {
-            effects.add(new Effect.Happened(Effect.Happening.ISR_EXPANDED));
-        }
-    }
-
-    private void newLeaderEpoch(ReplicaEvent.MetadataChanged changed, long now, Effects effects) {
+    private void newLeaderEpoch(
+            ReplicaEvent.MetadataChanged changed, PartitionState before, long now, Effects effects) {
         log.bound(SettledBound.UNKNOWN);
-        leadsAfterCut = null;
-        Leading before = leading;
-        if (leading != null) {
-            leading.resign(effects);
-            leading = null;
-        }
-        if (following != null) {
-            following = null;
-            effects.add(new Effect.StopFetching());
-        }
+        Leading led = leading();
+        resign(effects);
         if (MirroredLog.is(state)) {
             MirroredLog.dropEmptyEpoch(log, effects);
         }
         if (state.leader() == settings.self()) {
-            leadsAfterCut = changed;
-            if (!MirroredLog.rewind(log, state, effects)) {
-                leadIfReady(before, now, effects);
-            }
+            role = new Preparing(settings, log, watchers, changed, before).begin(pointer, led, now, effects);
         } else if (state.hasLeader()) {
-            following = Following.start(settings, log, watchers, state, effects);
+            role = Following.start(settings, log, watchers, state, effects);
         } else {
             effects.say(
                     "has no leader, leader epoch %d, partition epoch %d, ISR %s, ELR %s",
@@ -354,100 +186,62 @@ public final class Replica {
         watchers.allChanged(effects);
     }
 
-    /** Begins to lead, unless the log must first be replaced because the cold tier has gone further (H8). */
-    private void leadIfReady(Leading before, long now, Effects effects) {
-        if (awaitsBase()) {
-            effects.say(
-                    "is elected, but lacks the last record of the cold tier, at offset %d; it leads once it has read the manifest",
-                    pointer.remoteEnd() - 1);
-        } else if (log.end() < pointer.remoteStart()) {
-            effects.add(new Effect.TruncateFully(pointer.remoteStart(), "the cold tier has deleted all records below"));
-        } else {
-            TieredLog.commitRemote(log, pointer, effects);
-            lead(leadsAfterCut, before, now, effects);
-            leadsAfterCut = null;
-            leading.deleteBelow(TieredLog.lowestStart(log, pointer, pointer), effects);
-            keepDeletions(effects);
-        }
+    private void resign(Effects effects) {
+        role.resign(effects);
+        role = new Idle(log, watchers);
     }
 
-    private void pointerMoved(TierPointer newer, long now, Effects effects) {
-        boolean waited = awaitsBase();
-        TierPointer before = pointer;
-        pointer = newer;
-        if (leading != null) {
-            leading.deleteBelow(TieredLog.lowestStart(log, before, newer), effects);
-        } else if (waited) {
-            leadIfReady(null, now, effects);
-        }
-    }
-
-    private void baseOffered(ReplicaEvent.BaseOffered base, Effects effects) {
-        if (state == null || base.leaderEpoch() != state.leaderEpoch()) {
-            return;
-        }
-        if (following != null) {
-            following.baseOffered(base, effects);
-        } else if (awaitsBase() && base.offset() == pointer.remoteEnd()) {
-            TieredLog.continueAt(base, pointer, new Divergence(settings.self(), log, state), effects);
-        }
-    }
-
-    private void lead(ReplicaEvent.MetadataChanged changed, Leading before, long now, Effects effects) {
-        long completeFrom = Math.max(log.completeFrom(), pointer.compactedTo());
-        if (log.end() < completeFrom) {
-            effects.sayAlways(
-                    "leads with a compacted log that ends at offset %d: keys that were last written between there and offset %d have lost their earlier values, too",
-                    log.end(), completeFrom);
-        }
-        if (log.incomplete()) {
-            log.completeFrom(log.end());
-            effects.add(new Effect.StoreCompleteFrom(log.end()));
-        }
-        leading = Leading.assume(
-                settings, log, watchers, state, changed.brokers(), changed.index(), before, now, effects);
-    }
-
-    private void removed(Effects effects) {
-        leadsAfterCut = null;
-        if (leading != null) {
-            leading.resign(effects);
-            leading = null;
-        }
-        if (following != null) {
-            following = null;
-            effects.add(new Effect.StopFetching());
-        }
+    void removed(Effects effects) {
+        resign(effects);
         watchers.allChanged(effects);
     }
 
-    private void written(long end, long now, Effects effects) {
-        if (leading != null) {
-            leading.written(end, now, effects);
-        } else if (following != null) {
-            following.written(end, effects);
-        } else {
-            log.written(end);
+    void eligibilityChanged(ReplicaEvent.EligibilityChanged changed, long now, Effects effects) {
+        appliedIndex = Math.max(appliedIndex, changed.index());
+        role.eligibility(changed.brokers(), changed.index(), now, effects);
+    }
+
+    void feedReached(long index, long now, Effects effects) {
+        appliedIndex = Math.max(appliedIndex, index);
+        if (role instanceof Leading leading) {
+            leading.feedReached(index, now, effects);
+        }
+        damage.advance(state, appliedIndex, now, effects);
+    }
+
+    void tick(long lateMs, long now, Effects effects) {
+        if (role instanceof Leading leading) {
+            leading.tick(lateMs, now, effects);
+        }
+        damage.advance(state, appliedIndex, now, effects);
+    }
+
+    void truncated(ReplicaEvent.LogTruncated truncated, long now, Effects effects) {
+        role.truncated(truncated, effects);
+        if (role instanceof Preparing preparing) {
+            role = preparing.leadIfReady(pointer, null, now, effects);
         }
     }
 
-    /**
-     * Retention has deleted segments: the log now starts with the first remaining one. No checkpoint is needed, because
-     * that start becomes durable when their files are gone (R3.27).
-     */
-    private void logStartMoved(long start, Effects effects) {
-        if (start <= log.logStart()) {
-            return;
+    void pointerMoved(TierPointer newer, long now, Effects effects) {
+        TierPointer before = pointer;
+        pointer = newer;
+        if (role instanceof Leading leading) {
+            leading.deleteBelow(TieredLog.lowestStart(log, before, newer), effects);
+        } else if (role instanceof Preparing preparing && preparing.awaitsBase(before)) {
+            role = preparing.leadIfReady(newer, null, now, effects);
         }
-        log.logStart(start);
-        if (leading != null) {
-            watchers.startMoved(effects);
+    }
+
+    void baseOffered(ReplicaEvent.BaseOffered base, Effects effects) {
+        if (state != null && base.leaderEpoch() == state.leaderEpoch()) {
+            role.baseOffered(base, pointer, effects);
         }
     }
 
     // ---- questions ----
 
-    /** True if this metadata begins a leader epoch: all staged records must count before it is applied (B16). */
+    /** True if this metadata begins a leader epoch: all staged records must be reported as written first (B16). */
     public boolean beginsEpoch(PartitionState newer) {
         return state == null || newer.leaderEpoch() > state.leaderEpoch();
     }
@@ -457,33 +251,25 @@ public final class Replica {
      * a higher high watermark, is added to {@code effects}; the caller must carry these out before the read.
      */
     public ReadVerdict read(MonoTime time, Fetch fetch, Effects effects) {
-        if (fetch instanceof Fetch.OfFollower follower) {
-            if (leading != null) {
-                return leading.followerFetch(follower, time.ms(), effects);
-            }
-        } else if (fetch instanceof Fetch.OfConsumer consumer) {
-            if (leading != null) {
-                return leading.consumerFetch(consumer, time.ms());
-            } else if (following != null && consumer.anyReplica()) {
-                return following.consumerFetch(consumer);
-            }
-        }
-        return new ReadVerdict.Refused(notLeading(fetch.leaderEpoch()));
+        ReadVerdict verdict = role.read(fetch, time.ms(), effects);
+        return verdict != null ? verdict : new ReadVerdict.Refused(notLeading(fetch.leaderEpoch()));
     }
 
     public OffsetQuery.Answer offset(MonoTime time, OffsetQuery query) {
-        return leading == null
-                ? OffsetQuery.Answer.refused(notLeading(query.leaderEpoch()))
-                : leading.offset(query, time.ms());
+        return role instanceof Leading leading
+                ? leading.offset(query, time.ms())
+                : OffsetQuery.Answer.refused(notLeading(query.leaderEpoch()));
     }
 
     public EpochQuery.Answer epochEnd(EpochQuery query) {
-        return leading == null ? EpochQuery.Answer.refused(notLeading(query.leaderEpoch())) : leading.epochEnd(query);
+        return role instanceof Leading leading
+                ? leading.epochEnd(query)
+                : EpochQuery.Answer.refused(notLeading(query.leaderEpoch()));
     }
 
     /**
-     * R4.2 before R4.3: a wrong leader epoch is reported first, so that the reader learns whether its own metadata or
-     * this broker's is behind.
+     * Reports a wrong leader epoch first, so that the reader learns whether its own metadata or this broker's is behind
+     * (R4.2, R4.3).
      */
     private ErrorCode notLeading(int askedEpoch) {
         ErrorCode error = state == null ? ErrorCode.NONE : ReadRules.epochError(askedEpoch, state.leaderEpoch());
@@ -492,38 +278,13 @@ public final class Replica {
 
     /** When the next {@link ReplicaEvent.Tick} is due; {@link Long#MAX_VALUE} if nothing waits for time. */
     public long nextDeadlineMs(MonoTime now) {
-        return Math.min(damage.nextDeadlineMs(), leading != null ? leading.nextDeadlineMs(now.ms()) : Long.MAX_VALUE);
+        long ofLeader = role instanceof Leading leading ? leading.nextDeadlineMs(now.ms()) : Long.MAX_VALUE;
+        return Math.min(damage.nextDeadlineMs(), ofLeader);
     }
 
     /** The position of the next fetch from the leader; null if this replica does not follow, or must not fetch now. */
     public FetchPosition fetchPosition(MonoTime now) {
-        return following == null || damage.leaving() ? null : following.position(now.ms());
-    }
-
-    /**
-     * G2.10: returns the offset up to which the log must be synced before the next fetch; 0 unless that fetch could
-     * complete a reassignment. The old replicas are deleted then, and with them the synced copies of these records.
-     */
-    public long syncedBeforeFetch() {
-        return following == null ? 0 : following.syncedBeforeFetch();
-    }
-
-    /** True if this replica follows, and can fetch again as soon as the records of its last fetch count (B16). */
-    public boolean fetchWaitsForSync() {
-        return following != null && log.end() < log.stagedEnd();
-    }
-
-    /** R4.23: true if this replica follows outside the ISR, so that its fetches may be throttled. */
-    public boolean fetchMayWait() {
-        return following != null && !state.isr().contains(settings.self());
-    }
-
-    /**
-     * R4.23: true if this replica is outside the ISR, and ends below the leader's high watermark. From
-     * there on producers may wait for it, also before it is in the ISR.
-     */
-    public boolean fetchIsPaced() {
-        return fetchMayWait() && !following.hasReachedLeader();
+        return role instanceof Following following && !damage.leaving() ? following.position(now.ms()) : null;
     }
 
     /** True while a reassignment adds this replica. */
@@ -531,22 +292,12 @@ public final class Replica {
         return state != null && state.adding().contains(settings.self());
     }
 
-    /** True while the balancer moves the partition to this replica, and that is outside the ISR. */
-    public boolean isTargetOfMove() {
-        return fetchMayWait() && state.isMovingTo(settings.self());
-    }
-
-    /** R4.23: like {@link #fetchIsPaced}, as the leader sees it. */
+    /** Like {@link Role#fetchIsPaced}, as the leader sees it (R4.23). */
     public boolean paces(int follower, long offset, MonoTime now) {
-        return leading != null
+        return role instanceof Leading leading
                 && !state.isr().contains(follower)
                 && offset < log.highWatermark()
                 && !(state.isMovingTo(follower) && leading.keepsUp(follower, now.ms()));
-    }
-
-    /** When a delayed fetch becomes due, {@link Long#MAX_VALUE} if none is delayed. */
-    public long fetchDeadlineMs(MonoTime now) {
-        return following == null ? Long.MAX_VALUE : following.nextDeadlineMs(now.ms());
     }
 
     public PartitionId id() {
@@ -558,18 +309,23 @@ public final class Replica {
         return state;
     }
 
+    /** The present role, which answers the questions that concern only a leader or only a follower. */
+    public Role role() {
+        return role;
+    }
+
     public boolean leads() {
-        return leading != null;
+        return role instanceof Leading;
     }
 
     /** True if this replica leads, and appends the batches of producers and markers: it is not being copied (M22). */
     public boolean takesWrites() {
-        return leading != null && !state.copy().copied();
+        return leads() && !state.copy().copied();
     }
 
     /** True if this replica leads, and copies the partition from another cluster. */
     public boolean leadsMirror() {
-        return leading != null && MirroredLog.is(state);
+        return leads() && MirroredLog.is(state);
     }
 
     public boolean isBeingRestored() {
@@ -581,14 +337,17 @@ public final class Replica {
         return !MirroredLog.is(state) && state.copy().retentionRests(wallClockMs);
     }
 
-    /** Returns the offset at which a former copy's own epochs begin, or its log start offset if that is higher; else -1. */
+    /**
+     * Returns the offset at which this partition became writable after a mirror or a restore, or the log start offset
+     * if that is higher; -1 if it was never copied or still is.
+     */
     public long fork() {
         int epoch = state.copy().firstOwnEpoch();
         return epoch == 0 ? -1 : Math.max(log.logStart(), log.endBefore(epoch));
     }
 
     public boolean follows() {
-        return following != null;
+        return role instanceof Following;
     }
 
     public long logStart() {
@@ -613,24 +372,6 @@ public final class Replica {
         return log.knownCommitted();
     }
 
-    /** Like {@link #knownCommitted}, but a leader leaves out what it has committed in its own epoch (R7.74). */
-    public long committedBeforeLeading() {
-        return leading == null ? log.knownCommitted() : leading.state().committedAtStart();
-    }
-
-    /** Earlier leaders have none of this log's records from this offset on. */
-    public long epochStart() {
-        return leading == null ? log.end() : leading.state().epochStart();
-    }
-
-    /**
-     * Returns a time before which this leader has appended no record from that offset on. It is {@link Long#MIN_VALUE}
-     * for all but the newest records.
-     */
-    public long appendedMs(long offset) {
-        return leading == null ? Long.MIN_VALUE : leading.appendedMs(offset);
-    }
-
     /** Returns the rules for the records of this log, once the replica was removed from its broker (B27). */
     public DepartingLog departure() {
         return new DepartingLog(settings.self(), log, confirmedIn);
@@ -641,37 +382,44 @@ public final class Replica {
         return log.stableOffset();
     }
 
-    /** R3.17: retention may delete below this offset; 0 unless this replica leads, and during and after a copy (M22). */
+    /**
+     * Retention may delete below this offset (R3.17). It is 0 unless this replica leads, and also during a mirror or a
+     * restore and for a while afterwards (M22).
+     */
     public long retentionLimit(long wallClockMs) {
-        return leading == null || state.copy().retentionRests(wallClockMs) ? 0 : log.highWatermark();
-    }
-
-    /** True if this replica was elected, and serves nothing until it is offered the base of the pointer's manifest (H8). */
-    public boolean awaitsBase() {
-        return leadsAfterCut != null && TieredLog.lacksRemoteEnd(log, pointer);
+        return !leads() || state.copy().retentionRests(wallClockMs) ? 0 : log.highWatermark();
     }
 
     /**
-     * The segments below this offset may go, since the cold tier has their records; 0 while the log may diverge (H9).
+     * True if this replica was elected, but lacks the last record of the cold tier. It serves nothing until a {@link
+     * ReplicaEvent.BaseOffered} brings the producers and epochs behind that record (H8).
+     */
+    public boolean awaitsBase() {
+        return role instanceof Preparing preparing && preparing.awaitsBase(pointer);
+    }
+
+    /**
+     * The segments below this offset may be deleted, since the cold tier has their records; 0 while the log may diverge
+     * (H9).
      *
      * @param skipped as for {@link #awaitsBatches}. Its segment stays until the repair has ended
      */
     public long releasedTo(long skipped) {
-        boolean agrees =
-                leading != null ? !TieredLog.lacksRemoteEnd(log, pointer) : following != null && following.confirmed();
+        boolean agrees = leads() ? !TieredLog.lacksRemoteEnd(log, pointer) : role.confirmed();
         long keptFrom = skipped < 0 || damage.lost(skipped) ? Long.MAX_VALUE : skipped;
         return agrees ? Math.min(keptFrom, TieredLog.releasedTo(log, pointer)) : 0;
     }
 
     /**
-     * Returns the offset that a copy of the store's compacted records must reach to be complete (G1.37). After an unclean election the
-     * log can end below the offset of the pointer, and a copy would wait for records that are lost (H22).
+     * Returns the offset that a copy of the cold tier's compacted records must reach to be complete (G1.37). After an
+     * unclean election the log can end below the offset up to which the tier is compacted, and a copy would wait for
+     * records that are lost (H22).
      */
     public long coldCompleteFrom(TierPointer store) {
         return leads() ? Math.min(store.compactedTo(), log.end()) : store.compactedTo();
     }
 
-    /** G1.31: how far all replicas are settled, as the leader has last found or told. */
+    /** The offset below which no replica needs tombstones, as the leader has last found or told (G1.31). */
     public SettledBound settledBound() {
         return log.bound();
     }
@@ -687,48 +435,12 @@ public final class Replica {
 
     /** The leader's ISR state in words, for status and tests; "" if this replica does not lead. */
     public String isrState() {
-        return leading == null ? "" : leading.isr().toString();
+        return leads() ? isr().toString() : "";
     }
 
     /** True if a request to the controllers is pending, so that {@link ReplicaEvent.FeedReached} matters. */
     public boolean changePending() {
-        return damage.leaving() || (leading != null && leading.isr().proposal() != null);
-    }
-
-    /** R3.22: true if a client that looks up an offset at or above the high watermark must get OFFSET_NOT_AVAILABLE. */
-    public boolean markBehindEpochStart() {
-        return leading != null && leading.markBehindEpochStart();
-    }
-
-    /** B26: true if this replica leads, and commits nothing until a second one has joined or the lag limit has passed. */
-    public boolean waitsForSecond() {
-        return leading != null && leading.state().comparison().waitsForSecond();
-    }
-
-    /** B26: true if this replica leads after a loss of the whole ISR, and may still give way to a longer log. */
-    public boolean mayGiveWay() {
-        return leading != null && leading.state().comparison().undecided();
-    }
-
-    /** A follower that has kept the high watermark where it is for that time. */
-    public record Holdup(int follower, long ms) {}
-
-    /** Returns null unless this replica leads, and its high watermark has waited for a follower for 10 ms or more. */
-    public Holdup holdup(MonoTime now) {
-        return leading == null ? null : leading.holdup(now.ms());
-    }
-
-    /** True if a reassignment is adding this replica and is not complete. */
-    public boolean isAdded() {
-        return state != null && state.adding().contains(settings.self());
-    }
-
-    /**
-     * R9.11: number of offsets by which a follower's log ends below the leader's high watermark, as of the last answer;
-     * 0 if this replica does not follow.
-     */
-    public long followerLag() {
-        return following == null ? 0 : following.lag();
+        return damage.leaving() || (leads() && isr().proposal() != null);
     }
 
     /** The damaged records of this replica's log; null if none are known. */
@@ -742,8 +454,8 @@ public final class Replica {
     }
 
     /**
-     * R5.38: true if producers have to wait, because another member of the ISR may have batches that this leader's
-     * producer states lack.
+     * True if producers have to wait, because another member of the ISR may have batches that this leader's producer
+     * states lack (R5.38).
      *
      * @param skipped the first damaged offset that the states were derived without; -1 if there is none
      */
@@ -751,32 +463,11 @@ public final class Replica {
         return skipped >= 0 && !damage.lostInWholeIsr(skipped, state);
     }
 
-    /**
-     * G3.5: true if this log stays complete with batches of a log that was compacted up to this offset. A source outside
-     * the ISR may have removed records for newer ones that an unclean election has lost, and this log may still have such records.
-     */
-    public boolean mayRepairWith(int source, long cleanedTo) {
-        boolean sameAsLeader = state.isr().contains(settings.self()) || following != null && following.confirmed();
-        return cleanedTo == 0
-                || cleanedTo <= log.highWatermark()
-                        && (source == settings.self() || state.isr().contains(source) && sameAsLeader);
+    public RepairSources repairSources() {
+        return new RepairSources(settings.self(), state, role);
     }
 
-    /**
-     * G3.15: true if the source is known to have this log's records below that offset, although no leader epoch proves
-     * it.
-     *
-     * @param to 0 if the epochs of all its batches were checked
-     */
-    public boolean mayLearnEpochsFrom(int source, long to) {
-        boolean confirmed = following != null && following.confirmed();
-        return to == 0
-                || source == settings.self()
-                || (confirmed && source == state.leader())
-                || ((confirmed || leading != null) && state.isr().contains(source) && to <= log.knownCommitted());
-    }
-
-    /** B11. Changes nothing. */
+    /** Describes the replica for an operator, and changes nothing (B11). */
     public Explanation explain(MonoTime now) {
         return new Explanation(
                 settings.self(),
@@ -784,22 +475,22 @@ public final class Replica {
                 log.logStart(),
                 log.end(),
                 log.highWatermark(),
-                leading == null ? null : leading.explain(now.ms()),
-                following == null ? null : following.explain(now.ms()),
+                role instanceof Leading leading ? leading.explain(now.ms()) : null,
+                role instanceof Following following ? following.explain(now.ms()) : null,
                 damage.explain());
     }
 
     /** Null unless this replica leads. */
     Leading leading() {
-        return leading;
+        return role instanceof Leading leading ? leading : null;
     }
 
-    /** The durable log start: after any crash the log starts there or above (R3.27). */
+    /** The durable log start offset: after any crash the log starts there or above (R3.27). */
     public long storedLogStart() {
         return log.storedStart();
     }
 
     IsrState isr() {
-        return leading == null ? null : leading.isr();
+        return role instanceof Leading leading ? leading.isr() : null;
     }
 }

@@ -69,7 +69,7 @@ public final class LogReports {
                 SeatReport log = OpenedLog.report(host.log(), brokerId, host.id());
                 logs.add(new ReportedLog(
                         host.state().leaderEpoch(),
-                        log.asOutsider(host.replica().committedBeforeLeading())));
+                        log.asOutsider(host.replica().role().committedBeforeLeading())));
             }
         }
         if (logs.isEmpty()) {

@@ -4,6 +4,7 @@ import com.google.common.collect.Maps;
 import io.tidemark.broker.storage.io.Boot;
 import io.tidemark.broker.storage.io.Disk;
 import io.tidemark.broker.storage.io.OffsetIndex;
+import io.tidemark.broker.storage.log.CheckpointGuard;
 import io.tidemark.broker.storage.log.LogName;
 import io.tidemark.broker.storage.log.LogRecovery;
 import io.tidemark.broker.storage.log.LogSettings;
@@ -279,9 +280,9 @@ public final class DataDirectory implements AutoCloseable {
         mount.tie(index, guardOf(mount.folder));
         OpenedLog opened =
                 LogRecovery.open(mount.folder, mount.index(), log.id(), log.directory(), settings, known, mount);
-        if (!opened.log().lost().isEmpty()) {
+        if (!opened.log().damage().lost().isEmpty()) {
             long committed = Math.max(known.highWatermark(), recent.of(log.id()).offset());
-            opened = cutAtUncommittedLoss(opened, Math.max(committed, opened.highWatermark()), mount);
+            opened = truncateAtUncommittedLoss(opened, Math.max(committed, opened.highWatermark()), mount);
         }
         synchronized (this) {
             opened.log().cleaned().firstDirty(checkpoints.firstDirty(log.name()));
@@ -292,12 +293,12 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * Cuts a log at its first lost segment that is not known to be committed, and sets the records behind that aside
-     * (G3.13). No other replica may have that segment, and then no follower of this one could ever get past it.
+     * Truncates a log at its first lost segment that is not known to be committed, and sets the records behind that
+     * aside (G3.13). No other replica may have that segment, and then no follower of this one could ever get past it.
      */
-    private OpenedLog cutAtUncommittedLoss(OpenedLog opened, long committed, LogMount mount) throws IOException {
+    private OpenedLog truncateAtUncommittedLoss(OpenedLog opened, long committed, LogMount mount) throws IOException {
         SegmentLog log = opened.log();
-        OffsetRange lost = log.lost().stream()
+        OffsetRange lost = log.damage().lost().stream()
                 .filter(range -> range.to() > committed)
                 .findFirst()
                 .orElse(null);
@@ -312,9 +313,9 @@ public final class DataDirectory implements AutoCloseable {
             aside = ". The records behind them were set aside in " + kept.directory();
         }
         if (lost.from() < log.logStartOffset()) {
-            log.truncateFullyAndStartAt(log.logStartOffset());
+            log.truncation().fullyAndStartAt(log.logStartOffset());
         } else {
-            log.truncateTo(lost.from());
+            log.truncation().to(lost.from());
         }
         LOG.warn(
                 "[{}] the log was cut, because the lost {} may not be committed. It continues from the leader{}",
@@ -324,8 +325,8 @@ public final class DataDirectory implements AutoCloseable {
         return new OpenedLog(log, Math.min(opened.highWatermark(), log.logEndOffset()), true);
     }
 
-    private SegmentLog.CheckpointGuard guardOf(MovableFolder folder) {
-        return new SegmentLog.CheckpointGuard() {
+    private CheckpointGuard guardOf(MovableFolder folder) {
+        return new CheckpointGuard() {
             /** True once the checkpoints name the log. Later leader epochs then do not wait for the lock. */
             private volatile boolean named;
 

@@ -3,23 +3,23 @@ package io.tidemark.broker.storage.directory;
 import io.tidemark.broker.storage.io.Gate;
 import io.tidemark.broker.storage.io.OffsetIndex;
 import io.tidemark.broker.storage.io.RoutedIndex;
-import io.tidemark.broker.storage.log.SegmentLog;
+import io.tidemark.broker.storage.log.CheckpointGuard;
 import java.io.IOException;
 
 /**
  * Connects an open log to the folder, the index and the checkpoints of its data directory. The log reaches them only
  * through this object, so a move to another disk can exchange them while the log stays open (D9).
  */
-final class LogMount implements SegmentLog.CheckpointGuard {
+final class LogMount implements CheckpointGuard {
     final MovableFolder folder;
     private volatile OffsetIndex index;
-    private volatile SegmentLog.CheckpointGuard checkpoints;
+    private volatile CheckpointGuard checkpoints;
 
     LogMount(MovableFolder folder) {
         this.folder = folder;
     }
 
-    void tie(OffsetIndex other, SegmentLog.CheckpointGuard guard) {
+    void tie(OffsetIndex other, CheckpointGuard guard) {
         index = other;
         checkpoints = guard;
     }

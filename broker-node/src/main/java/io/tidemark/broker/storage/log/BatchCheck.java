@@ -11,7 +11,7 @@ import java.util.Optional;
 
 /**
  * A task that checks whether one batch is whole, and if not, finds all damage of its segment. Run it on a thread that
- * may block, then pass it to {@link SegmentLog#completed(BatchCheck)}.
+ * may block, then pass it to {@link LogDamage#completed}.
  */
 public final class BatchCheck {
     /** Finds the nearest batch before an offset in the stored index. */

@@ -134,9 +134,9 @@ public final class CleanedLog {
     }
 
     /**
-     * Returns the task that puts a finished segment in the place of its originals. Returns nothing if the log was cut
-     * or moved since the round began (G1.55), if one of the originals has left it, or if a deleted record could return
-     * (G3.5).
+     * Returns the task that puts a finished segment in the place of its originals. Returns nothing if the log was
+     * truncated or moved since the round began (G1.55), if one of the originals has left it, or if a deleted record
+     * could return (G3.5).
      *
      * @param cleanedTo the records that replace the removed ones are below this offset, and so are their markers
      */

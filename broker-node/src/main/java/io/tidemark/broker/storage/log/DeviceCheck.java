@@ -18,7 +18,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Linux keeps the pages of a failed write in the cache and marks them clean. They read well, and no later sync
  * writes them. The last run may not have learned of the failure, so this check relies on no note of it. It compares the
- * cache with the device, writes what differs again, and has the log cut where that does not help. All methods block.
+ * cache with the device, writes what differs again, and has the log truncated where that does not help. All methods
+ * block.
  */
 final class DeviceCheck {
     private static final Logger LOG = LoggerFactory.getLogger(DeviceCheck.class);
@@ -100,7 +101,7 @@ final class DeviceCheck {
         return position;
     }
 
-    /** Returns false if bytes are lost. The segment then ends before them, and its file is still to be cut. */
+    /** Returns false if bytes are lost. The segment then ends before them, and its file is still to be truncated. */
     private boolean restore() throws IOException {
         int missing = compare(true);
         if (missing == NOWHERE) {
@@ -185,8 +186,8 @@ final class DeviceCheck {
     }
 
     /**
-     * True if a batch is damaged by a failed write whose pages have left the cache. Other damage is no reason to cut
-     * the log: it costs only its batch, and is repaired from another replica.
+     * True if a batch is damaged by a failed write whose pages have left the cache. Other damage is no reason to
+     * truncate the log: it costs only its batch, and is repaired from another replica.
      */
     private boolean hasHole() throws IOException {
         BatchScanner scanner = segment.scanner(from, BatchScanner.BULK, 0);

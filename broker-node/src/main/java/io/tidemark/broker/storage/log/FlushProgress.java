@@ -24,7 +24,7 @@ final class FlushProgress {
 
     /**
      * The base offset of the segment that was active at the opening, until a flush has synced it; then {@link
-     * Long#MAX_VALUE}. The run before this one may have cut that file, and died before its sync.
+     * Long#MAX_VALUE}. The run before this one may have truncated that file, and died before its sync.
      */
     private long inherited;
 

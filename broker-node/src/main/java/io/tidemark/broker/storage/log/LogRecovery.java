@@ -24,10 +24,10 @@ import org.slf4j.LoggerFactory;
  *  another boot             every byte from the recovery point on, whatever the index says
  * </pre>
  *
- * Unless the stop was orderly or the page cache is a new one, {@link DeviceCheck} runs first. The log is cut before
- * the first batch that is partial, has a wrong checksum or offset, or a smaller epoch than the batch before it (B22).
- * After an orderly stop it is not cut if whole batches follow: the damaged offsets cannot be read then. Index, epoch
- * history and producer states are rebuilt if they are missing or do not match the log (B10). {@link
+ * Unless the stop was orderly or the page cache is a new one, {@link DeviceCheck} runs first. The log is truncated
+ * before the first batch that is partial, has a wrong checksum or offset, or a smaller epoch than the batch before it
+ * (B22). After an orderly stop it is not truncated if whole batches follow: the damaged offsets cannot be read then.
+ * Index, epoch history and producer states are rebuilt if they are missing or do not match the log (B10). {@link
  * LostSegments} looks for missing files before anything is scanned.
  */
 public final class LogRecovery {
@@ -71,7 +71,7 @@ public final class LogRecovery {
     private final OffsetIndex index;
     private final PartitionId id;
     private final LogSettings settings;
-    private final SegmentLog.CheckpointGuard guard;
+    private final CheckpointGuard guard;
     private final EpochCheckpoint epochCheckpoint;
     /** The content of the directory as the last run has left it. */
     private final List<String> names;
@@ -94,7 +94,7 @@ public final class LogRecovery {
             Path directory,
             LogSettings settings,
             Known known,
-            SegmentLog.CheckpointGuard guard)
+            CheckpointGuard guard)
             throws IOException {
         this.guard = guard;
         this.disk = disk;
@@ -116,7 +116,7 @@ public final class LogRecovery {
             Path directory,
             LogSettings settings,
             Known known,
-            SegmentLog.CheckpointGuard guard)
+            CheckpointGuard guard)
             throws IOException {
         LogRecovery recovery = new LogRecovery(disk, index, id, directory, settings, known, guard);
         try {
@@ -219,7 +219,7 @@ public final class LogRecovery {
                 settled);
         if (logStart > end) {
             // Records up to logStart were deleted, and a crash took all records above it: no readable record is left.
-            log.truncateFullyAndStartAt(logStart);
+            log.truncation().fullyAndStartAt(logStart);
         } else {
             log.replayTransactions(exposed());
         }

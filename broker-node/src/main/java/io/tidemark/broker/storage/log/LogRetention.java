@@ -17,9 +17,10 @@ import java.util.concurrent.Executor;
  * negative one means no limit. It also rolls an active segment that has become too old (G1.5).
  *
  * <p>{@link #due} looks whether there is anything to do and does not block, so that a partition is paused for a
- * {@link #round} only if it changes something (G2.4). The syncs are left to {@link #deleteExpired}, which needs no pause.
+ * {@link #round} only if it changes something (G2.4). The syncs are left to {@link #deleteExpired}, which needs no
+ * pause.
  */
-final class LogRetention {
+public final class LogRetention {
     /** Timestamps up to this far in the future are not reported, ms: by default brokers accept them from producers. */
     private static final long USUAL_LEAD_MS = 3_600_000;
     /** Most segments that one round deletes: the partition is paused meanwhile. */
@@ -32,10 +33,10 @@ final class LogRetention {
 
     private TimestampLookup.Found heldBy;
 
-    /** See {@link SegmentLog#release}. */
-    long releasedTo;
+    /** See {@link #release}. */
+    private long releasedTo;
 
-    /** True from a round that has changed the base until that is in its file. */
+    /** True from a round that has changed the {@link LogBase} until that is in its file. */
     private boolean baseChanged;
 
     LogRetention(SegmentLog log, OffsetIndex index, FlushProgress flushes) {
@@ -45,21 +46,49 @@ final class LogRetention {
         this.flushes = flushes;
     }
 
-    /** The record from the future that keeps the log from becoming too old, as of the last round. */
-    Optional<TimestampLookup.Found> heldBy() {
+    /** Lets a {@link #round} take the segments below this offset, whose records are in the cold tier (H9). */
+    public void release(long offset) {
+        releasedTo = offset;
+    }
+
+    /**
+     * Blocking: gives the log a {@link LogBase} before any segment leaves, so that the loss of one cannot raise the log
+     * start offset above records of the cold tier (H11). {@link #deleteExpired} must follow, and stores it.
+     */
+    public void takeBase() throws IOException {
+        baseAt(segments.first().base());
+    }
+
+    /** The record from the future because of which retention.ms deletes nothing, as of the last round (G2.3). */
+    public Optional<TimestampLookup.Found> heldBy() {
         return Optional.ofNullable(heldBy);
     }
 
-    /** See {@link SegmentLog#needsRetention}. */
-    boolean due(long nowMs, long limit) {
+    /** True if a flush is under way that keeps a {@link #round} from taking any segment. */
+    public boolean flushesOldestSegment() {
+        return flushes.covers(segments.first());
+    }
+
+    /** True if a {@link #round} would change anything. Does not block (G2.4). */
+    public boolean due(long nowMs, long limit) {
         return log.needsRollAt(nowMs)
                 || byAge(nowMs) && !(dated(segments.first()) && dated(segments.newestSealed()))
                 || verdict(nowMs, limit) != null
                 || fromFuture(nowMs, limit) != (heldBy != null);
     }
 
-    /** See {@link SegmentLog#expireSegments}. */
-    DeletedSegments round(long nowMs, long limit) throws IOException {
+    /**
+     * Blocking, but waits for no sync: takes the oldest segments out of the log, those wholly below the log start
+     * offset, and those wholly below {@code limit} that retention no longer keeps (R3.17). The active segment is rolled
+     * first if all its records go, and also if it has become too old (G1.5). A flush may be under way; its segments
+     * stay. There may be more to take afterwards: a single call takes a limited time. {@link #deleteExpired} must
+     * follow before the log is truncated or a segment is replaced.
+     *
+     * @param nowMs wall clock, or {@link SegmentLog#NO_CLOCK}
+     * @param limit the high watermark at a leader; 0 where only the log start offset counts
+     */
+    public DeletedSegments round(long nowMs, long limit) throws IOException {
+        log.checkNothingStaged();
         long from = segments.first().base();
         long before = segments.sizeInBytes();
         int deleted = 0;
@@ -97,8 +126,8 @@ final class LogRetention {
         }
     }
 
-    /** Takes the state at the start of a segment as the base. */
-    void baseAt(long offset) throws IOException {
+    /** Takes the producers and epochs at the start of a segment as the {@link LogBase}. */
+    private void baseAt(long offset) throws IOException {
         segments.base = new LogBase(
                 offset,
                 log.epochs().truncateFromStart(log.logStartOffset()),
@@ -106,8 +135,13 @@ final class LogRetention {
         baseChanged = true;
     }
 
-    /** See {@link SegmentLog#deleteExpired}. */
-    void deleteExpired(Executor beside) throws IOException {
+    /**
+     * Deletes the segments that a {@link #round} has taken, durably. Run it on a thread that may block; the log
+     * may be read, appended to, flushed and rolled meanwhile.
+     *
+     * @param beside frees the space of each file after its last reader
+     */
+    public void deleteExpired(Executor beside) throws IOException {
         if (baseChanged) {
             log.remoteBase().store(segments.base);
             baseChanged = false;
@@ -119,6 +153,13 @@ final class LogRetention {
         if (!bases.isEmpty()) {
             index.deleteSnapshots(log.id(), 0, segments.first().base());
             index.deleteAborted(log.id(), 0, segments.first().base());
+        }
+    }
+
+    /** Blocking: deletes all segments below the log start offset, durably. No flush may be under way. */
+    public void dropDeleted(Executor beside) throws IOException {
+        while (round(SegmentLog.NO_CLOCK, 0).segments() > 0) {
+            deleteExpired(beside);
         }
     }
 

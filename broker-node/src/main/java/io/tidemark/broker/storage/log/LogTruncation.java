@@ -1,98 +1,144 @@
 package io.tidemark.broker.storage.log;
 
-import io.tidemark.broker.storage.io.IndexEntry;
-import io.tidemark.broker.storage.io.OffsetIndex;
 import io.tidemark.model.Check;
-import io.tidemark.model.PartitionId;
 import java.io.IOException;
-import java.util.List;
 
 /**
- * Cuts the end off the files of a log and its entries off the stored index, durably (B22). Before the cut, the caller
- * lowers the checkpoints; after it, the caller lowers the log end offset in memory.
+ * Truncates a log, or lets it start over, in an order that is safe at any crash: first the checkpoints, then the files
+ * ({@link FileTruncation}), and then the epochs and the producers. No batch may be staged, and no flush be under way.
  */
-final class LogTruncation {
-    private final PartitionId id;
+public final class LogTruncation {
+    private final SegmentLog log;
     private final SegmentList segments;
-    private final OffsetIndex index;
+    private final CleanedLog cleaned;
+    private final FileTruncation files;
+    private final LogReader reader;
+    private final LogTail tail;
+    private final FlushProgress flushes;
+    private final StoredEpochs epochs;
+    private final CheckpointGuard guard;
 
-    LogTruncation(PartitionId id, SegmentList segments, OffsetIndex index) {
-        this.id = id;
-        this.segments = segments;
-        this.index = index;
+    LogTruncation(
+            SegmentLog log,
+            FileTruncation files,
+            LogReader reader,
+            LogTail tail,
+            FlushProgress flushes,
+            StoredEpochs epochs,
+            CheckpointGuard guard) {
+        this.log = log;
+        this.segments = log.segments();
+        this.cleaned = log.cleaned();
+        this.files = files;
+        this.reader = reader;
+        this.tail = tail;
+        this.flushes = flushes;
+        this.epochs = epochs;
+        this.guard = guard;
     }
 
-    /** A place between two batches: the segment that becomes the last one, its new size, and the new log end offset. */
-    record Cut(Segment last, int size, long end) {}
+    /**
+     * Blocking: truncates the log to {@code target}, or to the start of the batch that contains it (S36), and returns
+     * the new log end offset. On return the truncation is durable (B22), and so is the epoch history without the epochs
+     * that start at or above the new end (R6.22). The history is shortened even if no batch is removed. A compacted log
+     * is truncated further, to an offset at which it is complete, and starts over if it has none (G1.37).
+     */
+    public long to(long target) throws IOException {
+        log.checkNothingStaged();
+        Check.that(!flushes.underWay(), "a log is not truncated during a flush");
+        Check.that(target >= 0, "truncation to an offset", target, tail.end());
+        long end = Math.min(target, tail.end());
+        if (end >= cleaned.completeFrom()) {
+            toBatch(target);
+            end = tail.end();
+        }
+        // A truncation inside a batch ends before that batch, where the log may be incomplete again.
+        while (end < cleaned.completeFrom()) {
+            long complete = cleaned.completeEnd(end);
+            if (complete <= log.logStartOffset()) {
+                fullyAndStartAt(Math.min(end, log.logStartOffset()));
+            } else {
+                toBatch(complete);
+                cleaned.completeness.cutAt(complete);
+            }
+            end = tail.end();
+        }
+        cleaned.cutAt(end);
+        return end;
+    }
 
     /**
-     * Finds the start of the batch that contains {@code target} (S36), which must be in a segment and below
-     * {@code logEnd}.
+     * Returns the highest offset at which the log can end after a truncation to {@code target}. Its producers are
+     * unknown below the first segment, so it starts over then. It does so at its log start offset, which must not pass
+     * records of the cold tier (H10).
      */
-    Cut at(long target, long logEnd) throws IOException {
-        Segment last = segments.holding(target);
-        IndexEntry from = LogScan.batchAtOrBefore(id, last, index, target);
-        BatchScanner scanner =
-                last.scanner(from.position(), BatchScanner.NEAR, 0).inOrderFrom(from.offset());
-        BatchHeader header = scanner.next();
-        while (header != null && header.nextOffset() <= target) {
-            header = scanner.next();
+    public long endAfter(long target) {
+        return target < segments.first().base() ? Math.min(target, log.logStartOffset()) : target;
+    }
+
+    private void toBatch(long target) throws IOException {
+        if (target >= tail.end()) {
+            epochs.cut(epochs.history().truncateFromEnd(target), target);
+        } else if (target < segments.first().base()) {
+            fullyAndStartAt(endAfter(target));
+        } else {
+            perform(files.at(target, tail.end()));
         }
-        if (scanner.damage() != null) {
-            List<Gap> known = last.gaps();
-            LogScan.findGaps(last, segments.endOf(last, logEnd));
-            if (!last.gaps().equals(known)) {
-                return at(target, logEnd);
-            }
-        }
-        if (header == null || header.baseOffset() > target) {
-            for (Gap gap : last.gaps()) {
-                if (gap.offsets().to() > target) {
-                    return new Cut(last, gap.start(), gap.offsets().from());
+    }
+
+    private void perform(FileTruncation.Cut cut) throws IOException {
+        reader.truncated();
+        lowerCheckpoints(cut.end());
+        if (cut.last() != segments.active() && flushes.recoveryPoint() < cut.end()) {
+            // Recovery takes the stored index entries of the active segment as proof of a sync (B28).
+            for (Segment segment : segments.from(flushes.recoveryPoint())) {
+                if (segment.base() <= cut.last().base()) {
+                    segment.sync();
                 }
             }
         }
-        Check.that(header != null, "a batch holds the offset to truncate to", target, logEnd);
-        return new Cut(last, scanner.batchPosition(), header.baseOffset());
+        files.perform(cut, log.settings());
+        tail.moveTo(cut.end());
+        flushes.snapshotAt(cut.last().base());
+        epochs.cut(epochs.history().truncateFromEnd(cut.end()), cut.end());
+        log.replayTransactions(log.transactions().highWatermark());
     }
 
-    void perform(Cut cut, LogSettings settings) throws IOException {
-        Segment last = cut.last();
-        index.truncate(id, last.base(), cut.end());
-        index.deleteSnapshots(id, cut.end() + 1, Long.MAX_VALUE);
-        index.flush();
-        segments.deleteFrom(last.base() + 1);
-        last.file().truncate(cut.size());
-        last.sync();
-        last.size = cut.size();
-        last.gapsEndBefore(cut.size());
-        reindex(last, cut.end(), settings);
+    /** Blocking: deletes all records and starts an empty log at {@code offset} (R6.24, R6.35); durable on return. */
+    public void fullyAndStartAt(long offset) throws IOException {
+        startOver(LogBase.empty(offset), offset);
     }
 
-    /** Updates the memory index and the timestamps of the new active segment to its new end. */
-    private void reindex(Segment segment, long newEnd, LogSettings settings) throws IOException {
-        if (segment.index == null) {
-            segment.index = new MemoryIndex();
-            segment.index.addStored(LogScan.trustedEntries(id, segment, index, newEnd));
-        }
-        segment.index.truncate(segment.size);
-        LogScan.tail(segment, settings, Long.MAX_VALUE, header -> true);
+    /**
+     * Blocking: deletes all segments, and continues at the offset of the {@link LogBase} with its producers and epochs.
+     * The earlier records are in the cold tier (H8, H10). Durable on return.
+     *
+     * @param start the log start offset, unless that of the base is higher
+     */
+    public void startOver(LogBase given, long start) throws IOException {
+        long offset = given.offset();
+        LogBase base = new LogBase(offset, given.epochs().truncateFromStart(start), given.producers());
+        log.checkNothingStaged();
+        Check.that(!flushes.underWay(), "a log is not truncated during a flush");
+        reader.truncated();
+        guard.beforeRecords();
+        // Below the first segment: a power loss can bring any deleted segment back, and recovery must then scan it.
+        lowerCheckpoints(Math.min(offset, segments.first().base()));
+        files.fully(base, log.remoteBase());
+        tail.moveTo(offset);
+        log.continueWith(base);
+        flushes.restartAt(offset);
+        epochs.cut(base.epochs(), 0);
+        cleaned.cutAt(0);
+        cleaned.completeness.reset(0);
     }
 
-    /** Deletes all segments and creates an empty one that starts at the base. */
-    void fully(LogBase base, RemoteBase file) throws IOException {
-        index.deleteLog(id);
-        boolean tiered = segments.base != null || !base.equals(LogBase.empty(base.offset()));
-        if (segments.first() != segments.active()) {
-            // A power loss must not keep a later segment without the first, as if the log began there.
-            segments.deleteFrom(segments.first().base() + 1);
-        }
-        segments.deleteFrom(0);
-        if (tiered) {
-            file.store(base);
-        }
-        segments.create(base.offset());
-        segments.noteAll();
-        segments.syncDirectory();
+    private void lowerCheckpoints(long newEnd) throws IOException {
+        // This log first: a checkpoint written in the meantime must not restore the old values.
+        flushes.lower(newEnd);
+        log.retention().release(0);
+        cleaned.firstDirty(Math.min(cleaned.firstDirty(), newEnd));
+        log.lowerLogStart(newEnd);
+        guard.beforeCut(flushes.recoveryPoint(), newEnd);
     }
 }

@@ -28,18 +28,13 @@ final class LostSegments {
     private final SegmentList segments;
     private final OffsetIndex index;
     private final LogSettings settings;
-    private final SegmentLog.CheckpointGuard guard;
+    private final CheckpointGuard guard;
     /** The note as the last run has left it. */
     private final SegmentNote.Bases noted;
 
     private long end;
 
-    LostSegments(
-            PartitionId id,
-            SegmentList segments,
-            OffsetIndex index,
-            LogSettings settings,
-            SegmentLog.CheckpointGuard guard) {
+    LostSegments(PartitionId id, SegmentList segments, OffsetIndex index, LogSettings settings, CheckpointGuard guard) {
         this.id = id;
         this.segments = segments;
         this.index = index;
@@ -83,7 +78,7 @@ final class LostSegments {
 
     /**
      * Replaces the other lost segments, and marks the offsets of all as damaged. After a loss of power it looks only at
-     * what was synced: the scan cuts the log at a later hole, which the power may have left.
+     * what was synced: the scan truncates the log at a later hole, which the power may have left.
      */
     void markAll(LogRecovery.Known known, EpochHistory epochs) throws IOException {
         long durableTo =

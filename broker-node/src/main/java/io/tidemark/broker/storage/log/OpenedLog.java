@@ -16,7 +16,7 @@ public record OpenedLog(SegmentLog log, long highWatermark, boolean cut) {
      */
     private static final int REPORTED_EPOCHS = 100;
 
-    /** B1, rule 5: reports what the log holds. Call this before anything is appended to the log or cut off it. */
+    /** B1, rule 5: reports what the log holds. Call this before the log is appended to or truncated. */
     public SeatReport report(int brokerId, PartitionId id) {
         return report(log, brokerId, id);
     }

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * first segment, and tells recovery that the log may start below that segment. A log that has the file keeps it, and writes
  * it before each change of its first segment. All methods block.
  */
-record RemoteBase(PartitionId id, SegmentList segments, OffsetIndex index, SegmentLog.CheckpointGuard guard) {
+record RemoteBase(PartitionId id, SegmentList segments, OffsetIndex index, CheckpointGuard guard) {
     static final String FILE = "remote-base";
 
     private static final Logger LOG = LoggerFactory.getLogger(RemoteBase.class);

@@ -4,23 +4,19 @@ import io.tidemark.broker.storage.io.Disk;
 import io.tidemark.broker.storage.io.OffsetIndex;
 import io.tidemark.broker.storage.io.SegmentSummary;
 import io.tidemark.model.Check;
-import io.tidemark.model.EpochAndOffset;
 import io.tidemark.model.EpochGuesses;
 import io.tidemark.model.EpochHistory;
-import io.tidemark.model.OffsetRange;
 import io.tidemark.model.PartitionId;
-import io.tidemark.model.metadata.CopyState;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Executor;
 
 /**
- * The log of one partition: appends batches at the end, reads at any offset, truncates, and deletes old segments.
- * {@link LogRecovery} opens it. The work is done by {@link LogTail}, {@link LogReader}, {@link FlushProgress},
- * {@link LogTruncation} and {@link StoredEpochs}; this class keeps the order in which they must act.
+ * The log of one partition: appends batches at the end, reads at any offset, and syncs. {@link LogRecovery} opens it.
+ * The work is done by {@link LogTail}, {@link LogReader}, {@link FlushProgress} and {@link StoredEpochs}; this class
+ * keeps the order in which they must act. Each other job has a part of its own: {@link #truncation}, {@link
+ * #retention}, {@link #cleaned} for compaction, {@link #damage}, {@link #times} and {@link #origin}.
  *
  * <p>Called on the partition loop only, except for methods marked "Blocking" (see the package) and those that may be
  * called on any thread. There are no locks.
@@ -29,7 +25,7 @@ import java.util.concurrent.Executor;
  * {@code recoveryPoint <= logEnd} have been synced. After an IOException the log must not be used any more.
  */
 public final class SegmentLog {
-    /** Passed to {@link #expireSegments} instead of the time: no segment is deleted for its age. */
+    /** Passed to {@link LogRetention} instead of the time: no segment is deleted for its age. */
     public static final long NO_CLOCK = -1;
 
     private final PartitionId id;
@@ -44,39 +40,13 @@ public final class SegmentLog {
     private final RollRule rolls;
     private final LogRetention retention;
     private final CleanedLog cleaned;
+    private final LogDamage damage;
+    private final LogOrigin origin;
     private LogSettings settings;
     private LogTransactions transactions;
     private volatile long logStart;
 
     private boolean broken;
-    /** Batches of lower leader epochs were copied from another log (M23); 0 if none were. */
-    private int firstOwnEpoch;
-    /** True if a mirror has copied them. Their producers may move here, and go on with their sequences. */
-    private boolean mirrored;
-    /** The deleted batches below this offset may have been copied. The states of their producers outlive them. */
-    private long deletedCopiesEnd;
-
-    /** Called before bytes are cut off a log, so that no checkpoint refers to bytes that are gone or were replaced. */
-    @FunctionalInterface
-    public interface CheckpointGuard {
-        /**
-         * Lowers the stored recovery point to at most {@code recoveryPoint}, and the stored high watermark and log
-         * start offset to at most {@code end}. Durable on return.
-         */
-        void beforeCut(long recoveryPoint, long end) throws IOException;
-
-        /** Called when recovery is about to cut off bytes that were written, or finds that such bytes are missing. */
-        default void beforeLoss() throws IOException {}
-
-        /** Called before the log gets a {@link LogBase}, which earlier versions would ignore. Durable on return. */
-        default void beforeBase() throws IOException {}
-
-        /**
-         * Called before the log may get its first record, and perhaps again later. From then on a start must notice the
-         * loss of the whole folder (B1). Durable on return.
-         */
-        default void beforeRecords() throws IOException {}
-    }
 
     /** The log start offset, log end offset and recovery point that recovery found. */
     record Bounds(long logStart, long end, long recoveryPoint) {}
@@ -99,12 +69,15 @@ public final class SegmentLog {
         this.settings = settings;
         this.reader = new LogReader(id, segments, index, epochs);
         this.tail = new LogTail(bounds.end());
-        this.truncation = new LogTruncation(id, segments, index);
         this.flushes = new FlushProgress(id, segments, index, bounds.recoveryPoint());
         this.logStart = bounds.logStart();
         this.rolls = new RollRule(id, segments.active());
         this.retention = new LogRetention(this, index, flushes);
         this.cleaned = new CleanedLog(id, segments, index, reader, flushes, epochs, completeness, settled);
+        this.truncation =
+                new LogTruncation(this, new FileTruncation(id, segments, index), reader, tail, flushes, epochs, guard);
+        this.damage = new LogDamage(this, reader);
+        this.origin = new LogOrigin(this);
         this.transactions = transactionsOf(new ProducerStates());
     }
 
@@ -125,13 +98,16 @@ public final class SegmentLog {
         return logStart;
     }
 
-    /** The first offset that the segments serve. Earlier ones are only in the cold tier. May be called on any thread. */
+    /** The first offset that the segments serve. Earlier ones are only in the cold tier. Any thread may call this. */
     public long localStartOffset() {
         LogBase base = segments.base;
         return base == null ? logStart : Math.max(logStart, base.offset());
     }
 
-    /** The state at the first segment; empty unless the log has had records in the cold tier. Any thread may call this. */
+    /**
+     * The producers and epochs at the first segment; empty unless the log has had records in the cold tier. Any thread
+     * may call this.
+     */
     public Optional<LogBase> base() {
         return Optional.ofNullable(segments.base);
     }
@@ -164,42 +140,9 @@ public final class SegmentLog {
         return epochs.guesses();
     }
 
-    /** Sets which batches were copied from another log. Only the metadata stores that. */
-    public void origin(CopyState copy) {
-        mirrored = copy.mirrored();
-        int epoch = mirrored && copy.copied() ? Integer.MAX_VALUE : copy.firstOwnEpoch();
-        if (epoch != firstOwnEpoch) {
-            firstOwnEpoch = epoch;
-            deletedCopiesEnd = logStart;
-        }
-    }
-
-    /**
-     * Returns the offset from which the sequences of producers count (M21). Nothing tells whether batches were copied
-     * that were deleted before the log was opened, so theirs do not count either: a false duplicate would lose records.
-     */
-    public long sequencesFrom() {
-        return mirrored ? 0 : Math.max(copiedEnd(), Math.min(deletedCopiesEnd, logStart));
-    }
-
-    /** Returns the offset at which the batches that were copied from another log end; 0 if the log has none. */
-    public long copiedEnd() {
-        if (firstOwnEpoch == 0
-                || epochs().isEmpty()
-                || epochs().entries().get(0).epoch() >= firstOwnEpoch) {
-            return 0;
-        }
-        List<EpochAndOffset> entries = epochs().entries();
-        long end = tail.stagedEnd();
-        for (int i = entries.size() - 1; entries.get(i).epoch() >= firstOwnEpoch; i--) {
-            end = entries.get(i).offset();
-        }
-        return end;
-    }
-
-    /** Returns the offset below which batches may lack records, after compaction here or in the source of a copy. */
+    /** Returns the offset below which batches may lack records, after compaction here or before they were copied. */
     public long thinnedBelow() {
-        return Math.max(cleaned.completeFrom(), copiedEnd());
+        return Math.max(cleaned.completeFrom(), origin.copiedEnd());
     }
 
     /** The idempotent producers, including those of staged batches. */
@@ -215,6 +158,27 @@ public final class SegmentLog {
     /** The transactions, including those of staged batches. A truncation or a rebuild replaces the object. */
     public LogTransactions transactions() {
         return transactions;
+    }
+
+    public LogTruncation truncation() {
+        return truncation;
+    }
+
+    public LogRetention retention() {
+        return retention;
+    }
+
+    public LogDamage damage() {
+        return damage;
+    }
+
+    public LogOrigin origin() {
+        return origin;
+    }
+
+    /** Returns a search by timestamp in the records that are written now. */
+    public TimestampLookup times() {
+        return new TimestampLookup(this, index);
     }
 
     public CleanedLog cleaned() {
@@ -301,7 +265,10 @@ public final class SegmentLog {
         return nowMs != NO_CLOCK && rolls.tooOld(nowMs, segments.active(), settings.segments());
     }
 
-    /** Blocking: starts a new segment at the log end offset. No batch may be staged; a flush or a swap may be under way. */
+    /**
+     * Blocking: starts a new segment at the log end offset. No batch may be staged. A flush may be under way, and so
+     * may the replacement of a segment.
+     */
     public void roll() throws IOException {
         checkNothingStaged();
         Segment old = segments.active();
@@ -362,50 +329,7 @@ public final class SegmentLog {
         return segments.bytesBehind(slice.segment(), (int) slice.end());
     }
 
-    /** Returns a task that checks whether the batch at {@code offset} is whole. Run it on a thread that may block. */
-    public BatchCheck check(long offset) {
-        return reader.check(offset, tail.end());
-    }
-
-    /** Takes back a task that has run; {@link #damaged} then includes what it found. */
-    public void completed(BatchCheck check) {
-        reader.completed(check);
-    }
-
-    /** True if the log was cut since the task was taken, so that its file may be gone. */
-    public boolean outdated(BatchCheck check) {
-        return check.generation() != reader.generation();
-    }
-
-    /** The offsets that are known to be unreadable. Looks at every segment. */
-    public List<OffsetRange> damaged() {
-        return gaps().stream().map(Gap::offsets).toList();
-    }
-
-    /** The damage that is known, as far as it ends above the log start offset. */
-    public List<Gap> gaps() {
-        return segments.all().stream()
-                .flatMap(segment -> segment.gaps().stream())
-                .filter(gap -> gap.offsets().to() > logStart)
-                .toList();
-    }
-
-    /**
-     * The offsets of the lost segments that no repair has brought back, as far as they end above the log start offset.
-     */
-    public List<OffsetRange> lost() {
-        return gaps().stream().filter(Gap::hasNoBytes).map(Gap::offsets).toList();
-    }
-
-    /** Blocking: rolls and syncs as far as necessary for all known damage to be in {@link #sealed} segments. */
-    public void sealDamage() throws IOException {
-        if (!segments.active().gaps().isEmpty()) {
-            roll();
-        }
-        if (recoveryPoint() < segments.active().base()) {
-            flushNow();
-        }
-    }
+    // ---------------------------------------------------------------------------------------------- transactions
 
     /** True if a search has found that the index lacks aborted transactions (T3.17). */
     public boolean lacksAborted() {
@@ -413,8 +337,8 @@ public final class SegmentLog {
     }
 
     /**
-     * T3.18: closes the open transactions whose records are all deleted or settled, since their markers may never come.
-     * Returns true if there was one.
+     * Closes the open transactions whose records are all deleted, or lie where compaction may have removed markers.
+     * Their markers may never come (T3.18). Returns true if there was one.
      */
     public boolean closeForgottenTransactions(long storedLogStart) {
         return producers()
@@ -431,6 +355,11 @@ public final class SegmentLog {
             index.deleteSnapshots(id, segments.first().base() + 1, Long.MAX_VALUE);
         }
         replayTransactions(transactions.highWatermark());
+    }
+
+    /** Forgets producers that have not written for too long (R5.35). */
+    public void forgetSilentProducers(long nowMs) {
+        producers().expire(nowMs, settings.producerIdExpirationMs());
     }
 
     // ---------------------------------------------------------------------------------------------- durability
@@ -472,8 +401,8 @@ public final class SegmentLog {
     }
 
     /**
-     * Takes the history with a new epoch, and leaves {@link #persistEpochs} for the time of its first batch. A crash before
-     * that loses nothing, because recovery drops an epoch without batches anyway.
+     * Takes the history with a new epoch, and leaves {@link #persistEpochs} for the time of its first batch. A crash
+     * before that loses nothing, because recovery drops an epoch without batches anyway.
      */
     public void announceEpochs(EpochHistory changed) {
         epochs.announce(changed);
@@ -535,228 +464,36 @@ public final class SegmentLog {
                         epochs.history().epochAt(tail.end() - 1)));
     }
 
-    // ---------------------------------------------------------------------------------------------- truncation
+    // ---------------------------------------------------------------------------------------------- log start offset
 
     /**
-     * Blocking: cuts the log at {@code target}, or at the start of the batch that contains it (S36), and returns the
-     * new log end offset. On return the cut is durable (B22), and so is the epoch history without the epochs that start
-     * at or above the cut (R6.22). The history is shortened even if no batch is cut off. No flush may be under way.
-     * A compacted log is cut further, to an offset at which it is complete, and starts over if it has none (G1.37).
-     */
-    public long truncateTo(long target) throws IOException {
-        checkNothingStaged();
-        Check.that(!flushes.underWay(), "a log is not truncated during a flush");
-        Check.that(target >= 0, "truncation to an offset", target, tail.end());
-        long end = Math.min(target, tail.end());
-        if (end >= cleaned.completeFrom()) {
-            cutAtBatch(target);
-            end = tail.end();
-        }
-        // A cut inside a batch ends at the base of that batch, which may be incomplete again.
-        while (end < cleaned.completeFrom()) {
-            long complete = cleaned.completeEnd(end);
-            if (complete <= logStart) {
-                truncateFullyAndStartAt(Math.min(end, logStart));
-            } else {
-                cutAtBatch(complete);
-                cleaned.completeness.cutAt(complete);
-            }
-            end = tail.end();
-        }
-        cleaned.cutAt(end);
-        return end;
-    }
-
-    /**
-     * Returns the highest offset at which the log can end after a cut at {@code target}. Its producers are unknown below the
-     * first segment, so it starts over then. It does so at its log start offset, which must not pass remote records (H10).
-     */
-    public long endAfterCut(long target) {
-        return target < segments.first().base() ? Math.min(target, logStart) : target;
-    }
-
-    private void cutAtBatch(long target) throws IOException {
-        if (target >= tail.end()) {
-            epochs.cut(epochs.history().truncateFromEnd(target), target);
-        } else if (target < segments.first().base()) {
-            truncateFullyAndStartAt(endAfterCut(target));
-        } else {
-            cut(truncation.at(target, tail.end()));
-        }
-    }
-
-    private void cut(LogTruncation.Cut cut) throws IOException {
-        reader.truncated();
-        lowerCheckpoints(cut.end());
-        if (cut.last() != segments.active() && recoveryPoint() < cut.end()) {
-            // B28: recovery takes the stored index entries of the active segment as proof of a sync.
-            for (Segment segment : segments.from(recoveryPoint())) {
-                if (segment.base() <= cut.last().base()) {
-                    segment.sync();
-                }
-            }
-        }
-        truncation.perform(cut, settings);
-        tail.moveTo(cut.end());
-        flushes.snapshotAt(cut.last().base());
-        epochs.cut(epochs.history().truncateFromEnd(cut.end()), cut.end());
-        replayTransactions(transactions.highWatermark());
-    }
-
-    /** Blocking: deletes all records and starts an empty log at {@code offset} (R6.24, R6.35); durable on return. */
-    public void truncateFullyAndStartAt(long offset) throws IOException {
-        startOver(LogBase.empty(offset), offset);
-    }
-
-    /**
-     * Blocking: deletes all segments and continues at the base, whose records are in the cold tier (H8, H10); durable on return.
-     *
-     * @param start the log start offset, unless that of the base is higher
-     */
-    public void startOver(LogBase given, long start) throws IOException {
-        long offset = given.offset();
-        LogBase base = new LogBase(offset, given.epochs().truncateFromStart(start), given.producers());
-        checkNothingStaged();
-        Check.that(!flushes.underWay(), "a log is not truncated during a flush");
-        reader.truncated();
-        guard.beforeRecords();
-        // Below the first segment: a power loss can bring any deleted segment back, and recovery must then scan it.
-        lowerCheckpoints(Math.min(offset, segments.first().base()));
-        truncation.fully(base, remoteBase());
-        tail.moveTo(offset);
-        logStart = base.logStart();
-        flushes.restartAt(offset);
-        transactions = transactionsOf(base.producers());
-        deletedCopiesEnd = firstOwnEpoch > 0 && producers().size() > 0 ? logStart : 0;
-        epochs.cut(base.epochs(), 0);
-        cleaned.cutAt(0);
-        cleaned.completeness.reset(0);
-    }
-
-    private void lowerCheckpoints(long newEnd) throws IOException {
-        // This log first: a checkpoint written in the meantime must not restore the old values.
-        flushes.lower(newEnd);
-        release(0);
-        cleaned.firstDirty(Math.min(cleaned.firstDirty(), newEnd));
-        logStart = Math.min(logStart, newEnd);
-        guard.beforeCut(flushes.recoveryPoint(), newEnd);
-    }
-
-    // ---------------------------------------------------------------------------------------------- retention
-
-    /**
-     * Raises the log start offset (R3.25; the caller ensures R3.13) and never lowers it. {@link #expireSegments}
-     * deletes the segments later.
+     * Raises the log start offset and never lowers it (R3.25). The caller raises the high watermark with it
+     * (R3.13). {@link LogRetention} deletes the segments later.
      */
     public void raiseLogStart(long offset) {
         Check.that(offset <= tail.end(), "the log start stays at or below the end", offset, tail.end());
         if (offset > logStart) {
-            deletedCopiesEnd = sequencesFrom();
+            origin.beforeDeletion();
             logStart = offset;
             epochs.dropBelow(offset);
         }
     }
 
-    /** Lets {@link #expireSegments} take the segments below this offset, whose records are in the cold tier (H9). */
-    public void release(long offset) {
-        retention.releasedTo = offset;
+    /** Keeps the log start offset within a log that is about to be truncated to {@code end}. */
+    void lowerLogStart(long end) {
+        logStart = Math.min(logStart, end);
     }
 
-    /**
-     * Blocking: gives the log a base before any segment leaves, so that the loss of one cannot raise the log start offset
-     * above remote records (H11). {@link #deleteExpired} must follow, and stores it.
-     */
-    public void takeBase() throws IOException {
-        retention.baseAt(segments.first().base());
+    /** Takes the log start offset and the producers with which the log starts over. */
+    void continueWith(LogBase base) {
+        logStart = base.logStart();
+        transactions = transactionsOf(base.producers());
+        origin.startedOver();
     }
 
-    /** R5.35: forgets producers that have not written for too long. */
-    public void forgetSilentProducers(long nowMs) {
-        producers().expire(nowMs, settings.producerIdExpirationMs());
-    }
+    // ---------------------------------------------------------------------------------------------- for the parts
 
-    /** True if {@link #expireSegments} would change anything. Does not block (G2.4). */
-    public boolean needsRetention(long nowMs, long limit) {
-        return retention.due(nowMs, limit);
-    }
-
-    /** The record from the future because of which retention.ms deletes nothing (G2.3). */
-    public Optional<TimestampLookup.Found> heldBy() {
-        return retention.heldBy();
-    }
-
-    /** True if a flush is under way that keeps {@link #expireSegments} from taking any segment. */
-    public boolean flushesOldestSegment() {
-        return flushes.covers(segments.first());
-    }
-
-    /**
-     * Blocking, but waits for no sync: takes the oldest segments out of the log, those wholly below the log start
-     * offset, and those wholly below {@code limit} that retention no longer keeps (R3.17). The active segment is rolled
-     * first if all its records go, and also if it has become too old (G1.5). A flush may be under way; its segments
-     * stay. There may be more to take afterwards: a single call takes a limited time. {@link #deleteExpired} must follow
-     * before the log is truncated or a segment is replaced.
-     *
-     * @param nowMs wall clock, or {@link #NO_CLOCK}
-     * @param limit the high watermark at a leader; 0 where only the log start offset counts
-     */
-    public DeletedSegments expireSegments(long nowMs, long limit) throws IOException {
-        checkNothingStaged();
-        return retention.round(nowMs, limit);
-    }
-
-    /**
-     * Deletes the segments that {@link #expireSegments} has taken, durably. Run it on a thread that may block; the log
-     * may be read, appended to, flushed and rolled meanwhile.
-     *
-     * @param beside frees the space of each file after its last reader
-     */
-    public void deleteExpired(Executor beside) throws IOException {
-        retention.deleteExpired(beside);
-    }
-
-    /** Blocking: deletes all segments below the log start offset, durably. No flush may be under way. */
-    public void dropDeleted(Executor beside) throws IOException {
-        while (expireSegments(NO_CLOCK, 0).segments() > 0) {
-            deleteExpired(beside);
-        }
-    }
-
-    // ---------------------------------------------------------------------------------------------- time
-
-    /**
-     * Blocking: finds the first record with this or a later timestamp, from the local start offset up to
-     * {@code maxOffset}, exclusive.
-     */
-    public Optional<TimestampLookup.Found> offsetForTimestamp(long timestamp, long maxOffset) throws IOException {
-        return times().firstAtOrAfter(timestamp, localStartOffset(), maxOffset);
-    }
-
-    /**
-     * Blocking: finds the first record with the largest timestamp of the segments; empty if it is at or above
-     * {@code maxOffset}.
-     */
-    public Optional<TimestampLookup.Found> offsetOfMaxTimestamp(long maxOffset) throws IOException {
-        return times().largest(localStartOffset(), maxOffset);
-    }
-
-    /** Blocking: true if a lost segment that begins below {@code maxOffset} may have had this or a later timestamp. */
-    public boolean mayHaveLost(long timestamp, long maxOffset) throws IOException {
-        for (OffsetRange range : lost()) {
-            Segment segment = segments.holding(range.from());
-            long newest = segment.size == 0 ? times().maxTimestampOf(segment) : -1;
-            if (range.from() < maxOffset && (newest < 0 || newest >= timestamp)) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    TimestampLookup times() {
-        return new TimestampLookup(id, segments, index, settings, tail.end());
-    }
-
-    private void checkNothingStaged() {
+    void checkNothingStaged() {
         Check.that(!broken, "a log that failed or was closed is not used");
         Check.that(tail.nothingStaged(), "staged batches are written before anything else");
     }

@@ -34,8 +34,8 @@ public record SetAsideRecords(Disk disk, Path root) {
     public Range keep(LogName name, SegmentLog log, OffsetIndex index, long offset) throws IOException {
         long end = log.logEndOffset();
         SegmentList segments = log.segments();
-        LogTruncation.Cut cut =
-                new LogTruncation(log.id(), segments, index).at(Math.max(offset, log.localStartOffset()), end);
+        FileTruncation.Cut cut =
+                new FileTruncation(log.id(), segments, index).at(Math.max(offset, log.localStartOffset()), end);
         Path topic = root.resolve(DIRECTORY).resolve(name.topic());
         String range = name.partition() + "." + log.id().topicId() + "." + cut.end() + "-" + end + "."
                 + log.epochs().epochAt(end - 1);

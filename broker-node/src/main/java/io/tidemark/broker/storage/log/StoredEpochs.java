@@ -75,7 +75,7 @@ final class StoredEpochs {
     }
 
     /**
-     * Stores the history of a log that was cut (R6.22). Durable on return.
+     * Stores the history of a log that was truncated (R6.22). Durable on return.
      *
      * @param keptTo the log has kept its batches below this offset
      */

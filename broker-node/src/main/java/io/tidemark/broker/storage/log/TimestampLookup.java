@@ -1,6 +1,7 @@
 package io.tidemark.broker.storage.log;
 
 import io.tidemark.broker.storage.io.OffsetIndex;
+import io.tidemark.model.OffsetRange;
 import io.tidemark.model.PartitionId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -9,25 +10,55 @@ import org.apache.kafka.common.utils.internals.BufferSupplier;
 
 /**
  * Finds records by their exact timestamps: the index limits the search to a region, whose records are then read. Markers
- * count as records, as in the index (R4.51).
+ * count as records, as in the index (R4.51). An object serves one search, and all its methods block.
  */
 public final class TimestampLookup {
+    private final SegmentLog log;
     private final PartitionId id;
     private final SegmentList segments;
     private final OffsetIndex index;
     private final LogSettings settings;
     private final long end;
 
-    TimestampLookup(PartitionId id, SegmentList segments, OffsetIndex index, LogSettings settings, long end) {
-        this.id = id;
-        this.segments = segments;
+    TimestampLookup(SegmentLog log, OffsetIndex index) {
+        this.log = log;
+        this.id = log.id();
+        this.segments = log.segments();
         this.index = index;
-        this.settings = settings;
-        this.end = end;
+        this.settings = log.settings();
+        this.end = log.logEndOffset();
     }
 
     /** A record: its offset, its timestamp in ms, and the leader epoch of its batch. */
     public record Found(long offset, long timestamp, int epoch) {}
+
+    /**
+     * Finds the first record with this or a later timestamp, from the local start offset up to
+     * {@code maxOffset}, exclusive.
+     */
+    public Optional<Found> offsetForTimestamp(long timestamp, long maxOffset) throws IOException {
+        return firstAtOrAfter(timestamp, log.localStartOffset(), maxOffset);
+    }
+
+    /**
+     * Finds the first record with the largest timestamp of the segments; empty if it is at or above
+     * {@code maxOffset}.
+     */
+    public Optional<Found> offsetOfMaxTimestamp(long maxOffset) throws IOException {
+        return largest(log.localStartOffset(), maxOffset);
+    }
+
+    /** True if a lost segment that begins below {@code maxOffset} may have had this or a later timestamp. */
+    public boolean mayHaveLost(long timestamp, long maxOffset) throws IOException {
+        for (OffsetRange range : log.damage().lost()) {
+            Segment segment = segments.holding(range.from());
+            long newest = segment.size == 0 ? maxTimestampOf(segment) : -1;
+            if (range.from() < maxOffset && (newest < 0 || newest >= timestamp)) {
+                return true;
+            }
+        }
+        return false;
+    }
 
     /** The first record with this or a later timestamp whose offset is at least {@code from} and below {@code to}. */
     Optional<Found> firstAtOrAfter(long timestamp, long from, long to) throws IOException {
@@ -48,7 +79,7 @@ public final class TimestampLookup {
     /**
      * The first record with the largest timestamp from offset {@code from} on, if its offset is below {@code to}.
      */
-    Optional<Found> largest(long from, long to) throws IOException {
+    private Optional<Found> largest(long from, long to) throws IOException {
         Segment first = segments.holding(from);
         long ofLater = -1;
         for (Segment segment : segments.from(from)) {

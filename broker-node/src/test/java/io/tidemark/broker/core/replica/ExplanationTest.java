@@ -257,7 +257,7 @@ class ExplanationTest {
         assertThat(two.fetchOffset()).isEqualTo(110);
         assertThat(two.leaderMark()).isEqualTo(110);
         assertThat(two.toldAgoMs()).isEqualTo(40);
-        assertThat(world.at(2).replica.followerLag()).isZero();
+        assertThat(world.at(2).replica.role().followerLag()).isZero();
 
         World.Request request = world.ask(3);
         world.at(3)
@@ -282,8 +282,8 @@ class ExplanationTest {
         world.publish(world.state(1, 0, 1, List.of(1)));
         world.at(2).receive(world.now, world.serve(world.ask(2), 10));
         assertThat(world.at(2).end()).isEqualTo(60);
-        assertThat(world.at(2).replica.followerLag()).isEqualTo(40);
-        assertThat(world.at(1).replica.followerLag()).isZero();
+        assertThat(world.at(2).replica.role().followerLag()).isEqualTo(40);
+        assertThat(world.at(1).replica.role().followerLag()).isZero();
     }
 
     @Test

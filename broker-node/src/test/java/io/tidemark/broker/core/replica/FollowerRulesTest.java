@@ -47,7 +47,7 @@ class FollowerRulesTest {
         world.fetch(2);
         world.at(2).step(world.now, new ReplicaEvent.FetchFailed(5));
         assertThat(world.ask(2)).isNull();
-        world.now = world.at(2).replica.fetchDeadlineMs(new MonoTime(world.now));
+        world.now = world.at(2).replica.role().fetchDeadlineMs(new MonoTime(world.now));
         world.fetch(2);
         world.answerOffsets(2, 1);
         assertThat(world.at(2).log.start()).isEqualTo(500);
@@ -123,7 +123,7 @@ class FollowerRulesTest {
             node.receive(
                     world.now, World.answer(position, (ErrorCode) row[0], EpochAndOffset.UNDEFINED, -1, -1, List.of()));
             assertThat(world.ask(2)).isNull();
-            long due = node.replica.fetchDeadlineMs(new MonoTime(world.now));
+            long due = node.replica.role().fetchDeadlineMs(new MonoTime(world.now));
             assertThat(due - world.now).as("%s", row[0]).isEqualTo(row[1]);
             world.now = due;
             assertThat(world.ask(2).position()).isEqualTo(position);
@@ -254,7 +254,7 @@ class FollowerRulesTest {
         world.at(2).receive(world.now, batches(world, 5, new ModelLog.Batch(3, 4, 0, "x")));
         assertThat(world.at(2).end()).isEqualTo(5);
         assertThat(world.at(2).has(Effect.Truncate.class)).isFalse();
-        assertThat(world.at(2).replica.fetchDeadlineMs(new MonoTime(world.now)) - world.now)
+        assertThat(world.at(2).replica.role().fetchDeadlineMs(new MonoTime(world.now)) - world.now)
                 .isEqualTo(world.at(2).settings.fetchRetryMs());
     }
 

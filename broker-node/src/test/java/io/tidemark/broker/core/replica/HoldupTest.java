@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Checks which follower {@link Replica#holdup} names while a write waits at broker 1, and when it names none. */
+/** Checks which follower {@link Role#holdup} names while a write waits at broker 1, and when it names none. */
 @Tag("core")
 class HoldupTest {
     @ParameterizedTest(name = "{0}")
@@ -38,9 +38,9 @@ class HoldupTest {
         ids("23").forEach(id -> world.active(id, ids(isr).contains(id)));
         world.publish(world.state(1, 0, 1, ids(isr)));
 
-        assertThat(world.at(1).replica.holdup(new MonoTime(world.now)))
-                .isEqualTo(awaited == null ? null : new Replica.Holdup(awaited, ms));
-        assertThat(world.at(2).replica.holdup(new MonoTime(world.now)))
+        assertThat(world.at(1).replica.role().holdup(new MonoTime(world.now)))
+                .isEqualTo(awaited == null ? null : new Role.Holdup(awaited, ms));
+        assertThat(world.at(2).replica.role().holdup(new MonoTime(world.now)))
                 .as("at a follower")
                 .isNull();
     }

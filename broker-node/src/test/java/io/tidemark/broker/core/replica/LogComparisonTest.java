@@ -28,11 +28,11 @@ class LogComparisonTest {
     void epochWithoutAnElectionNeitherEndsNorRenewsTheWait(int firstSeen) {
         leadIn(firstSeen, 0);
         leadIn(5, 1_000);
-        assertThat(leader.waitsForSecond()).isTrue();
+        assertThat(leader.role().waitsForSecond()).isTrue();
 
         leader.step(new MonoTime(SETTINGS.lagTimeMaxMs()), new ReplicaEvent.Tick(0));
         leadIn(6, SETTINGS.lagTimeMaxMs());
-        assertThat(leader.waitsForSecond()).isFalse();
+        assertThat(leader.role().waitsForSecond()).isFalse();
     }
 
     private void leadIn(int epoch, long nowMs) {

@@ -39,7 +39,7 @@ class MoveTrialTest {
             world.append(1, 1);
             world.catchUp(2);
             world.at(3).receive(world.now, world.serve(world.ask(3), 1));
-            assertThat(producersWait() && world.at(3).replica.fetchIsPaced())
+            assertThat(producersWait() && world.at(3).replica.role().fetchIsPaced())
                     .as("producers wait for a paced target after %d s", second)
                     .isFalse();
             world.passTicking(1, 1_000);

@@ -41,14 +41,14 @@ class RepairSourceTest {
                 List.of(),
                 1);
         replica.step(now, new ReplicaEvent.MetadataChanged(afterUncleanElection, Map.of(), 1));
-        assertThat(replica.mayRepairWith(2, 0)).isTrue();
-        assertThat(replica.mayLearnEpochsFrom(2, 33)).isFalse();
-        assertThat(replica.mayRepairWith(2, 33)).isFalse();
+        assertThat(replica.repairSources().mayRepairWith(2, 0)).isTrue();
+        assertThat(replica.repairSources().mayLearnEpochsFrom(2, 33)).isFalse();
+        assertThat(replica.repairSources().mayRepairWith(2, 33)).isFalse();
         replica.step(
                 now, new ReplicaEvent.FetchAnswered(1, 39, ErrorCode.NONE, EpochAndOffset.UNDEFINED, 39, 0, List.of()));
-        assertThat(replica.mayRepairWith(2, 33)).isTrue();
-        assertThat(replica.mayLearnEpochsFrom(2, 33)).isTrue();
-        assertThat(replica.mayLearnEpochsFrom(3, 33)).isFalse();
+        assertThat(replica.repairSources().mayRepairWith(2, 33)).isTrue();
+        assertThat(replica.repairSources().mayLearnEpochsFrom(2, 33)).isTrue();
+        assertThat(replica.repairSources().mayLearnEpochsFrom(3, 33)).isFalse();
     }
 
     /** G3.15: epoch 1 has ended, and epoch 2 may have begun, anywhere in the offsets 10 to 19. */

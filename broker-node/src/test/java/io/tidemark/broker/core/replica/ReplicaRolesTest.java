@@ -44,13 +44,13 @@ class ReplicaRolesTest {
         assertThat(replica.state()).isNull();
         assertThat(replica.isrState()).isEmpty();
         assertThat(replica.changePending()).isFalse();
-        assertThat(replica.markBehindEpochStart()).isFalse();
-        assertThat(replica.isAdded()).isFalse();
-        assertThat(replica.fetchMayWait()).isFalse();
-        assertThat(replica.followerLag()).isZero();
+        assertThat(replica.role().markBehindEpochStart()).isFalse();
+        assertThat(replica.isBeingAdded()).isFalse();
+        assertThat(replica.role().fetchMayWait()).isFalse();
+        assertThat(replica.role().followerLag()).isZero();
         assertThat(replica.fetchPosition(new MonoTime(world.now))).isNull();
         assertThat(replica.nextDeadlineMs(new MonoTime(world.now))).isEqualTo(Long.MAX_VALUE);
-        assertThat(replica.fetchDeadlineMs(new MonoTime(world.now))).isEqualTo(Long.MAX_VALUE);
+        assertThat(replica.role().fetchDeadlineMs(new MonoTime(world.now))).isEqualTo(Long.MAX_VALUE);
         assertThat(replica.epochs()).isEqualTo(EpochHistory.of(0, 0));
     }
 
@@ -61,18 +61,24 @@ class ReplicaRolesTest {
         Replica leader = world.at(1).replica;
         assertThat(leader.leads()).isTrue();
         assertThat(leader.follows()).isFalse();
-        assertThat(leader.fetchMayWait()).isFalse();
+        assertThat(leader.role().fetchMayWait()).isFalse();
         assertThat(leader.isrState()).contains("Committed").contains("[1, 2]");
-        assertThat(leader.markBehindEpochStart()).as("R3.22: 5 against 10").isTrue();
+        assertThat(leader.role().markBehindEpochStart())
+                .as("R3.22: 5 against 10")
+                .isTrue();
         assertThat(world.at(2).replica.leads()).isFalse();
         assertThat(world.at(2).replica.follows()).isTrue();
-        assertThat(world.at(2).replica.markBehindEpochStart()).isFalse();
-        assertThat(world.at(2).replica.fetchMayWait()).as("R4.23: a member").isFalse();
-        assertThat(world.at(3).replica.fetchMayWait())
+        assertThat(world.at(2).replica.role().markBehindEpochStart()).isFalse();
+        assertThat(world.at(2).replica.role().fetchMayWait())
+                .as("R4.23: a member")
+                .isFalse();
+        assertThat(world.at(3).replica.role().fetchMayWait())
                 .as("R4.23: not in the ISR")
                 .isTrue();
         world.fetch(2);
-        assertThat(leader.markBehindEpochStart()).as("R3.22: 10 against 10").isFalse();
+        assertThat(leader.role().markBehindEpochStart())
+                .as("R3.22: 10 against 10")
+                .isFalse();
     }
 
     @ParameterizedTest
@@ -82,14 +88,16 @@ class ReplicaRolesTest {
                 new World(2, 1, 2, 3).with(1, "0..9@0", 5).with(2, "0..9@0", 5).with(3, "0..2@0", 3);
         world.publish(world.state(1, 4, 1, List.of(1, 2)).with(Moves.begun(World.PARTITION, null, 2, 3, reason)));
         Replica leader = world.at(1).replica;
-        assertThat(world.at(3).replica.fetchIsPaced()).isTrue();
+        assertThat(world.at(3).replica.role().fetchIsPaced()).isTrue();
         assertThat(leader.paces(3, 3, new MonoTime(world.now))).isTrue();
         assertThat(leader.paces(2, 3, new MonoTime(world.now))).isFalse();
 
         world.fetch(3);
 
-        assertThat(world.at(3).replica.fetchMayWait()).as("outside the ISR").isTrue();
-        assertThat(world.at(3).replica.fetchIsPaced()).isFalse();
+        assertThat(world.at(3).replica.role().fetchMayWait())
+                .as("outside the ISR")
+                .isTrue();
+        assertThat(world.at(3).replica.role().fetchIsPaced()).isFalse();
         assertThat(leader.paces(3, leader.highWatermark(), new MonoTime(world.now)))
                 .isFalse();
     }
@@ -114,9 +122,9 @@ class ReplicaRolesTest {
     void onlyReplicasAddedByAReassignmentAreAdded() {
         World world = world();
         world.publish(World.adding(3, world.state(1, 4, 1, List.of(1, 2))));
-        assertThat(world.at(3).replica.isAdded()).isTrue();
-        assertThat(world.at(2).replica.isAdded()).isFalse();
-        assertThat(world.at(1).replica.isAdded()).isFalse();
+        assertThat(world.at(3).replica.isBeingAdded()).isTrue();
+        assertThat(world.at(2).replica.isBeingAdded()).isFalse();
+        assertThat(world.at(1).replica.isBeingAdded()).isFalse();
     }
 
     @Test

@@ -168,7 +168,7 @@ class TieredLogTest {
         assertThat(fetch(leader, 70, 5)).isInstanceOf(ReadVerdict.Refused.class);
         offer(leader, EPOCH, 50);
         leader.step(NOW, new ReplicaEvent.LogTruncated(10, 50, 50, REMOTE));
-        assertThat(leader.waitsForSecond()).isTrue();
+        assertThat(leader.role().waitsForSecond()).isTrue();
         assertThat(fetch(leader, 70, 5)).isEqualTo(new ReadVerdict.Diverges(5, 50, 50, 10));
 
         assertThat(diverge(follower)).noneMatch(Effect.Truncate.class::isInstance);

@@ -255,7 +255,8 @@ class ColdReadsTest {
         assertThatThrownBy(() -> cluster.read(partition, 0)).hasMessageContaining("corrupt message");
         assertThat(ask(1, partition, host -> host.reads().storeTrouble()).reason())
                 .contains("wrong checksum");
-        assertThat(ask(1, partition, host -> host.log().damaged()).size()).isZero();
+        assertThat(ask(1, partition, host -> host.log().damage().offsets()).size())
+                .isZero();
         flipObjects(partition);
         assertThat(bytes(fetch(1, FOR_EVER_MS, 0, partition), partition)).isPositive();
         cluster.assertReads(partition, 0, cluster.produce(partition, 1));

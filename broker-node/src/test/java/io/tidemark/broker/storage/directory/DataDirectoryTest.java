@@ -425,7 +425,7 @@ class DataDirectoryTest {
         log.completed(task);
         directory.checkpointRecoveryPoints();
         assertThat(file("recovery-point-offset-checkpoint")).endsWith(" 30\n");
-        log.truncateTo(10);
+        log.truncation().to(10);
         assertThat(file("recovery-point-offset-checkpoint")).endsWith(" 10\n");
         log.abandon();
     }
@@ -437,7 +437,7 @@ class DataDirectoryTest {
         log.raiseLogStart(25);
         directory.checkpointHighWatermarks(Map.of(ID, 28L));
         directory.checkpointLogStarts(() -> {});
-        log.truncateFullyAndStartAt(7);
+        log.truncation().fullyAndStartAt(7);
         append(log, 1);
         log.abandon();
         directory.close();
@@ -627,7 +627,7 @@ class DataDirectoryTest {
         for (int i = 0; i < 4; i++) {
             append(logs.get(i), i + 1);
         }
-        logs.get(2).truncateTo(10);
+        logs.get(2).truncation().to(10);
         for (SegmentLog log : logs) {
             log.close();
         }

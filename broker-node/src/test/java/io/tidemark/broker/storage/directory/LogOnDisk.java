@@ -44,7 +44,7 @@ public final class LogOnDisk {
                 .log();
         long start = batches.isEmpty() ? 0 : BatchHeader.read(batches.get(0), 0).baseOffset();
         if (start > 0) {
-            log.truncateFullyAndStartAt(start);
+            log.truncation().fullyAndStartAt(start);
         }
         int written = 0;
         for (ByteBuffer batch : batches) {

@@ -87,7 +87,7 @@ class LostFolderTest {
     @Test
     void folderOfALogThatStartedOverIsMissed() throws IOException {
         SegmentLog log = create(0);
-        log.startOver(new LogBase(50, EpochHistory.of(0, 0), log.producers()), 0);
+        log.truncation().startOver(new LogBase(50, EpochHistory.of(0, 0), log.producers()), 0);
         disk.lose(FOLDER);
         assertThat(start("first")).containsExactly(LOG);
     }

@@ -143,8 +143,8 @@ class MoveCrashTest {
         transfer.complete(acknowledged).run();
         log.raiseLogStart(13);
         source.files().checkpointLogStarts(() -> deletedTo = 13);
-        log.expireSegments(SegmentLog.NO_CLOCK, 0);
-        log.deleteExpired(Runnable::run);
+        log.retention().round(SegmentLog.NO_CLOCK, 0);
+        log.retention().deleteExpired(Runnable::run);
         log.roll();
         append();
         transfer.complete(acknowledged).run();
@@ -271,7 +271,7 @@ class MoveCrashTest {
     void movedLogLowersTheCheckpointsOfItsNewDirectory() throws IOException {
         move(prepare(1));
 
-        acknowledged = log.truncateTo(20);
+        acknowledged = log.truncation().to(20);
 
         LogDirectory again = restart("boot", -1).get(1);
         assertWhole(again.take(ID));
@@ -342,7 +342,7 @@ class MoveCrashTest {
         append();
         assertThat(transfer.copy().outdated()).isFalse();
 
-        log.truncateTo(20);
+        log.truncation().to(20);
 
         assertThat(transfer.copy().outdated()).isTrue();
     }
@@ -386,10 +386,10 @@ class MoveCrashTest {
     @Test
     void checkFromBeforeAMoveSaysNothingAboutTheTarget() throws IOException {
         LogTransfer transfer = prepare(1);
-        BatchCheck check = log.check(20);
+        BatchCheck check = log.damage().check(20);
 
         move(transfer);
 
-        assertThat(log.outdated(check)).isTrue();
+        assertThat(log.damage().outdated(check)).isTrue();
     }
 }

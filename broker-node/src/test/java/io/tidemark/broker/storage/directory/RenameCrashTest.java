@@ -145,7 +145,7 @@ class RenameCrashTest {
         prepare(1);
         rename();
         SegmentLog log = logs.get(IDS.get(0)).log();
-        log.truncateTo(0);
+        log.truncation().to(0);
         log.persistEpochs(log.epochs().assign(1, 0));
         for (int base : List.of(0, 3)) {
             log.stage(Batches.batch(base, 1, 3, 0), 1);

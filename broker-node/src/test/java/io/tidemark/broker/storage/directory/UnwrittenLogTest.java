@@ -66,7 +66,7 @@ class UnwrittenLogTest {
     void leadingAndFollowingWithoutRecordsKeepTheProof() throws IOException {
         SegmentLog log = create(0);
         log.announceEpochs(log.epochs().assign(3, 0));
-        log.truncateTo(0);
+        log.truncation().to(0);
         log.announceEpochs(log.epochs().assign(5, 0));
         disk.losePower();
         assertThat(start("second")).singleElement().matches(SeatReport::unwritten);

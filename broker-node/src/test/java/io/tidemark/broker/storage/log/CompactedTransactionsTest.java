@@ -116,14 +116,14 @@ class CompactedTransactionsTest {
                         .buffer());
         rig.write("a=2; seal");
         TimestampLookup.Found marker = new TimestampLookup.Found(1, 500, 0);
-        assertThat(rig.log.offsetOfMaxTimestamp(3)).contains(marker);
+        assertThat(rig.log.times().offsetOfMaxTimestamp(3)).contains(marker);
 
         rig.keyed().compact();
         rig.restart(stop, 3);
 
-        assertThat(rig.log.offsetOfMaxTimestamp(3)).contains(marker);
-        assertThat(rig.log.offsetForTimestamp(0, 3)).contains(marker);
-        assertThat(rig.log.offsetForTimestamp(500, 1)).isEmpty();
+        assertThat(rig.log.times().offsetOfMaxTimestamp(3)).contains(marker);
+        assertThat(rig.log.times().offsetForTimestamp(0, 3)).contains(marker);
+        assertThat(rig.log.times().offsetForTimestamp(500, 1)).isEmpty();
     }
 
     /** TX22. */

@@ -70,7 +70,8 @@ class CompactionTest {
         assertThat(keyed.shape())
                 .containsExactly("0-3 1:b=1 3:c=1", "4-4", "5-5 5:a=2", "6-7 7:d", "8-8 8:e=2", "9-9 9:a=3");
         assertThat(rig.segmentFiles()).hasSize(2);
-        assertThat(rig.log.offsetForTimestamp(2, 10).orElseThrow().offset()).isEqualTo(3);
+        assertThat(rig.log.times().offsetForTimestamp(2, 10).orElseThrow().offset())
+                .isEqualTo(3);
     }
 
     /** G1.2. */
@@ -155,7 +156,7 @@ class CompactionTest {
         keyed.write(1, "c=1", "d=1", "e=1", "f=1");
         restartWithoutIndex();
 
-        assertThat(rig.log.truncateTo(target)).isEqualTo(end);
+        assertThat(rig.log.truncation().to(target)).isEqualTo(end);
         assertThat(rig.log.cleaned().completeFrom()).isLessThanOrEqualTo(end);
     }
 
@@ -167,7 +168,7 @@ class CompactionTest {
 
         assertThat(keyed.compact()).isZero();
         assertThat(rig.opened.report(1, LogRig.ID).logEnd()).isEqualTo(1);
-        assertThat(rig.log.truncateTo(2)).isEqualTo(1);
+        assertThat(rig.log.truncation().to(2)).isEqualTo(1);
     }
 
     /** G1.41, G1.42. */
@@ -245,7 +246,7 @@ class CompactionTest {
         keyed.write(0, "a=1").seal().write(0, "a=2").seal();
         NewSegment withoutFirstValue = firstNewSegment(new DiskRoom(0));
 
-        rig.log.truncateTo(1);
+        rig.log.truncation().to(1);
 
         assertThat(rig.log.cleaned().swap(withoutFirstValue, 2)).isEmpty();
     }
@@ -308,7 +309,8 @@ class CompactionTest {
         keyed.write(0, "a=2").seal().compact();
         restartWithoutIndex();
 
-        assertThat(rig.log.offsetOfMaxTimestamp(2).orElseThrow().offset()).isEqualTo(1);
+        assertThat(rig.log.times().offsetOfMaxTimestamp(2).orElseThrow().offset())
+                .isEqualTo(1);
     }
 
     /** R6.41: a consumer that asks for offset 0 is given the batch behind the empty one. */
@@ -321,10 +323,10 @@ class CompactionTest {
     }
 
     private List<OffsetRange> damageFoundAt(long offset) throws IOException {
-        BatchCheck check = rig.log.check(offset);
+        BatchCheck check = rig.log.damage().check(offset);
         check.run();
-        rig.log.completed(check);
-        return rig.log.damaged();
+        rig.log.damage().completed(check);
+        return rig.log.damage().offsets();
     }
 
     @Test

@@ -100,12 +100,12 @@ class CrashMatrixTest {
     }
 
     private static void truncate(CrashRig rig, long offset) throws IOException {
-        rig.log().log.truncateTo(offset);
+        rig.log().log.truncation().to(offset);
         rig.log().append(3, 1);
     }
 
     private static void truncateFully(CrashRig rig) throws IOException {
-        rig.log().log.truncateFullyAndStartAt(40);
+        rig.log().log.truncation().fullyAndStartAt(40);
         rig.log().append(3, 1);
     }
 

@@ -76,9 +76,9 @@ class DamagedSegmentTest {
     }
 
     private void check(long offset) throws IOException {
-        BatchCheck check = rig.log.check(offset);
+        BatchCheck check = rig.log.damage().check(offset);
         check.run();
-        rig.log.completed(check);
+        rig.log.damage().completed(check);
     }
 
     private static List<Long> offsetsOf(int batch) {
@@ -96,7 +96,7 @@ class DamagedSegmentTest {
         for (int batch : new int[] {0, 2, 3, 5, 11}) {
             damage(batch, position);
             check(batch * RECORDS + 1L);
-            assertThat(rig.log.damaged())
+            assertThat(rig.log.damage().offsets())
                     .containsExactly(new OffsetRange((long) batch * RECORDS, (batch + 1L) * RECORDS));
             assertThat(refused()).isEqualTo(offsetsOf(batch));
             damage(batch, position);
@@ -113,8 +113,8 @@ class DamagedSegmentTest {
             rig.append(1, Batches.idempotent(48 + i, 1, 1, 7, (short) 0, i));
         }
         LogRig.damage(rig.segment(48), position);
-        rig.log.truncateTo(50);
-        assertThat(rig.log.damaged()).containsExactly(new OffsetRange(48, 49));
+        rig.log.truncation().to(50);
+        assertThat(rig.log.damage().offsets()).containsExactly(new OffsetRange(48, 49));
         assertThat(rig.log.producers().size()).isOne();
         rig.log
                 .producers()
@@ -155,7 +155,7 @@ class DamagedSegmentTest {
         rig.disk.bytesRead = 0;
         check(8);
         assertThat(rig.disk.bytesRead).isLessThan(3 * BatchScanner.NEAR);
-        assertThat(rig.log.damaged()).as("of another batch").isEmpty();
+        assertThat(rig.log.damage().offsets()).as("of another batch").isEmpty();
     }
 
     @Test
@@ -173,7 +173,7 @@ class DamagedSegmentTest {
             file.truncate(2L * batchBytes + 3);
         }
         check(25);
-        assertThat(rig.log.damaged()).containsExactly(new OffsetRange(24, 32));
+        assertThat(rig.log.damage().offsets()).containsExactly(new OffsetRange(24, 32));
     }
 
     /** The epochs before the damage must not make the first batch of the segment look out of order. */
@@ -198,8 +198,8 @@ class DamagedSegmentTest {
         rig.log.close();
         rig.loseIndex();
         rig.open(new LogRecovery.Known(true, true, 0, 0, 48));
-        assertThat(rig.log.offsetForTimestamp(20, 99)).contains(new TimestampLookup.Found(24, 24, 1));
-        assertThat(rig.log.offsetForTimestamp(5, 99)).contains(new TimestampLookup.Found(8, 8, 0));
+        assertThat(rig.log.times().offsetForTimestamp(20, 99)).contains(new TimestampLookup.Found(24, 24, 1));
+        assertThat(rig.log.times().offsetForTimestamp(5, 99)).contains(new TimestampLookup.Found(8, 8, 0));
         rig.log.settings(rig.settings.withRetention(-1, 1));
         assertThat(LogRig.deleteOldSegments(rig.log, 1_000, 48, Runnable::run).segments())
                 .isEqualTo(2);
@@ -208,10 +208,10 @@ class DamagedSegmentTest {
     @Test
     void truncationIntoDamageCutsWhereTheDamageStarts() throws IOException {
         damage(9, 16);
-        assertThat(rig.log.truncateTo(38)).isEqualTo(36);
+        assertThat(rig.log.truncation().to(38)).isEqualTo(36);
         rig.append(3, RECORDS);
         assertThat(refused()).isEmpty();
-        assertThat(rig.log.damaged()).isEmpty();
+        assertThat(rig.log.damage().offsets()).isEmpty();
     }
 
     /** With and without the index, and with damage in any batch. */

@@ -83,14 +83,14 @@ class LogModelTest {
         switch (kind) {
             case 5 -> {
                 long target = model.start + (model.end == model.start ? 0 : number % (model.end - model.start + 2));
-                rig.log.truncateTo(target);
+                rig.log.truncation().to(target);
                 model.truncate(target);
             }
             case 6 -> rig.log.roll();
             case 7 -> {
                 rig.flush();
                 if (number % 20 == 0) {
-                    rig.log.truncateFullyAndStartAt(number);
+                    rig.log.truncation().fullyAndStartAt(number);
                     model.batches.clear();
                     model.start = number;
                     model.end = number;

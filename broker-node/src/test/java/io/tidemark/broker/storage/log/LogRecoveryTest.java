@@ -87,7 +87,7 @@ class LogRecoveryTest {
         assertThat(rig.log.epochs()).isEqualTo(EpochHistory.of(0, 0));
         assertThat(rig.log.producers()).isEqualTo(producers);
         assertThat(rig.contents()).hasSize(301);
-        assertThat(rig.log.offsetOfMaxTimestamp(9999)).contains(new TimestampLookup.Found(3009, 3009, 0));
+        assertThat(rig.log.times().offsetOfMaxTimestamp(9999)).contains(new TimestampLookup.Found(3009, 3009, 0));
     }
 
     @Test
@@ -334,7 +334,7 @@ class LogRecoveryTest {
         assertThat(rig.index.entries(LogRig.ID, 0)).hasSize(2);
         assertThat(rig.index.summary(LogRig.ID, 8))
                 .contains(new SegmentSummary(2 * Math.toIntExact(Files.size(rig.segment(8)) / 2), 16, 15, 1));
-        assertThat(rig.log.offsetForTimestamp(10, 99)).contains(new TimestampLookup.Found(10, 10, 1));
+        assertThat(rig.log.times().offsetForTimestamp(10, 99)).contains(new TimestampLookup.Found(10, 10, 1));
     }
 
     @Test
@@ -365,7 +365,7 @@ class LogRecoveryTest {
         fillThreeSegments();
         rig.log.settings(rig.settings.withFlushBytes(1));
         rig.flush();
-        rig.log.truncateTo(4);
+        rig.log.truncation().to(4);
         List<ByteBuffer> batches = new ArrayList<>();
         batches.add(Batches.batch(4, 6, 1, 0));
         batches.add(Batches.batch(5, 6, 9, 0));

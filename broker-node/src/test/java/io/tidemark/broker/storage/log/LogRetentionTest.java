@@ -50,9 +50,9 @@ class LogRetentionTest {
     @Test
     void segmentsWithoutTimestampsExpire() throws IOException {
         segments(-1, -1, -1);
-        assertThat(rig.log.needsRetention(5_000, ALL)).isTrue();
+        assertThat(rig.log.retention().due(5_000, ALL)).isTrue();
         assertThat(retain(5_000)).isZero();
-        assertThat(rig.log.needsRetention(6_000, ALL)).isFalse();
+        assertThat(rig.log.retention().due(6_000, ALL)).isFalse();
         segments(-1);
         assertThat(retain(5_500)).isZero();
 
@@ -72,21 +72,21 @@ class LogRetentionTest {
         rig.loseIndex();
         rig.open(LogRig.clean());
         assertThat(retain(7_000)).isZero();
-        assertThat(rig.log.needsRetention(8_000, ALL)).isFalse();
+        assertThat(rig.log.retention().due(8_000, ALL)).isFalse();
         assertThat(retain(8_001)).isEqualTo(2);
     }
 
     @Test
     void logIsLeftAloneIfThereIsNothingToDelete() throws IOException {
         segments(5_000, 5_500);
-        assertThat(rig.log.needsRetention(6_000, ALL)).isFalse();
-        assertThat(rig.log.needsRetention(6_001, ALL)).isTrue();
-        assertThat(rig.log.needsRetention(6_001, 0))
+        assertThat(rig.log.retention().due(6_000, ALL)).isFalse();
+        assertThat(rig.log.retention().due(6_001, ALL)).isTrue();
+        assertThat(rig.log.retention().due(6_001, 0))
                 .as("above the high watermark")
                 .isFalse();
-        assertThat(rig.log.needsRetention(SegmentLog.NO_CLOCK, ALL)).isFalse();
+        assertThat(rig.log.retention().due(SegmentLog.NO_CLOCK, ALL)).isFalse();
         rig.log.raiseLogStart(1);
-        assertThat(rig.log.needsRetention(SegmentLog.NO_CLOCK, 0)).isTrue();
+        assertThat(rig.log.retention().due(SegmentLog.NO_CLOCK, 0)).isTrue();
     }
 
     @Test
@@ -94,9 +94,9 @@ class LogRetentionTest {
         segments(5_000, 5_500);
         rig.log.close();
         rig.open(LogRig.clean());
-        assertThat(rig.log.needsRetention(6_000, ALL)).isTrue();
+        assertThat(rig.log.retention().due(6_000, ALL)).isTrue();
         assertThat(retain(6_000)).isZero();
-        assertThat(rig.log.needsRetention(6_000, ALL)).isFalse();
+        assertThat(rig.log.retention().due(6_000, ALL)).isFalse();
         assertThat(retain(6_001)).isEqualTo(1);
     }
 
@@ -106,10 +106,10 @@ class LogRetentionTest {
         long year = 365L * 86_400_000;
         segments(5_000, year, 6_000);
         assertThat(retain(10_000)).isEqualTo(1);
-        assertThat(rig.log.heldBy()).contains(new TimestampLookup.Found(1, year, 0));
-        assertThat(rig.log.needsRetention(10_000, ALL)).isFalse();
+        assertThat(rig.log.retention().heldBy()).contains(new TimestampLookup.Found(1, year, 0));
+        assertThat(rig.log.retention().due(10_000, ALL)).isFalse();
         assertThat(retain(year + 1_001)).isEqualTo(2);
-        assertThat(rig.log.heldBy()).isEmpty();
+        assertThat(rig.log.retention().heldBy()).isEmpty();
     }
 
     /** G2.6 */
@@ -118,7 +118,7 @@ class LogRetentionTest {
         segments(0, 0);
         long size = rig.log.sizeInBytes() / 2;
         rig.log.settings(SETTINGS.withRetention(-1, 2 * size));
-        assertThat(rig.log.needsRetention(0, ALL)).isFalse();
+        assertThat(rig.log.retention().due(0, ALL)).isFalse();
         rig.append(0, Batches.batch(2, 0, 1, 0));
         assertThat(retain(0)).isEqualTo(1);
         rig.log.settings(SETTINGS.withRetention(-1, 0));
@@ -133,9 +133,9 @@ class LogRetentionTest {
             segments(0);
         }
         assertThat(retain(5_000)).isEqualTo(LogRetention.MOST);
-        assertThat(rig.log.needsRetention(5_000, ALL)).isTrue();
+        assertThat(rig.log.retention().due(5_000, ALL)).isTrue();
         assertThat(retain(5_000)).isEqualTo(3);
-        assertThat(rig.log.needsRetention(5_000, ALL)).isFalse();
+        assertThat(rig.log.retention().due(5_000, ALL)).isFalse();
     }
 
     /** G2.4 */
@@ -185,7 +185,7 @@ class LogRetentionTest {
     void logThatWasRestartedAtTheSameOffsetIsDeletedAgain() throws IOException {
         segments(0);
         LogRig.deleteOldSegments(rig.log, 5_000, ALL, task -> {});
-        rig.log.truncateFullyAndStartAt(0);
+        rig.log.truncation().fullyAndStartAt(0);
         segments(0);
         assertThat(retain(5_000)).isEqualTo(1);
         assertThat(waiting()).isEmpty();

@@ -76,8 +76,8 @@ public final class LogRig implements AutoCloseable {
     /** Runs both steps of a round of retention. */
     static DeletedSegments deleteOldSegments(SegmentLog log, long nowMs, long limit, Executor beside)
             throws IOException {
-        DeletedSegments expired = log.expireSegments(nowMs, limit);
-        log.deleteExpired(beside);
+        DeletedSegments expired = log.retention().round(nowMs, limit);
+        log.retention().deleteExpired(beside);
         return expired;
     }
 

@@ -88,8 +88,8 @@ class LogToolTest {
 
     @Test
     void replicaWithoutLocalRecordsAgreesAndNamesTheTier() throws IOException {
-        rigs.get(0).log.release(50);
-        rigs.get(0).log.dropDeleted(Runnable::run);
+        rigs.get(0).log.retention().release(50);
+        rigs.get(0).log.retention().dropDeleted(Runnable::run);
 
         assertThat(run("compare").out()).contains("2 replicas agree from offset 50");
         assertThat(run("inspect").out()).containsOnlyOnce("the records below offset 50 are in the cold tier");

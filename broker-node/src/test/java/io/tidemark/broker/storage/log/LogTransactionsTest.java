@@ -57,7 +57,7 @@ class LogTransactionsTest {
     /** T3.16. */
     @Test
     void transactionWhoseMarkerWasCutIsOpenAndMayStillCommit() throws IOException {
-        rig.write(HISTORY + "; seal").log.truncateTo(6);
+        rig.write(HISTORY + "; seal").log.truncation().to(6);
         assertThat(rig.stableOffset(6)).isEqualTo(1);
         rig.write("1:commit; 2:b=3; 2:abort; seal").restart(Stop.KILLED, 0);
         assertThat(rig.committed()).containsExactly("0:x=0", "1:a=1", "3:a=2", "5:x=1");
@@ -117,7 +117,7 @@ class LogTransactionsTest {
     @Test
     void followerThatStartsInsideATransactionKnowsItsRest() throws IOException {
         TransactionalLog follower = new TransactionalLog(2);
-        follower.log.truncateFullyAndStartAt(3);
+        follower.log.truncation().fullyAndStartAt(3);
         rig.write(HISTORY);
         while (follower.log.logEndOffset() < rig.log.logEndOffset()) {
             follower.copyBatchFrom(rig);

@@ -102,7 +102,7 @@ class LostSegmentsTest {
             assertThat(log().logStartOffset()).isZero();
             assertThat(log().logEndOffset()).isEqualTo(29);
             assertThat(log().epochs()).isEqualTo(epochs);
-            assertThat(log().damaged()).containsExactly(lost);
+            assertThat(log().damage().offsets()).containsExactly(lost);
             assertThat(log().read(lost.from(), 29, 100, true)).isEqualTo(new ReadResult.Damaged(lost));
             rig.directory.judged(6, stop == Stop.POWER_LOST);
             restartWithout(stop);
@@ -158,7 +158,7 @@ class LostSegmentsTest {
     void damageInTheSegmentBeforeDoesNotHideTheLoss(Stop stop, Damage damage, boolean summarized) throws IOException {
         restartWithDamage(stop, damage, summarized, 15);
 
-        assertThat(log().lost()).containsExactly(new OffsetRange(15, 20));
+        assertThat(log().damage().lost()).containsExactly(new OffsetRange(15, 20));
         assertThat(doubted()).isTrue();
     }
 
@@ -167,7 +167,7 @@ class LostSegmentsTest {
     void damageAloneIsNoLoss(Stop stop, Damage damage, boolean summarized) throws IOException {
         restartWithDamage(stop, damage, summarized);
 
-        assertThat(log().lost()).isEmpty();
+        assertThat(log().damage().lost()).isEmpty();
         assertThat(doubted()).isFalse();
     }
 
@@ -185,9 +185,9 @@ class LostSegmentsTest {
         restartWithDamage(stop, damage, summarized, 15);
 
         assertThat(doubted()).isTrue();
-        BatchCheck check = log().check(15);
+        BatchCheck check = log().damage().check(15);
         check.run();
-        log().completed(check);
+        log().damage().completed(check);
         for (long offset = 10; offset < 20; offset++) {
             assertThat(log().read(offset, 29, 100, true)).isInstanceOf(ReadResult.Damaged.class);
         }
@@ -218,7 +218,7 @@ class LostSegmentsTest {
     void neighboursStayApartIfTheIndexKnowsThem() throws IOException {
         create(Stop.ORDERLY);
         restartWithout(Stop.ORDERLY, 0, 8);
-        assertThat(log().damaged()).containsExactly(new OffsetRange(0, 8), new OffsetRange(8, 15));
+        assertThat(log().damage().offsets()).containsExactly(new OffsetRange(0, 8), new OffsetRange(8, 15));
     }
 
     @Test
@@ -226,7 +226,7 @@ class LostSegmentsTest {
         create(Stop.KILLED);
         rig.index.deleteLog(CrashRig.ID);
         restartWithout(Stop.KILLED, 0, 15);
-        assertThat(log().damaged()).containsExactly(new OffsetRange(0, 8), new OffsetRange(15, 20));
+        assertThat(log().damage().offsets()).containsExactly(new OffsetRange(0, 8), new OffsetRange(15, 20));
         assertThat(doubted()).isTrue();
     }
 
@@ -238,7 +238,7 @@ class LostSegmentsTest {
         deleteBelow(rig, 8);
         restartWithout(stop, 8);
         assertThat(log().logStartOffset()).isEqualTo(8);
-        assertThat(log().damaged()).containsExactly(new OffsetRange(8, 15));
+        assertThat(log().damage().offsets()).containsExactly(new OffsetRange(8, 15));
     }
 
     @Test
@@ -247,7 +247,7 @@ class LostSegmentsTest {
         log().raiseLogStart(9);
         restartWithout(Stop.ORDERLY, 0);
         assertThat(log().logStartOffset()).isEqualTo(9);
-        assertThat(log().damaged()).isEmpty();
+        assertThat(log().damage().offsets()).isEmpty();
         assertThat(doubted()).isFalse();
     }
 
@@ -298,7 +298,7 @@ class LostSegmentsTest {
     @EnumSource
     void onlySegmentIsMissed(Stop stop) throws IOException {
         create(stop);
-        log().truncateFullyAndStartAt(0);
+        log().truncation().fullyAndStartAt(0);
         rig.log().append(3, 2);
         restartWithout(stop, 0);
         assertThat(doubted()).isTrue();
@@ -348,7 +348,7 @@ class LostSegmentsTest {
         restartWithout(Stop.KILLED, 29);
 
         assertThat(log().logEndOffset()).isEqualTo(35);
-        assertThat(log().damaged()).containsExactly(new OffsetRange(29, 31));
+        assertThat(log().damage().offsets()).containsExactly(new OffsetRange(29, 31));
     }
 
     @Test
@@ -357,9 +357,9 @@ class LostSegmentsTest {
         long newest = log().times().maxTimestampOf(log().segments().holding(8));
         restartWithout(Stop.ORDERLY, 8);
 
-        assertThat(log().mayHaveLost(newest, 15)).isTrue();
-        assertThat(log().mayHaveLost(newest, 8)).isFalse();
-        assertThat(log().mayHaveLost(newest + 1, 15)).isFalse();
+        assertThat(log().times().mayHaveLost(newest, 15)).isTrue();
+        assertThat(log().times().mayHaveLost(newest, 8)).isFalse();
+        assertThat(log().times().mayHaveLost(newest + 1, 15)).isFalse();
     }
 
     /** Release 0.4 deletes all files that end in ".cleaned" when it opens a log, and stores no offset for retention. */
@@ -379,7 +379,7 @@ class LostSegmentsTest {
         assertThat(log().logStartOffset()).isEqualTo(8);
 
         restartWithout(stop, 8);
-        assertThat(log().damaged()).containsExactly(new OffsetRange(8, 15));
+        assertThat(log().damage().offsets()).containsExactly(new OffsetRange(8, 15));
     }
 
     // ---- crashes ----
@@ -393,12 +393,12 @@ class LostSegmentsTest {
     private static void changeSegments(CrashRig rig) throws IOException {
         rig.log().goOn();
         deleteBelow(rig, 8);
-        rig.log().log.truncateTo(16);
+        rig.log().log.truncation().to(16);
         rig.log().goOn();
-        rig.log().log.truncateFullyAndStartAt(40);
+        rig.log().log.truncation().fullyAndStartAt(40);
         rig.log().goOn();
         deleteBelow(rig, rig.log().log.logEndOffset());
-        rig.log().log.truncateFullyAndStartAt(3);
+        rig.log().log.truncation().fullyAndStartAt(3);
         rig.log().goOn();
     }
 
@@ -416,7 +416,7 @@ class LostSegmentsTest {
             }
             // A log that was emptied may end below its stored high watermark.
             assertThat(doubted() && log().sizeInBytes() > 0).as("run %d", run).isFalse();
-            assertThat(log().damaged()).as("run %d", run).isEmpty();
+            assertThat(log().damage().offsets()).as("run %d", run).isEmpty();
             assertThat(log().logStartOffset()).as("run %d", run).isIn(0L, 3L, 8L, 40L, 42L, 46L);
         }
     }
@@ -438,7 +438,7 @@ class LostSegmentsTest {
 
             assertThat(doubted()).as("operation %d", operation).isTrue();
             assertThat(log().logStartOffset()).isZero();
-            assertThat(log().damaged()).hasSize(first ? 1 : 0);
+            assertThat(log().damage().offsets()).hasSize(first ? 1 : 0);
         }
     }
 }

@@ -99,7 +99,7 @@ class PowerLossTest {
 
         private void truncate() throws IOException {
             long target = (long) (random.nextDouble() * (log.logEndOffset() + 1));
-            long end = log.truncateTo(target);
+            long end = log.truncation().to(target);
             batches.removeIf(batch -> batch.getLong(0) >= end);
         }
 
@@ -153,7 +153,7 @@ class PowerLossTest {
     /** A power loss may restore any of the segments that were being deleted, but what remains must have no gap. */
     @Property(tries = 300, shrinking = ShrinkingMode.OFF)
     void interruptedFullTruncationLeavesNoGap(@ForAll long seed) throws IOException {
-        deletionCutShort(new Course(seed), log -> log.truncateFullyAndStartAt(log.logEndOffset() + 100));
+        deletionCutShort(new Course(seed), log -> log.truncation().fullyAndStartAt(log.logEndOffset() + 100));
     }
 
     /**
@@ -180,7 +180,7 @@ class PowerLossTest {
         course.log.roll();
         course.log.raiseLogStart(course.log.logEndOffset());
         course.append();
-        course.log.expireSegments(SegmentLog.NO_CLOCK, 0);
+        course.log.retention().round(SegmentLog.NO_CLOCK, 0);
         course.flush();
         course.checkpoint = course.log.recoveryPoint();
         course.losePower();

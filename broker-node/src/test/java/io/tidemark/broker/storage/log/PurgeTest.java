@@ -47,7 +47,7 @@ class PurgeTest {
         assertThat(KeyedLog.seen(log.batches())).isEqualTo(before);
         assertThat(log.batches().get(0).deleteHorizonMs()).hasValue(5_000 + DAY_MS);
         assertThat(log.batches().get(0).compressionType()).isEqualTo(codec);
-        assertThat(log.log().offsetForTimestamp(1, 3)).contains(new TimestampLookup.Found(1, 1, 0));
+        assertThat(log.log().times().offsetForTimestamp(1, 3)).contains(new TimestampLookup.Found(1, 1, 0));
     }
 
     /** A tombstone is removed only below the offset up to which the replicas are settled, the bound (G1.32). */
@@ -284,7 +284,7 @@ class PurgeTest {
         TransactionalLog rig = new TransactionalLog(1).write("a=1; a; seal");
         rig.keyed().settle(ALL, 0).settle(ALL, DAY_MS);
 
-        assertThat(rig.log.truncateTo(1)).isZero();
+        assertThat(rig.log.truncation().to(1)).isZero();
         rig.restart(Stop.POWER_LOST, 0);
 
         assertThat(rig.log.cleaned().settlement()).isEqualTo(Settlement.NONE);

@@ -27,8 +27,8 @@ class RemoteBaseTest {
     private static final Path FILE = TransactionalLog.DIRECTORY.resolve(RemoteBase.FILE);
 
     private static void release(SegmentLog log, long offset) throws IOException {
-        log.release(offset);
-        log.dropDeleted(Runnable::run);
+        log.retention().release(offset);
+        log.retention().dropDeleted(Runnable::run);
     }
 
     private static TransactionalLog tiered() throws IOException {
@@ -63,7 +63,7 @@ class RemoteBaseTest {
         TransactionalLog leader = tiered();
         TransactionalLog follower = new TransactionalLog(2).write("9:x=1; seal; y=1");
 
-        follower.log.startOver(leader.log.base().orElseThrow(), 0);
+        follower.log.truncation().startOver(leader.log.base().orElseThrow(), 0);
         follower.restart(stop, 0);
         assertThat(follower.stableOffset(4)).isEqualTo(2);
         while (follower.log.logEndOffset() < 7) {
@@ -78,7 +78,7 @@ class RemoteBaseTest {
     void reportOfALogWithoutLocalRecordsHasItsStartAndAllEpochs() throws IOException {
         EpochHistory epochs = EpochHistory.of(3, 10, 5, 30);
         TransactionalLog rig = new TransactionalLog(1);
-        rig.log.startOver(new LogBase(50, epochs, rig.log.producers()), 10);
+        rig.log.truncation().startOver(new LogBase(50, epochs, rig.log.producers()), 10);
         rig.restart(Stop.POWER_LOST, 0);
 
         SeatReport report = new OpenedLog(rig.log, 50, false).report(1, LogRig.ID);
@@ -127,7 +127,7 @@ class RemoteBaseTest {
     void missingFileOfAReplicaThatStartedOverIsRebuilt(Stop stop) throws IOException {
         LogBase base = tiered().log.base().orElseThrow();
         TransactionalLog follower = new TransactionalLog(2);
-        follower.log.startOver(base, 0);
+        follower.log.truncation().startOver(base, 0);
 
         restartWithoutTheFile(follower, stop);
 
@@ -171,7 +171,7 @@ class RemoteBaseTest {
         assertThat(rig.log.localStartOffset())
                 .as("the store may lack its records")
                 .isEqualTo(4);
-        assertThat(rig.log.damaged()).containsExactly(new OffsetRange(4, 6));
+        assertThat(rig.log.damage().offsets()).containsExactly(new OffsetRange(4, 6));
     }
 
     @Test
@@ -183,7 +183,7 @@ class RemoteBaseTest {
 
         release(rig.log, 4);
 
-        assertThat(rig.log.damaged()).isEmpty();
+        assertThat(rig.log.damage().offsets()).isEmpty();
         assertThat(rig.log.sealed(7).limit()).isEqualTo(SealedLog.Limit.ACTIVE_SEGMENT);
         assertLikeTheWholeLog(rig);
     }
@@ -193,9 +193,9 @@ class RemoteBaseTest {
         SegmentLog log = tiered().log;
         log.raiseLogStart(1);
 
-        assertThat(log.truncateTo(4)).isEqualTo(4);
+        assertThat(log.truncation().to(4)).isEqualTo(4);
         assertThat(log.producers().oldestOpenTransaction()).hasValue(2);
-        assertThat(log.truncateTo(3)).isEqualTo(1);
+        assertThat(log.truncation().to(3)).isEqualTo(1);
         assertThat(log.logStartOffset()).isEqualTo(1);
         assertThat(log.producers().size()).isZero();
     }
@@ -245,8 +245,8 @@ class RemoteBaseTest {
         EpochHistory old = new CrashRig(0).log().log.epochs();
         LogBase base = new LogBase(40, EpochHistory.of(0, 0, 7, 5), tiered().log.producers());
         CrashRig.Work thereAndBack = rig -> {
-            rig.log().log.startOver(base, 0);
-            rig.log().log.truncateTo(30);
+            rig.log().log.truncation().startOver(base, 0);
+            rig.log().log.truncation().to(30);
         };
         afterEachCrash(kind, thereAndBack, log -> {
             long end = log.logEndOffset();

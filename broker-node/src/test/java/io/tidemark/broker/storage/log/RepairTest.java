@@ -86,7 +86,7 @@ class RepairTest {
     void indexIsNotRebuiltFromADamagedBatch(int position) throws IOException {
         rig.disk.flip(FILE, position);
         LogScan.summaryOf(ID, log(rig).segments().first(), new MemoryOffsetIndex(), 8, CrashRig.SETTINGS);
-        assertThat(log(rig).damaged()).containsExactly(new OffsetRange(0, 1));
+        assertThat(log(rig).damage().offsets()).containsExactly(new OffsetRange(0, 1));
     }
 
     /** G3.3. */
@@ -140,7 +140,7 @@ class RepairTest {
 
         rig.crash(CrashRig.Crash.POWER);
         rig.start();
-        assertThat(log(rig).damaged()).isEmpty();
+        assertThat(log(rig).damage().offsets()).isEmpty();
         assertThat(keyed(rig).shape()).isEqualTo(keyed(other).shape());
     }
 
@@ -154,7 +154,7 @@ class RepairTest {
         rig.crash(CrashRig.Crash.PROCESS);
         rig.start();
 
-        assertThat(log(rig).damaged()).containsExactly(new OffsetRange(3, 8));
+        assertThat(log(rig).damage().offsets()).containsExactly(new OffsetRange(3, 8));
     }
 
     /** G3.15. The index knows the epoch of the last offset. */
@@ -206,7 +206,7 @@ class RepairTest {
         rig.disk.lose(FILE.resolveSibling(EpochCheckpoint.NAME));
         loseFile();
         repair(rig, repair -> repair.skip(new OffsetRange(0, 8)));
-        assertThat(log(rig).damaged()).isEmpty();
+        assertThat(log(rig).damage().offsets()).isEmpty();
         assertThat(log(rig).epochGuesses().open()).isEmpty();
     }
 
@@ -215,7 +215,7 @@ class RepairTest {
         rig.crash(CrashRig.Crash.PROCESS);
         rig.disk.lose(FILE);
         rig.start();
-        assertThat(log(rig).damaged()).containsExactly(new OffsetRange(0, 8));
+        assertThat(log(rig).damage().offsets()).containsExactly(new OffsetRange(0, 8));
     }
 
     @Test
@@ -224,9 +224,9 @@ class RepairTest {
         damage(other, "d=1");
         repairFromOther(rig);
         assertThat(rig.disk.read(FILE)).isEqualTo(other.disk.read(FILE));
-        assertThat(log(rig).damaged()).containsExactly(new OffsetRange(3, 5));
+        assertThat(log(rig).damage().offsets()).containsExactly(new OffsetRange(3, 5));
         assertThat(keyed(rig).read(5, true)).isInstanceOf(ReadResult.Slice.class);
-        assertThat(Gap.words(log(other).gaps()))
+        assertThat(Gap.words(log(other).damage().gaps()))
                 .isEqualTo(
                         "offsets 3 to 4 (91 bytes, after a record of 1970-01-01T00:00:00.002Z, before a record of 1970-01-01T00:00:00.005Z)");
     }
@@ -275,7 +275,7 @@ class RepairTest {
         log(other).raiseLogStart(4);
         repairFromOther(rig);
         search(rig);
-        assertThat(log(rig).damaged()).isEmpty();
+        assertThat(log(rig).damage().offsets()).isEmpty();
     }
 
     /** G3.9, G1.15. */
@@ -284,7 +284,7 @@ class RepairTest {
         damage(rig, "b=1", "d=1");
         assertThat(repair(rig, repair -> repair.skip(new OffsetRange(5, 8)))).isFalse();
         repair(rig, repair -> repair.skip(new OffsetRange(0, 4)));
-        assertThat(log(rig).damaged()).containsExactly(new OffsetRange(4, 5));
+        assertThat(log(rig).damage().offsets()).containsExactly(new OffsetRange(4, 5));
         repairFromOther(rig);
         assertThat(keyed(rig).shape())
                 .containsExactly("0-0 0:a=1", "1-2", "3-3", "4-4 4:e=1", "5-5 5:a=2", "6-7 6:e=2 7:b=2");
@@ -336,9 +336,9 @@ class RepairTest {
     }
 
     private static BatchCheck search(CrashRig rig) throws IOException {
-        BatchCheck check = log(rig).check(0).ofWholeSegment();
+        BatchCheck check = log(rig).damage().check(0).ofWholeSegment();
         check.run();
-        log(rig).completed(check);
+        log(rig).damage().completed(check);
         return check;
     }
 

@@ -109,7 +109,7 @@ class RollCostTest {
     private int roll() throws IOException {
         byBase.seen = 0;
         log.needsRoll(100, 0);
-        log.needsRetention(1, log.logEndOffset());
+        log.retention().due(1, log.logEndOffset());
         log.stage(Batches.batch(log.logEndOffset(), 0, 1, 0), 0);
         log.write();
         log.roll();

@@ -101,7 +101,7 @@ class RollRuleTest {
     }
 
     private void retain(long nowMs) throws IOException {
-        if (rig.log.needsRetention(nowMs, 0)) {
+        if (rig.log.retention().due(nowMs, 0)) {
             LogRig.deleteOldSegments(rig.log, nowMs, 0, Runnable::run);
         }
     }

@@ -75,9 +75,9 @@ class ScrubberTest implements Cleaner.Host, Scrubbable {
     void damageIsFoundAndIsTheFirstToBeReadAfterARestart() throws IOException {
         pass(INTERVAL_MS);
         LogRig.damage(rig.segment(4), 65);
-        BatchCheck check = rig.log.check(4).ofWholeSegment();
+        BatchCheck check = rig.log.damage().check(4).ofWholeSegment();
         check.run();
-        rig.log.completed(check);
+        rig.log.damage().completed(check);
         pass(PLAN_MS);
         restart();
         pass(PLAN_MS);

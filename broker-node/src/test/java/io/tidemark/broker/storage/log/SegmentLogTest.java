@@ -226,7 +226,7 @@ class SegmentLogTest {
         rig.append(0, 4);
         rig.append(0, 4);
         ((ReadResult.Cold) rig.log.read(0, 8, 1 << 20, true)).warm().run();
-        rig.log.truncateTo(4);
+        rig.log.truncation().to(4);
         rig.append(1, Batches.batch(4, 1, 2, 0));
         assertThat(rig.log.read(0, 8, 1 << 20, true)).isInstanceOf(ReadResult.Cold.class);
         assertThat(rig.contents()).containsExactly("0-3@0", "4-5@1");
@@ -306,7 +306,7 @@ class SegmentLogTest {
         rig.append(5, Batches.compressed(20, 5, 10, 0));
         rig.flush();
 
-        assertThat(rig.log.truncateTo(15)).isEqualTo(10);
+        assertThat(rig.log.truncation().to(15)).isEqualTo(10);
         assertThat(rig.log.epochs()).isEqualTo(EpochHistory.of(0, 0));
         assertThat(rig.log.recoveryPoint()).isEqualTo(10);
         assertThat(rig.lowered).as("the checkpoint falls with it").endsWith(10L);
@@ -321,7 +321,7 @@ class SegmentLogTest {
             rig.append(i, 4);
             rig.log.roll();
         }
-        assertThat(rig.log.truncateTo(20)).isEqualTo(20);
+        assertThat(rig.log.truncation().to(20)).isEqualTo(20);
         assertThat(rig.segmentFiles()).hasSize(3);
         assertThat(rig.log.epochs()).isEqualTo(EpochHistory.of(0, 0, 1, 8, 2, 16));
         assertThat(rig.index.entries(LogRig.ID, 32)).isEmpty();
@@ -335,7 +335,7 @@ class SegmentLogTest {
     void truncationAtTheEndDropsAnEpochWithoutRecords() throws IOException {
         rig.append(0, 4);
         rig.log.persistEpochs(rig.log.epochs().assign(6, 4));
-        assertThat(rig.log.truncateTo(4)).isEqualTo(4);
+        assertThat(rig.log.truncation().to(4)).isEqualTo(4);
         assertThat(rig.log.epochs()).isEqualTo(EpochHistory.of(0, 0));
         assertThat(Files.readString(rig.directory.resolve("leader-epoch-checkpoint")))
                 .isEqualTo("0\n1\n0 0\n");
@@ -350,10 +350,10 @@ class SegmentLogTest {
         rig.append(0, Batches.idempotent(10, 0, 5, 43, (short) 0, 0));
         assertThat(rig.log.producers()).isNotEqualTo(before);
 
-        rig.log.truncateTo(10);
+        rig.log.truncation().to(10);
         assertThat(rig.log.producers().check(42, (short) 0, 5, 9)).isInstanceOf(ProducerVerdict.Duplicate.class);
         assertThat(rig.log.producers().check(43, (short) 0, 0, 4)).isEqualTo(new ProducerVerdict.Accept(false));
-        rig.log.truncateTo(7);
+        rig.log.truncation().to(7);
         assertThat(rig.log.producers()).isEqualTo(before);
     }
 
@@ -367,7 +367,7 @@ class SegmentLogTest {
         BatchHeader retry = BatchHeader.read(Batches.idempotent(0, 0, 1, 42, (short) 0, 2), 0);
         assertThat(rig.log.producers().check(retry)).isInstanceOf(ProducerVerdict.Duplicate.class);
 
-        rig.log.truncateTo(1);
+        rig.log.truncation().to(1);
         assertThat(rig.log.producers().check(retry)).isEqualTo(new ProducerVerdict.OutOfOrderSequence(42, 1, 2));
     }
 
@@ -375,14 +375,14 @@ class SegmentLogTest {
     void fullTruncationStartsAnEmptyLogAtAnyOffset() throws IOException {
         rig.append(0, 4);
         rig.append(3, 4);
-        rig.log.truncateFullyAndStartAt(100);
+        rig.log.truncation().fullyAndStartAt(100);
         assertThat(rig.log.logStartOffset()).isEqualTo(100);
         assertThat(rig.log.logEndOffset()).isEqualTo(100);
         assertThat(rig.log.epochs()).isEqualTo(EpochHistory.EMPTY);
         rig.append(5, 3);
         assertThat(rig.contents()).containsExactly("100-102@5");
 
-        rig.log.truncateTo(50);
+        rig.log.truncation().to(50);
         assertThat(rig.log.logStartOffset()).isEqualTo(50);
         assertThat(rig.segmentFiles()).containsExactly("00000000000000000050.log");
     }
@@ -441,7 +441,7 @@ class SegmentLogTest {
         rig.append(0, batch);
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         long before = threads.getCurrentThreadAllocatedBytes();
-        var found = List.of(rig.log.offsetForTimestamp(last, last + 1), cold.find(last, 0, false));
+        var found = List.of(rig.log.times().offsetForTimestamp(last, last + 1), cold.find(last, 0, false));
         assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(8 << 20);
         assertThat(found).containsOnly(Optional.of(new TimestampLookup.Found(last, last, 0)));
     }
@@ -455,16 +455,16 @@ class SegmentLogTest {
                 rig.log.roll();
             }
         }
-        assertThat(rig.log.offsetForTimestamp(0, 60)).contains(new TimestampLookup.Found(0, 100, 0));
-        assertThat(rig.log.offsetForTimestamp(105, 60)).contains(new TimestampLookup.Found(5, 105, 0));
-        assertThat(rig.log.offsetForTimestamp(205, 60)).contains(new TimestampLookup.Found(10, 300, 1));
-        assertThat(rig.log.offsetForTimestamp(310, 60)).contains(new TimestampLookup.Found(30, 900, 3));
-        assertThat(rig.log.offsetForTimestamp(310, 30)).isEmpty();
-        assertThat(rig.log.offsetForTimestamp(960, 60)).isEmpty();
-        assertThat(rig.log.offsetOfMaxTimestamp(60)).contains(new TimestampLookup.Found(59, 959, 5));
-        assertThat(rig.log.offsetOfMaxTimestamp(59)).isEmpty();
+        assertThat(rig.log.times().offsetForTimestamp(0, 60)).contains(new TimestampLookup.Found(0, 100, 0));
+        assertThat(rig.log.times().offsetForTimestamp(105, 60)).contains(new TimestampLookup.Found(5, 105, 0));
+        assertThat(rig.log.times().offsetForTimestamp(205, 60)).contains(new TimestampLookup.Found(10, 300, 1));
+        assertThat(rig.log.times().offsetForTimestamp(310, 60)).contains(new TimestampLookup.Found(30, 900, 3));
+        assertThat(rig.log.times().offsetForTimestamp(310, 30)).isEmpty();
+        assertThat(rig.log.times().offsetForTimestamp(960, 60)).isEmpty();
+        assertThat(rig.log.times().offsetOfMaxTimestamp(60)).contains(new TimestampLookup.Found(59, 959, 5));
+        assertThat(rig.log.times().offsetOfMaxTimestamp(59)).isEmpty();
         rig.log.raiseLogStart(7);
-        assertThat(rig.log.offsetForTimestamp(0, 60)).contains(new TimestampLookup.Found(7, 107, 0));
+        assertThat(rig.log.times().offsetForTimestamp(0, 60)).contains(new TimestampLookup.Found(7, 107, 0));
     }
 
     /** R4.51. */
@@ -478,9 +478,9 @@ class SegmentLogTest {
         keyed.seal().write(0, "c");
 
         rig.log.raiseLogStart(11);
-        assertThat(rig.log.offsetOfMaxTimestamp(13)).contains(new TimestampLookup.Found(11, 300, 0));
+        assertThat(rig.log.times().offsetOfMaxTimestamp(13)).contains(new TimestampLookup.Found(11, 300, 0));
         rig.log.raiseLogStart(13);
-        assertThat(rig.log.offsetOfMaxTimestamp(13)).isEmpty();
+        assertThat(rig.log.times().offsetOfMaxTimestamp(13)).isEmpty();
     }
 
     @Test
@@ -488,7 +488,7 @@ class SegmentLogTest {
         for (int i = 0; i < 4; i++) {
             rig.append(0, 2);
         }
-        rig.log.truncateTo(2);
+        rig.log.truncation().to(2);
         rig.append(1, 3);
         rig.append(1, 3);
 

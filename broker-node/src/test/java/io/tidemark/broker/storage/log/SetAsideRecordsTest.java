@@ -71,7 +71,7 @@ class SetAsideRecordsTest {
     void recordsOutliveTheTruncationAndTheNextAppends(long offset, long from, @TempDir Path root) throws IOException {
         SetAsideRecords aside = write(new RealDisk(), root);
         SetAsideRecords.Range range = directory.keepRecords(NAME, log, offset);
-        log.truncateTo(offset);
+        log.truncation().to(offset);
         log.persistEpochs(log.epochs().assign(1, from));
         log.stage(Batches.batch(from, 1, 50, 0), 1);
         log.write();

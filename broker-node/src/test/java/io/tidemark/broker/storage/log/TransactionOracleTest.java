@@ -80,7 +80,7 @@ class TransactionOracleTest {
             case 0, 1 -> highWatermark = border;
             case 2, 3 -> rig.log.roll();
             case 4, 5 -> rig.log.flushNow();
-            case 6 -> rig.log.truncateTo(above);
+            case 6 -> rig.log.truncation().to(above);
             case 7 -> rig.loseIndex();
             case 8, 9 -> {
                 rig.restart(Stop.values()[random.nextInt(Stop.values().length)], highWatermark);

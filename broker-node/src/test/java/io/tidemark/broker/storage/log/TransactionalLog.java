@@ -114,7 +114,7 @@ final class TransactionalLog {
             Settlement settlement =
                     cleaned.settlement().copying(told.settlement(), log.logStartOffset(), log.logEndOffset());
             if (settlement == null) {
-                log.truncateFullyAndStartAt(0);
+                log.truncation().fullyAndStartAt(0);
                 return;
             }
             cleaned.completeFrom(log.logEndOffset(), told.completeFrom());
@@ -194,9 +194,9 @@ final class TransactionalLog {
 
     /** Finds the damage in the segment with this offset. */
     void scrub(long offset) throws IOException {
-        BatchCheck check = log.check(offset).ofWholeSegment();
+        BatchCheck check = log.damage().check(offset).ofWholeSegment();
         check.run();
-        log.completed(check);
+        log.damage().completed(check);
     }
 
     Copy copy(long offset) throws IOException {

@@ -28,7 +28,7 @@ class UnsyncedCutTest {
                 throw new IllegalStateException("killed");
             }
         });
-        assertThatThrownBy(() -> rig.log().log.truncateTo(26)).hasMessage("killed");
+        assertThatThrownBy(() -> rig.log().log.truncation().to(26)).hasMessage("killed");
         long cut = rig.disk.size(SEGMENT);
         rig.disk.faults((operation, path, bytes) -> {});
         rig.crash(Crash.PROCESS);

@@ -1,4 +1,4 @@
-package io.tidemark.broker.app;
+package io.tidemark.broker.storage.remote;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,6 +1,5 @@
-package io.tidemark.broker.app;
+package io.tidemark.broker.storage.remote;
 
-import io.tidemark.broker.storage.remote.RemoteStore;
 import io.tidemark.config.TierConfig;
 import io.tidemark.node.Threads;
 import io.tidemark.store.Store;
@@ -22,10 +21,10 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntFunction;
 
 /**
- * Runs the blocking calls of a {@link Store} on a bounded pool for each lane, and fails each call at its deadline (H19). The
- * first call opens the store, so a broker starts without it. Idle pools have no thread.
+ * Runs the blocking calls of a {@link Store} on a bounded pool for each {@link Lane}, and fails each call at its
+ * deadline (H19). The first call opens the store, so a broker starts without it. Idle pools have no thread.
  */
-final class PooledStore implements RemoteStore, AutoCloseable {
+public final class PooledStore implements RemoteStore, AutoCloseable {
     /** A call gets one further millisecond for so many bytes. */
     private static final int BYTES_PER_MS = 1_000;
     /** A listing takes a request for each thousand files. */
@@ -50,7 +49,8 @@ final class PooledStore implements RemoteStore, AutoCloseable {
      * @param patienceMs the deadline of a small call, including its wait for a thread
      * @param memoryBytes no put begins while others hold more: one that hangs keeps its content beyond its deadline
      */
-    PooledStore(String threadPrefix, TierConfig config, long patienceMs, long memoryBytes, Callable<Store> opener) {
+    public PooledStore(
+            String threadPrefix, TierConfig config, long patienceMs, long memoryBytes, Callable<Store> opener) {
         this.opener = opener;
         this.memoryBytes = memoryBytes;
         this.patienceMs = patienceMs;
@@ -74,7 +74,7 @@ final class PooledStore implements RemoteStore, AutoCloseable {
     }
 
     /** Changes the number of a lane's threads. Calls that are running go on. */
-    void resize(Lane lane, int threads) {
+    public void resize(Lane lane, int threads) {
         ThreadPoolExecutor pool = pools.get(lane);
         if (threads != pool.getCorePoolSize()) {
             pool.setMaximumPoolSize(Math.max(threads, pool.getCorePoolSize()));
@@ -83,8 +83,8 @@ final class PooledStore implements RemoteStore, AutoCloseable {
         }
     }
 
-    /** True if calls were under way at the previous look, and none has ended since. Only one thread may look. */
-    boolean isSilent() {
+    /** True if calls were under way when this was last asked, and none has ended since. Only one thread may ask. */
+    public boolean isSilent() {
         long endedBefore = endedAtLastLook;
         boolean waitedBefore = waitedAtLastLook;
         endedAtLastLook = ended.get();
