@@ -2,10 +2,11 @@
 # Runs the micro-benchmarks of the hot parts (JMH): log append beside a bare write, validation, the leader's rules.
 #
 # usage: scripts/dev/jmh.sh [--quick] [JMH OPTIONS AND PATTERNS]
-#        scripts/dev/jmh.sh --storage
+#        scripts/dev/jmh.sh --storage | --colliding
 #
-#   --quick   runs one short iteration of each, to check that they work; the figures mean little
-#   --storage compacts, rolls and opens the same logs with Kafka's classes and with Tidemark's, in turns, and scrubs one
+#   --quick     runs one short iteration of each, to check that they work; the figures mean little
+#   --storage   compacts, rolls and opens the same logs with Kafka's classes and Tidemark's, in turns, and scrubs one
+#   --colliding compares a fetch of topics that all have one hash code with an ordinary fetch
 #
 # Examples: scripts/dev/jmh.sh LogAppend
 #           scripts/dev/jmh.sh -prof gc Replica
@@ -20,6 +21,7 @@ case ${1:-} in
   -h | --help) usage; exit 0 ;;
   --quick) shift; options=(-wi 1 -w 500ms -i 1 -r 500ms -f 1) ;;
   --storage) shift; main=(io.tidemark.broker.storage.log.StorageBench) ;;
+  --colliding) shift; main=(io.tidemark.broker.net.CollidingFetchBench) ;;
   --*) die "unknown option $1 (--help explains)" ;;
 esac
 

@@ -1,5 +1,6 @@
 package io.tidemark.schema;
 
+import static io.tidemark.node.TestWaits.PATIENCE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -44,7 +45,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Decodes records against a registry on loopback: every format and type, and every limit. */
 @Tag("long")
 class DecoderTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
 
     private final RecordedRegistry registry = new RecordedRegistry();
     private long nowNanos;

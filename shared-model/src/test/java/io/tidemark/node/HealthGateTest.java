@@ -1,5 +1,6 @@
 package io.tidemark.node;
 
+import static io.tidemark.node.TestWaits.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -88,7 +89,7 @@ class HealthGateTest {
     /** Returns the whole response; "" if the connection fails. */
     private String send(SocketFactory sockets, String request, String... headers) {
         try (Socket socket = sockets.createSocket(HOST, server.port())) {
-            socket.setSoTimeout(20_000);
+            socket.setSoTimeout((int) PATIENCE.toMillis());
             String text = request + " HTTP/1.1\r\nConnection: close\r\n" + String.join("\r\n", headers) + "\r\n\r\n";
             socket.getOutputStream().write(text.getBytes(StandardCharsets.US_ASCII));
             return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
@@ -98,10 +99,14 @@ class HealthGateTest {
     }
 
     private HttpProbe.Reply probe(String... operator) throws Exception {
+        return probe((int) PATIENCE.toMillis(), operator);
+    }
+
+    private HttpProbe.Reply probe(int patienceMs, String... operator) throws Exception {
         Path properties = Files.createTempFile(folder, "operator", null);
         Files.write(properties, List.of(operator));
         System.setProperty(Operator.PROPERTY, properties.toString());
-        return HttpProbe.ask(List.of(new QuorumVoter(1, HOST, server.port())), "/topics", 2_000)
+        return HttpProbe.ask(List.of(new QuorumVoter(1, HOST, server.port())), "/topics", patienceMs)
                 .get(0);
     }
 
@@ -183,7 +188,8 @@ class HealthGateTest {
                 .isEqualTo("payments");
         assertThat(probe().denied()).isTrue();
         assertThat(probe().problem()).contains("bearer token", "TIDEMARK_OPERATOR");
-        assertThat(probe(withTls).problem()).contains("does not speak TLS", "health.ssl=false");
+        // A plain port never answers a handshake, so this probe waits until its time is over.
+        assertThat(probe(2_000, withTls).problem()).contains("does not speak TLS", "health.ssl=false");
     }
 
     /** U4.10. */

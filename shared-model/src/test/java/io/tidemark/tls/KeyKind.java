@@ -22,7 +22,7 @@ public enum KeyKind {
         this.bits = bits;
     }
 
-    KeyPair generate() {
+    public KeyPair generate() {
         try {
             KeyPairGenerator generator = KeyPairGenerator.getInstance(algorithm);
             generator.initialize(bits);

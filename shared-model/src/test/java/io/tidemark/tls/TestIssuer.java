@@ -2,6 +2,7 @@ package io.tidemark.tls;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.security.KeyPair;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
@@ -28,8 +29,11 @@ public final class TestIssuer {
     }
 
     public Issued issue(KeyKind kind, String commonName, String... hosts) {
-        return Issuer.sign(
-                issuer.own(), kind.generate(), commonName, Instant.now().plus(YEAR), List.of(hosts));
+        return issue(kind.generate(), commonName, hosts);
+    }
+
+    public Issued issue(KeyPair key, String commonName, String... hosts) {
+        return Issuer.sign(issuer.own(), key, commonName, Instant.now().plus(YEAR), List.of(hosts));
     }
 
     public X509Certificate certificate() {

@@ -1,5 +1,6 @@
 package io.tidemark.broker.api;
 
+import static io.tidemark.node.TestWaits.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -404,7 +405,7 @@ class EveryVersionTest {
         AbstractRequest request = AbstractRequest.parseRequest(key, version, bytes).request;
         FakeCall call = new FakeCall(request);
         apis.handle(call);
-        return call.answer.get(10, TimeUnit.SECONDS);
+        return call.answer.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
     }
 
     @Test

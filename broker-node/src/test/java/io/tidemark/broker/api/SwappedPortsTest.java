@@ -1,7 +1,7 @@
 package io.tidemark.broker.api;
 
+import static io.tidemark.node.TestWaits.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.broker.mirror.FormerSources;
 import io.tidemark.broker.net.Call;
@@ -13,6 +13,7 @@ import io.tidemark.model.metadata.Endpoint;
 import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.Mirror;
 import io.tidemark.model.metadata.PartitionState;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -63,10 +64,11 @@ class SwappedPortsTest {
                     new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
                 assertThat(producer.partitionsFor("t")).hasSize(1);
                 Future<RecordMetadata> record = producer.send(new ProducerRecord<>("t", "value"));
-                assertThatThrownBy(() -> record.get(2, TimeUnit.SECONDS)).isInstanceOf(TimeoutException.class);
+                assertThat(record).failsWithin(Duration.ofSeconds(2)).withThrowableOfType(TimeoutException.class);
                 first.quorum.register(1, "", endpoint(first));
                 first.quorum.register(2, "", endpoint(second));
-                assertThat(record.get(60, TimeUnit.SECONDS).offset()).isEqualTo(7);
+                assertThat(record.get(PATIENCE.toSeconds(), TimeUnit.SECONDS).offset())
+                        .isEqualTo(7);
             }
         }
         assertThat(writtenTo).containsExactly(2);

@@ -12,7 +12,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
@@ -54,7 +53,7 @@ class AdministrationTest {
         long low = admin.deleteRecords(Map.of(ORDERS, RecordsToDelete.beforeOffset(4)))
                 .lowWatermarks()
                 .get(ORDERS)
-                .get(20, TimeUnit.SECONDS)
+                .get()
                 .lowWatermark();
         assertThat(low).isEqualTo(4);
         try (KafkaConsumer<String, String> consumer = GroupClients.consumer(cluster, "classic", "g", "earliest")) {
@@ -62,7 +61,7 @@ class AdministrationTest {
         }
         assertThatThrownBy(() -> admin.deleteRecords(Map.of(ORDERS, RecordsToDelete.beforeOffset(11)))
                         .all()
-                        .get(20, TimeUnit.SECONDS))
+                        .get())
                 .hasCauseInstanceOf(OffsetOutOfRangeException.class);
     }
 
@@ -73,7 +72,7 @@ class AdministrationTest {
                 .untilAsserted(() -> assertThatThrownBy(
                                 () -> admin.deleteRecords(Map.of(ORDERS, RecordsToDelete.beforeOffset(5)))
                                         .all()
-                                        .get(20, TimeUnit.SECONDS))
+                                        .get())
                         .hasCauseInstanceOf(PolicyViolationException.class));
         set(admin, "min.insync.replicas", "2");
         Awaitility.await()
@@ -89,7 +88,7 @@ class AdministrationTest {
         Awaitility.await().atMost(BrokerCluster.PATIENCE).untilAsserted(() -> {
             ConfigEntry told = admin.describeConfigs(List.of(orders))
                     .all()
-                    .get(20, TimeUnit.SECONDS)
+                    .get()
                     .get(orders)
                     .get(key);
             assertThat(told).isNotNull();
@@ -98,7 +97,7 @@ class AdministrationTest {
         });
         assertThatThrownBy(() -> set(admin, key, "hopeful")).hasCauseInstanceOf(InvalidConfigurationException.class);
         NewTopic cautious = new NewTopic("cautious", 1, (short) 3).configs(Map.of(key, "none"));
-        admin.createTopics(List.of(cautious)).all().get(20, TimeUnit.SECONDS);
+        admin.createTopics(List.of(cautious)).all().get();
         assertThat(cluster.image().configs(io.tidemark.model.metadata.ConfigResource.topic("orders")))
                 .containsEntry(key, "none");
     }
@@ -113,7 +112,7 @@ class AdministrationTest {
         ConfigResource all = new ConfigResource(ConfigResource.Type.BROKER, "");
         AlterConfigOp shut =
                 new AlterConfigOp(new ConfigEntry("max.connections.per.ip.overrides", "127.0.0.2:0"), OpType.SET);
-        admin.incrementalAlterConfigs(Map.of(all, List.of(shut))).all().get(20, TimeUnit.SECONDS);
+        admin.incrementalAlterConfigs(Map.of(all, List.of(shut))).all().get();
         Awaitility.await().atMost(BrokerCluster.PATIENCE).until(() -> {
             try (Socket refused = connectionFrom(stranger, port)) {
                 return refused.getInputStream().read() < 0;
@@ -124,11 +123,8 @@ class AdministrationTest {
             }
         });
         ConfigResource second = new ConfigResource(ConfigResource.Type.BROKER, "2");
-        ConfigEntry told = admin.describeConfigs(List.of(second))
-                .all()
-                .get(20, TimeUnit.SECONDS)
-                .get(second)
-                .get("max.connections.per.ip.overrides");
+        ConfigEntry told =
+                admin.describeConfigs(List.of(second)).all().get().get(second).get("max.connections.per.ip.overrides");
         assertThat(told.value()).isEqualTo("127.0.0.2:0");
         assertThat(told.isReadOnly()).isFalse();
         assertThat(told.source()).isEqualTo(ConfigEntry.ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG);
@@ -143,7 +139,7 @@ class AdministrationTest {
     private static void set(Admin admin, String key, String value) throws Exception {
         ConfigResource topic = new ConfigResource(ConfigResource.Type.TOPIC, "orders");
         AlterConfigOp set = new AlterConfigOp(new ConfigEntry(key, value), OpType.SET);
-        admin.incrementalAlterConfigs(Map.of(topic, List.of(set))).all().get(20, TimeUnit.SECONDS);
+        admin.incrementalAlterConfigs(Map.of(topic, List.of(set))).all().get();
     }
 
     private void theFirstReplicaLeadsAgain(BrokerCluster cluster, Admin admin) throws Exception {
@@ -154,7 +150,7 @@ class AdministrationTest {
                 .until(() -> cluster.partition("orders", 0).leader() != first);
         cluster.start(first);
         cluster.awaitIsr("orders", 0, 3);
-        admin.electLeaders(ElectionType.PREFERRED, Set.of(ORDERS)).all().get(20, TimeUnit.SECONDS);
+        admin.electLeaders(ElectionType.PREFERRED, Set.of(ORDERS)).all().get();
         Awaitility.await()
                 .atMost(BrokerCluster.PATIENCE)
                 .until(() -> cluster.partition("orders", 0).leader() == first);

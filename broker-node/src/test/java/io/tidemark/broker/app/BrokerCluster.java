@@ -11,6 +11,7 @@ import io.tidemark.model.metadata.Endpoint;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.TopicState;
 import io.tidemark.node.NodeDirectory;
+import io.tidemark.node.TestWaits;
 import io.tidemark.quorum.FreePorts;
 import io.tidemark.quorum.ratis.QuorumHarness;
 import java.io.IOException;
@@ -34,7 +35,7 @@ import org.awaitility.Awaitility;
  * folder.
  */
 public final class BrokerCluster implements AutoCloseable {
-    public static final Duration PATIENCE = Duration.ofSeconds(60);
+    public static final Duration PATIENCE = TestWaits.PATIENCE;
 
     private final Path root;
     private final QuorumHarness quorum;
@@ -171,8 +172,13 @@ public final class BrokerCluster implements AutoCloseable {
     /** Posts work to the loop of a broker's replica. */
     public void onLoop(int id, String topic, int partition, Consumer<PartitionHost> work) {
         PartitionId replica = partition(topic, partition).id();
-        PartitionLoop loop = brokers.get(id).partitions().loopOf(replica);
+        PartitionLoop loop = loopOf(id, topic, partition);
         loop.post(() -> work.accept(loop.host(replica)));
+    }
+
+    /** Returns the loop of a broker's replica. */
+    public PartitionLoop loopOf(int id, String topic, int partition) {
+        return brokers.get(id).partitions().loopOf(partition(topic, partition).id());
     }
 
     /** Returns the address of a broker's console. */

@@ -91,6 +91,7 @@ class ClusterBadInputTest {
                     .all()
                     .get();
         }
+        cluster.awaitSameMetadata();
         leader = portOf(cluster.awaitIsr(TOPIC, 0, 3).leader());
         bystander = new RawClient(leader);
         assertThat(produce(TOPIC, batch(CompressionType.NONE, 3))).isEqualTo(Errors.NONE);

@@ -39,8 +39,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
-import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ResponseHeaderData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -51,8 +54,6 @@ import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.ApiVersionsRequest;
 import org.apache.kafka.common.requests.ApiVersionsResponse;
-import org.apache.kafka.common.requests.FindCoordinatorResponse;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -68,6 +69,17 @@ class EveryRequestTest {
 
     /** These requests delete what the others need: the topic, and the only broker. */
     private static final List<ApiKeys> LAST = List.of(ApiKeys.DELETE_TOPICS, ApiKeys.UNREGISTER_BROKER);
+
+    /**
+     * The broker waits a second for __transaction_state before it refuses one of these, so their versions go together.
+     */
+    private static final Set<ApiKeys> WAITING = Set.of(
+            ApiKeys.FIND_COORDINATOR,
+            ApiKeys.INIT_PRODUCER_ID,
+            ApiKeys.ADD_PARTITIONS_TO_TXN,
+            ApiKeys.ADD_OFFSETS_TO_TXN,
+            ApiKeys.END_TXN,
+            ApiKeys.TXN_OFFSET_COMMIT);
 
     /** The expected errors of an empty request, and of one with "sample" and 1 in every field, over all versions. */
     private record Right(Set<Errors> empty, Set<Errors> filled) {}
@@ -170,12 +182,16 @@ class EveryRequestTest {
         try (BrokerCluster cluster = new BrokerCluster(root, 1, 1, config)) {
             port = cluster.image().broker(1).endpoints().get(0).port();
             GroupClients.createTopic(cluster, "sample", 2, 1);
-            awaitCoordinator();
+            try (Admin admin = GroupClients.admin(cluster)) {
+                GroupClients.awaitCoordinators(admin);
+            }
             Map<ApiKeys, Map<String, Set<Errors>>> errors = new TreeMap<>();
             List<ApiVersionsResponseData.ApiVersion> all = offered();
             all.sort(Comparator.comparing(offered -> LAST.indexOf(ApiKeys.forId(offered.apiKey()))));
             for (ApiVersionsResponseData.ApiVersion offered : all) {
                 ApiKeys key = ApiKeys.forId(offered.apiKey());
+                Executor sender = WAITING.contains(key) ? task -> new Thread(task).start() : Runnable::run;
+                List<Map.Entry<String, Future<Set<Errors>>>> answers = new ArrayList<>();
                 for (short version = offered.minVersion(); version <= offered.maxVersion(); version++) {
                     if (key == ApiKeys.PRODUCE && version < FIRST_REAL_PRODUCE) {
                         isCutOff(key, version);
@@ -186,10 +202,16 @@ class EveryRequestTest {
                             continue; // Kafka's parser does not know enum values of 0, and returns no request then
                         }
                         ApiMessage body = filled ? SampleRequests.filled(key, version) : SampleRequests.empty(key);
-                        errors.computeIfAbsent(key, any -> new TreeMap<>())
-                                .computeIfAbsent(filled ? "filled" : "empty", any -> new HashSet<>())
-                                .addAll(answer(key, version, body));
+                        short sent = version;
+                        FutureTask<Set<Errors>> answer = new FutureTask<>(() -> answer(key, sent, body));
+                        answers.add(Map.entry(filled ? "filled" : "empty", answer));
+                        sender.execute(answer);
                     }
+                }
+                for (Map.Entry<String, Future<Set<Errors>>> answer : answers) {
+                    errors.computeIfAbsent(key, any -> new TreeMap<>())
+                            .computeIfAbsent(answer.getKey(), any -> new HashSet<>())
+                            .addAll(answer.getValue().get());
                 }
             }
             assertThat(errors).hasSizeGreaterThan(25);
@@ -240,17 +262,6 @@ class EveryRequestTest {
             ApiVersionsResponse response = (ApiVersionsResponse) client.call(new ApiVersionsRequest.Builder().build());
             return new ArrayList<>(response.data().apiKeys());
         }
-    }
-
-    private void awaitCoordinator() {
-        ApiMessage request = new FindCoordinatorRequestData().setKey("g");
-        Awaitility.await().atMost(BrokerCluster.PATIENCE).until(() -> {
-            try (RawClient client = new RawClient(port)) {
-                client.send(frame(ApiKeys.FIND_COORDINATOR, (short) 3, 1, request));
-                var answer = (FindCoordinatorResponse) parse(ApiKeys.FIND_COORDINATOR, (short) 3, client.receive());
-                return answer.error() == Errors.NONE;
-            }
-        });
     }
 
     /** Sends the request, parses the complete response in that version, and returns the errors in it. */

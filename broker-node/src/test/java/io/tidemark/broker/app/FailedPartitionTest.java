@@ -61,6 +61,7 @@ class FailedPartitionTest {
             cluster.failReplica(first, TOPIC, 0);
             int second = cluster.awaitIsr(TOPIC, 0, 2).leader();
 
+            cluster.awaitSameMetadata();
             cluster.failReplica(second, TOPIC, 0);
 
             Awaitility.await("the broker hears that it keeps its role")

@@ -23,7 +23,8 @@ class FirstRecordTest {
     @Test
     void isAcknowledgedBeforeAWaitingFetchExpires(@TempDir Path root) throws Exception {
         // If the news waited for that fetch, the acknowledgement would come after the producer's timeout.
-        Map<String, String> settings = Map.of("replica.fetch.wait.max.ms", "25000", "replica.lag.time.max.ms", "60000");
+        Map<String, String> settings =
+                Map.of("replica.fetch.wait.max.ms", "3600000", "replica.lag.time.max.ms", "7200000");
         try (BrokerCluster cluster = new BrokerCluster(root, 1, 3, settings)) {
             try (Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrap()))) {
                 admin.createTopics(List.of(new NewTopic("first", 4, (short) 3)))
@@ -34,17 +35,7 @@ class FirstRecordTest {
                 cluster.awaitIsr("first", partition, 3);
             }
             try (KafkaProducer<String, String> producer = new KafkaProducer<>(
-                    Map.of(
-                            "bootstrap.servers",
-                            cluster.bootstrap(),
-                            "acks",
-                            "all",
-                            "linger.ms",
-                            "0",
-                            "request.timeout.ms",
-                            "20000",
-                            "delivery.timeout.ms",
-                            "20000"),
+                    Map.of("bootstrap.servers", cluster.bootstrap(), "acks", "all", "linger.ms", "0"),
                     new StringSerializer(),
                     new StringSerializer())) {
                 for (int partition = 0; partition < 4; partition++) {

@@ -12,6 +12,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -23,6 +24,7 @@ import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
 
 /** Unmodified clients for tests of groups: running members, an admin client and a producer. */
 public final class GroupClients {
@@ -41,6 +43,19 @@ public final class GroupClients {
         for (int partition = 0; partition < partitions; partition++) {
             cluster.awaitIsr(topic, partition, replicas);
         }
+    }
+
+    /**
+     * Makes the cluster create __consumer_offsets, and waits until all its partitions are loaded. A raw request is not
+     * repeated while its coordinator loads.
+     */
+    public static void awaitCoordinators(Admin admin) throws Exception {
+        // These ids have consecutive hash codes, so each of the 50 partitions holds one.
+        Map<String, ListConsumerGroupOffsetsSpec> groups = new HashMap<>();
+        for (int i = 0; i < GroupCoordinatorConfig.OFFSETS_TOPIC_PARTITIONS_DEFAULT; i++) {
+            groups.put(Character.toString('A' + i), new ListConsumerGroupOffsetsSpec());
+        }
+        admin.listConsumerGroupOffsets(groups).all().get();
     }
 
     /** The partition of __consumer_offsets that holds the group. */

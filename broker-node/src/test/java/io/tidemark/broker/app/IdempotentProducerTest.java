@@ -34,7 +34,6 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.requests.ProduceRequest;
 import org.apache.kafka.common.requests.ProduceResponse;
 import org.apache.kafka.common.serialization.StringDeserializer;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -50,6 +49,7 @@ class IdempotentProducerTest {
     @TempDir
     private Path root;
 
+    private final JumpingClock clock = new JumpingClock();
     private BrokerCluster cluster;
 
     private void start(int brokers, int minIsr, Map<String, String> extra) throws Exception {
@@ -65,16 +65,23 @@ class IdempotentProducerTest {
         assertThat(read()).isEmpty();
     }
 
-    private KafkaProducer<String, String> producer(int deliveryTimeoutMs) {
+    private KafkaProducer<String, String> producer() throws ReflectiveOperationException {
         Properties properties = new Properties();
         properties.put("bootstrap.servers", cluster.bootstrap());
         properties.put("enable.idempotence", "true");
         properties.put("linger.ms", "0");
         properties.put("batch.size", "500"); // many batches, so that sequences matter
         properties.put("request.timeout.ms", "1000");
-        properties.put("delivery.timeout.ms", String.valueOf(deliveryTimeoutMs));
+        properties.put("delivery.timeout.ms", String.valueOf(PRODUCER_TIMEOUT_MS));
         properties.put("max.block.ms", String.valueOf(PRODUCER_TIMEOUT_MS));
-        return new KafkaProducer<>(properties, new StringSerializer(), new StringSerializer());
+        return clock.producer(properties);
+    }
+
+    private static double metric(KafkaProducer<String, String> producer, String name) {
+        return producer.metrics().values().stream()
+                .filter(metric -> metric.metricName().name().equals(name))
+                .mapToDouble(metric -> (double) metric.metricValue())
+                .sum();
     }
 
     private static Future<RecordMetadata> send(KafkaProducer<String, String> producer, int value) {
@@ -108,7 +115,7 @@ class IdempotentProducerTest {
     void everyRecordIsThereOnceAfterLeaderChangesAndARestartOfAllBrokers() throws Exception {
         start(3, 2, Map.of());
         try (BrokerCluster all = cluster;
-                KafkaProducer<String, String> producer = producer(PRODUCER_TIMEOUT_MS)) {
+                KafkaProducer<String, String> producer = producer()) {
             List<Future<RecordMetadata>> sent = new ArrayList<>();
             for (int i = 0; i < 3_000; i++) {
                 sent.add(send(producer, i));
@@ -141,7 +148,7 @@ class IdempotentProducerTest {
     void aProducerWhoseIdWasForgottenGoesOn() throws Exception {
         start(2, 1, Map.of("producer.id.expiration.ms", "1", "producer.id.expiration.check.interval.ms", "100"));
         try (BrokerCluster all = cluster;
-                KafkaProducer<String, String> producer = producer(PRODUCER_TIMEOUT_MS)) {
+                KafkaProducer<String, String> producer = producer()) {
             for (int i = 0; i < 10; i++) {
                 send(producer, i).get();
             }
@@ -230,11 +237,14 @@ class IdempotentProducerTest {
     void aProducerBumpsItsEpochAfterATimeout() throws Exception {
         start(2, 2, Map.of());
         try (BrokerCluster all = cluster;
-                KafkaProducer<String, String> producer = producer(3_000)) {
+                KafkaProducer<String, String> producer = producer()) {
             send(producer, 0).get();
             int follower = 3 - all.partition(TOPIC, 0).leader();
             all.kill(follower);
+            double sent = metric(producer, "record-send-total");
             Future<RecordMetadata> lost = send(producer, 1);
+            Awaitility.await().until(() -> metric(producer, "record-send-total") > sent);
+            clock.jump(PRODUCER_TIMEOUT_MS);
             Awaitility.await().atMost(BrokerCluster.PATIENCE).until(lost::isDone);
             assertThat(lost)
                     .failsWithin(Duration.ZERO)
@@ -242,11 +252,7 @@ class IdempotentProducerTest {
                     .withCauseInstanceOf(TimeoutException.class);
             // The follower's return would acknowledge a retry that still waits, and the producer would need no new
             // epoch.
-            Awaitility.await()
-                    .atMost(BrokerCluster.PATIENCE)
-                    .until(() -> producer.metrics().values().stream()
-                            .anyMatch(metric -> metric.metricName().name().equals("requests-in-flight")
-                                    && metric.metricValue().equals(0.0)));
+            Awaitility.await().atMost(BrokerCluster.PATIENCE).until(() -> metric(producer, "requests-in-flight") == 0);
             all.start(follower);
             all.awaitIsr(TOPIC, 0, 2);
             for (int i = 2; i < 10; i++) {

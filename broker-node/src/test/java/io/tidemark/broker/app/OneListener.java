@@ -35,6 +35,9 @@ public final class OneListener implements AutoCloseable {
     public static final String NAME = "OUTER";
     static final String PREFIX = SecurityConfig.prefix(NAME);
 
+    /** No test lasts this long. So a slow client is served, and a closed connection proves that it was refused. */
+    static final ListenerSecurity.Deadlines NO_DEADLINES = new ListenerSecurity.Deadlines(3_600_000, 3_600_000);
+
     final FakeQuorum quorum = new FakeQuorum();
     public final NetServer server;
     final SecuredListeners secured;
@@ -50,7 +53,7 @@ public final class OneListener implements AutoCloseable {
     private final List<Throwable> failures = new CopyOnWriteArrayList<>();
 
     public OneListener(SecurityProtocol protocol, Map<String, String> keys) throws IOException {
-        this(protocol, keys, false, ListenerSecurity.Deadlines.USUAL);
+        this(protocol, keys, false, NO_DEADLINES);
     }
 
     public OneListener(
@@ -101,8 +104,6 @@ public final class OneListener implements AutoCloseable {
         Map<String, Object> all = new HashMap<>(keys);
         all.put("bootstrap.servers", "127.0.0.1:" + port);
         all.put("security.protocol", protocol.name());
-        all.put("request.timeout.ms", 15_000);
-        all.put("default.api.timeout.ms", 15_000);
         return Admin.create(all);
     }
 

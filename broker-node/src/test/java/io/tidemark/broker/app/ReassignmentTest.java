@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
@@ -42,7 +41,7 @@ class ReassignmentTest {
                 Admin admin = GroupClients.admin(cluster)) {
             admin.createTopics(List.of(new NewTopic("orders", Map.of(0, List.of(1, 2, 3)))))
                     .all()
-                    .get(20, TimeUnit.SECONDS);
+                    .get();
             cluster.awaitIsr("orders", 0, 3);
             GroupClients.produce(cluster, "orders", 1, 0, 100);
             reassign(admin, 4, 2);
@@ -90,6 +89,7 @@ class ReassignmentTest {
         ConfigResource broker = new ConfigResource(ConfigResource.Type.BROKER, Integer.toString(throttled));
         set(admin, broker, key, "0");
         reassign(admin, 4, 2, target);
+        cluster.awaitSameMetadata();
         Awaitility.await()
                 .atMost(BrokerCluster.PATIENCE)
                 .untilAsserted(() -> assertThat(logsOf(cluster, target)).isNotEmpty());
@@ -117,7 +117,7 @@ class ReassignmentTest {
         AlterConfigOp.OpType kind = value == null ? AlterConfigOp.OpType.DELETE : AlterConfigOp.OpType.SET;
         admin.incrementalAlterConfigs(Map.of(resource, List.of(new AlterConfigOp(new ConfigEntry(key, value), kind))))
                 .all()
-                .get(20, TimeUnit.SECONDS);
+                .get();
     }
 
     private static long bytesOf(BrokerCluster cluster, int broker) throws Exception {
@@ -134,20 +134,19 @@ class ReassignmentTest {
         cluster.stop(3);
         reassign(admin, 4, 3);
         cluster.awaitSameMetadata();
-        assertThat(admin.listPartitionReassignments().reassignments().get(20, TimeUnit.SECONDS))
-                .hasEntrySatisfying(ORDERS, move -> {
-                    assertThat(move.replicas()).containsExactly(4, 3, 2);
-                    assertThat(move.addingReplicas()).containsExactly(3);
-                    assertThat(move.removingReplicas()).containsExactly(2);
-                });
+        assertThat(admin.listPartitionReassignments().reassignments().get()).hasEntrySatisfying(ORDERS, move -> {
+            assertThat(move.replicas()).containsExactly(4, 3, 2);
+            assertThat(move.addingReplicas()).containsExactly(3);
+            assertThat(move.removingReplicas()).containsExactly(2);
+        });
         admin.alterPartitionReassignments(Map.of(ORDERS, Optional.empty()))
                 .all()
-                .get(20, TimeUnit.SECONDS);
+                .get();
         PartitionState back = settled(cluster, admin);
         assertThat(back.replicas()).containsExactly(4, 2);
         assertThatThrownBy(() -> admin.alterPartitionReassignments(Map.of(ORDERS, Optional.empty()))
                         .all()
-                        .get(20, TimeUnit.SECONDS))
+                        .get())
                 .hasCauseInstanceOf(NoReassignmentInProgressException.class);
         GroupClients.produce(cluster, "orders", 1, 200, 210);
         assertThat(count(cluster)).isEqualTo(410);
@@ -156,7 +155,7 @@ class ReassignmentTest {
     private static void reassign(Admin admin, Integer... target) throws Exception {
         admin.alterPartitionReassignments(Map.of(ORDERS, Optional.of(new NewPartitionReassignment(List.of(target)))))
                 .all()
-                .get(20, TimeUnit.SECONDS);
+                .get();
     }
 
     private static PartitionState settled(BrokerCluster cluster, Admin admin) {
@@ -166,7 +165,7 @@ class ReassignmentTest {
                 .atMost(BrokerCluster.PATIENCE)
                 .until(() -> admin.listPartitionReassignments(Set.of(ORDERS))
                         .reassignments()
-                        .get(20, TimeUnit.SECONDS)
+                        .get()
                         .isEmpty());
         return cluster.partition("orders", 0);
     }

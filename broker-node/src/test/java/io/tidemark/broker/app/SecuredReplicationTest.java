@@ -72,8 +72,6 @@ class SecuredReplicationTest {
     private static Map<String, Object> client(BrokerCluster cluster, String protocol, Map<String, String> keys) {
         Map<String, Object> all = new HashMap<>(keys);
         all.put("bootstrap.servers", cluster.bootstrap());
-        all.put("request.timeout.ms", 10_000);
-        all.put("delivery.timeout.ms", 30_000);
         all.put("security.protocol", protocol);
         return all;
     }

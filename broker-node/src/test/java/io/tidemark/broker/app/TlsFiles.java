@@ -52,7 +52,7 @@ public final class TlsFiles {
                 .context()
                 .getSocketFactory()
                 .createSocket("127.0.0.1", port);
-        socket.setSoTimeout(10_000);
+        socket.setSoTimeout(RawClient.TIMEOUT_MS);
         return socket;
     }
 

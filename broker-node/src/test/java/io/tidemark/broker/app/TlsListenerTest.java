@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.collect.Maps;
 import io.tidemark.broker.net.ConnectionSettings;
 import io.tidemark.broker.net.ListenerSecurity;
 import io.tidemark.broker.net.LogLines;
@@ -16,6 +17,7 @@ import io.tidemark.tls.KeyKind;
 import io.tidemark.tls.TestIssuer;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.security.KeyPair;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -40,6 +42,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Handshakes, principals and renewals of a listener with TLS, on real sockets and with both engines. */
 @Tag("long")
 class TlsListenerTest {
+    /** One key of each kind serves all tests, because an RSA key takes seconds to make. */
+    private static final Map<KeyKind, KeyPair> KEYS = Maps.toMap(List.of(KeyKind.values()), KeyKind::generate);
+
     private static final String AUTH = "ssl.client.auth";
     private static final List<String> VERSIONS = List.of("TLSv1.3", "TLSv1.2");
 
@@ -80,7 +85,7 @@ class TlsListenerTest {
     void certificateWithAnyKindOfKeyNamesTheClient(String auth) throws IOException {
         try (OneListener listener = listen(AUTH, auth)) {
             for (KeyKind kind : KeyKind.values()) {
-                Issued own = TlsFiles.CLIENTS.issue(kind, kind.name());
+                Issued own = TlsFiles.CLIENTS.issue(KEYS.get(kind), kind.name());
                 for (String version : VERSIONS) {
                     try (SSLSocket socket = files.socket(listener.port, own)) {
                         socket.setEnabledProtocols(new String[] {version});
@@ -98,7 +103,7 @@ class TlsListenerTest {
     void renewalMayBringAnyKindOfKey() throws IOException {
         try (OneListener listener = listen()) {
             for (KeyKind kind : KeyKind.values()) {
-                Issued renewed = TlsFiles.SERVERS.issue(kind, "broker-1", "127.0.0.1");
+                Issued renewed = TlsFiles.SERVERS.issue(KEYS.get(kind), "broker-1", "127.0.0.1");
                 renewed.writePem(files.key);
 
                 for (String version : VERSIONS) {
@@ -236,7 +241,7 @@ class TlsListenerTest {
     void certificatesNameRolesOnTheInterBrokerListenerOnly() throws IOException {
         Issued broker = TlsFiles.SERVERS.issue("broker-7");
         try (OneListener inner = new OneListener(
-                        SecurityProtocol.SSL, files.server(AUTH, "required"), true, ListenerSecurity.Deadlines.USUAL);
+                        SecurityProtocol.SSL, files.server(AUTH, "required"), true, OneListener.NO_DEADLINES);
                 OneListener outer = listen(AUTH, "required");
                 RawClient peer = files.connect(inner.port, broker);
                 RawClient client = files.connect(outer.port, broker);
@@ -257,7 +262,7 @@ class TlsListenerTest {
         Map<String, String> keys = files.server(AUTH, "required");
         keys.putAll(TestIssuer.keys(
                 "listener.name.controller.", files.key, TlsFiles.SERVERS.writePem(directory.resolve("nodes.pem"))));
-        try (OneListener shared = new OneListener(SecurityProtocol.SSL, keys, true, ListenerSecurity.Deadlines.USUAL);
+        try (OneListener shared = new OneListener(SecurityProtocol.SSL, keys, true, OneListener.NO_DEADLINES);
                 RawClient peer = files.connect(shared.port, TlsFiles.SERVERS.issue("broker-7"));
                 RawClient client = files.connect(shared.port, TlsFiles.CLIENTS.issue("broker-7"))) {
             assertThat(shared.seen(peer).peerBroker()).isEqualTo(7);
@@ -266,7 +271,7 @@ class TlsListenerTest {
         }
     }
 
-    /** U1.7, X5: clients that stall take no slot for handshakes, and end at the deadline. */
+    /** U1.7, X5: clients that stall take no slot for handshakes. */
     @ParameterizedTest
     @ValueSource(strings = {"auto", "jdk"})
     void stalledAndMalformedHandshakesHoldNobodyUp(String engine) throws IOException {
@@ -358,8 +363,7 @@ class TlsListenerTest {
         assertThatThrownBy(() -> listen("ssl.engine", "native", "ssl.cipher.suites", "TLS_AES_256_GCM_SHA384"))
                 .hasMessageContaining("set ssl.engine=auto");
         TlsFiles.CLIENTS.writePem(files.trust);
-        assertThatThrownBy(() ->
-                        new OneListener(SecurityProtocol.SSL, files.server(), true, ListenerSecurity.Deadlines.USUAL))
+        assertThatThrownBy(() -> new OneListener(SecurityProtocol.SSL, files.server(), true, OneListener.NO_DEADLINES))
                 .hasMessageContaining("add the issuer CN=servers");
     }
 

@@ -35,9 +35,10 @@ public final class TransactionClients implements AutoCloseable {
         return admin;
     }
 
-    /** Creates a topic, and waits until its leaders serve it. */
+    /** Creates a topic, and waits until all brokers know it and its leaders serve it. */
     public void create(NewTopic topic) throws Exception {
         admin.createTopics(List.of(topic)).all().get();
+        cluster.awaitSameMetadata();
         await().atMost(BrokerCluster.PATIENCE).ignoreExceptions().until(() -> read(topic.name()) != null);
     }
 

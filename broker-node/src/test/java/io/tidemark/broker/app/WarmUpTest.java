@@ -1,5 +1,6 @@
 package io.tidemark.broker.app;
 
+import static io.tidemark.node.TestWaits.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -7,9 +8,9 @@ import io.tidemark.drill.AckLedger;
 import io.tidemark.drill.SteadyWriter;
 import java.io.File;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,22 +27,29 @@ class WarmUpTest {
                     new TopicPartition("t", 0), ledger, 200, SteadyWriter.impatient(cluster.bootstrap()));
             writer.start();
             try {
-                await().atMost(BrokerCluster.PATIENCE).until(() -> ledger.ackedCount() > 0);
+                await().atMost(PATIENCE).until(() -> ledger.ackedCount() > 0);
                 cluster.stop(3);
                 File copy = cluster.directory(3)
                         .resolve("t-0/00000000000000000000.log")
                         .toFile();
                 long size = copy.length();
                 CompletableFuture<Void> ready = CompletableFuture.runAsync(() -> cluster.start(3));
-                await().atMost(BrokerCluster.PATIENCE).until(() -> copy.length() > size);
+                await().atMost(PATIENCE).until(() -> copy.length() > size);
                 long acked = ledger.ackedCount();
-                await().atMost(BrokerCluster.PATIENCE).until(() -> ledger.ackedCount() > acked + 400);
+                await().atMost(PATIENCE).until(() -> ledger.ackedCount() > acked + 400);
                 assertThat(cluster.partition("t", 0).isr()).containsExactlyInAnyOrder(1, 2);
                 cluster.stop(2);
-                assertThat(ready).succeedsWithin(Duration.ofSeconds(15));
+                assertThat(ready).succeedsWithin(PATIENCE);
             } finally {
                 writer.abandon();
             }
+
+            // The warm-up above would also have ended at its time limit. One that is needed asks no loop for its bytes.
+            cluster.killAndAwaitFence(3);
+            cluster.awaitIsr("t", 0, 1);
+            AtomicInteger looks = new AtomicInteger();
+            new WarmUp(3, null, cluster::image, () -> looks.incrementAndGet() > 1).run(Long.MAX_VALUE);
+            assertThat(looks).as("looks of a broker that a partition needs").hasValue(1);
         }
     }
 }

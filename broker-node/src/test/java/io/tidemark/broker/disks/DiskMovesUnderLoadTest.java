@@ -1,5 +1,6 @@
 package io.tidemark.broker.disks;
 
+import static io.tidemark.node.TestWaits.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -78,7 +79,7 @@ class DiskMovesUnderLoadTest {
         failDuringMoves("b", "b");
         until(() -> Files.exists(root.resolve("b/table-0/compaction-checkpoint")));
         ending = true;
-        load.get(1, TimeUnit.MINUTES);
+        load.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
 
         assertThat(cluster.image().disks().of(1).disks()).allMatch(DiskState::online);
         Map<?, ?> offsets = GroupClients.committed(cluster, "consumer", "readers", "events", 1);

@@ -1,10 +1,10 @@
 package io.tidemark.broker.disks;
 
+import static io.tidemark.node.TestWaits.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assertions.assertTimeout;
 
 import com.google.common.collect.Maps;
 import com.google.common.io.MoreFiles;
@@ -71,13 +71,14 @@ class SeveralDisksTest {
     private Path root;
 
     private final Map<String, String> ofFirst = new HashMap<>();
+    private Map<String, String> ofAll = Map.of();
     private BrokerCluster cluster;
     private Admin admin;
     private int produced;
 
     private void start(int brokers, String... disks) throws Exception {
         mount(disks);
-        cluster = new BrokerCluster(root, 1, brokers, Map.of(), id -> id == 1 ? ofFirst : Map.of());
+        cluster = new BrokerCluster(root, 1, brokers, ofAll, id -> id == 1 ? ofFirst : Map.of());
         admin = GroupClients.admin(cluster);
         GroupClients.createTopic(cluster, TOPIC, PARTITIONS, brokers);
         produce();
@@ -105,6 +106,10 @@ class SeveralDisksTest {
     private void assertWhole(int replicas) {
         IntStream.range(0, PARTITIONS).forEach(partition -> cluster.awaitIsr(TOPIC, partition, replicas));
         produce();
+        assertAllAreRead();
+    }
+
+    private void assertAllAreRead() {
         List<Integer> values = new ArrayList<>();
         try (KafkaConsumer<String, String> consumer = new KafkaConsumer<>(
                 Map.of("bootstrap.servers", cluster.bootstrap(), "auto.offset.reset", "earliest"),
@@ -158,6 +163,8 @@ class SeveralDisksTest {
 
     @Test
     void failedDiskTakesOnlyItsReplicasAndReturnsWithoutARestart() throws Exception {
+        // A leader that waited this long for its offline follower would commit no record during the test.
+        ofAll = Map.of("replica.lag.time.max.ms", "3600000");
         start(3, "a", "b", "c");
         List<Integer> lost = partitionsOn("a");
         assertThat(lost).hasSize(2);
@@ -165,8 +172,8 @@ class SeveralDisksTest {
 
         unmount("a");
         awaitOffline();
-        // No leader waits replica.lag.time.max.ms for its offline follower.
-        assertTimeout(Duration.ofSeconds(15), this::produce);
+        produce();
+        assertAllAreRead();
 
         assertThat(describe("a").error()).isInstanceOf(KafkaStorageException.class);
         URI why = URI.create("http://127.0.0.1:"
@@ -415,7 +422,7 @@ class SeveralDisksTest {
         try (HangingFile file = HangingFile.at(root.resolve("a").resolve(name))) {
             produce();
             assertThat(CompletableFuture.runAsync(() -> cluster.stop(1), task -> new Thread(task).start()))
-                    .succeedsWithin(Duration.ofSeconds(20));
+                    .succeedsWithin(PATIENCE);
 
             assertThat(file.path().resolveSibling(CLEAN)).doesNotExist();
             assertThat(root.resolve("b").resolve(CLEAN)).exists();

@@ -1,10 +1,10 @@
 package io.tidemark.broker.latency;
 
+import static io.tidemark.node.TestWaits.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.broker.storage.log.LogName;
 import java.lang.management.ManagementFactory;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.EnumSet;
@@ -101,7 +101,7 @@ class StampsTest {
         synchronized (broker.times.history()) {
             assertThat(CompletableFuture.runAsync(
                             () -> IntStream.range(0, 50_000).forEach(i -> broker.respond(request))))
-                    .succeedsWithin(Duration.ofSeconds(10));
+                    .succeedsWithin(PATIENCE);
         }
 
         assertThat(Histograms.sum(Stream.of(report(Explained.PRODUCE, null).delays()))

@@ -1,5 +1,6 @@
 package io.tidemark.broker.net;
 
+import static io.tidemark.node.TestWaits.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.broker.partition.loop.HostedLoop;
@@ -63,7 +64,8 @@ class BusyLoopTest {
             Busy busy = new Busy(host, wakes, hasDeadline);
             host.host(busy);
 
-            assertThat(busy.mostTurnsInARow.get(1, TimeUnit.MINUTES)).isEqualTo(1);
+            assertThat(busy.mostTurnsInARow.get(PATIENCE.toSeconds(), TimeUnit.SECONDS))
+                    .isEqualTo(1);
         }
     }
 }

@@ -2,16 +2,23 @@ package io.tidemark.broker.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.management.ThreadMXBean;
 import io.tidemark.broker.app.BrokerCluster;
 import io.tidemark.broker.app.GroupClients;
+import io.tidemark.broker.core.replica.FetchSession;
+import io.tidemark.broker.partition.loop.Slices;
+import io.tidemark.model.TopicId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeSet;
 import java.util.function.IntFunction;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -54,17 +61,26 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Costly requests are answered, and the event loop can serve other connections meanwhile (X22). The measure is the
- * processor time of the loop ({@link LoopProbe}), which a busy machine hardly changes.
+ * Costly requests are answered, and the event loop can serve other connections meanwhile (X22). The tests count the
+ * work of each turn ({@link LoopProbe}); {@link BusyLoopTest} shows that a loop reads its sockets between long turns.
+ * Probes in hash tables and the validation of records allocate nothing, so those tests check that the loop passes the
+ * work on.
  */
 @Tag("cluster")
 class LoopHoldTest {
-    private static final long LONGEST_HOLD_MS = 50;
+    /** Enough to parse or to encode the 10,000 partitions that a loop may handle at once. */
+    private static final long MOST_ALLOCATED_BYTES = 4 << 20;
+    /** A slice ends with the batch that takes it to 2 MiB, and a batch has at most 1 MiB. */
+    private static final long MOST_WRITTEN_BYTES = 3 << 20;
+
     private static final String TOPIC = "t";
     private static final int WIDE = 4_000;
 
     private static BrokerCluster cluster;
     private static int port;
+
+    /** The largest counts of a turn during the last request that was counted. */
+    private LoopProbe.Work most;
 
     @BeforeAll
     static void start(@TempDir Path root) throws Exception {
@@ -102,10 +118,12 @@ class LoopHoldTest {
     }
 
     @Test
-    void smallRequestThatRepeatsATopic() {
+    void smallRequestThatRepeatsATopic() throws InvalidFrameException {
         OffsetForLeaderTopicCollection topics = new OffsetForLeaderTopicCollection(2_000);
         rows(900, i -> new OffsetForLeaderTopic()).forEach(topics::add);
-        AbstractResponse response = answer(new OffsetForLeaderEpochRequestData().setTopics(topics), 4);
+        ApiMessage request = new OffsetForLeaderEpochRequestData().setTopics(topics);
+        assertThat(isParsedOnTheLoop(request, 4)).isFalse();
+        AbstractResponse response = answer(request, 4);
         assertThat(((OffsetsForLeaderEpochResponse) response).data().topics().size())
                 .isEqualTo(900);
     }
@@ -117,7 +135,7 @@ class LoopHoldTest {
                 .setTopics(List.of(new ListOffsetsRequestData.ListOffsetsTopic()
                         .setName(TOPIC)
                         .setPartitions(rows(100_000, i -> new ListOffsetsPartition().setTimestamp(-1)))));
-        assertThat(answer(request, 1).errorCounts()).containsExactly(Map.entry(Errors.NONE, 100_000));
+        assertThat(secondAnswer(request, 1).errorCounts()).containsExactly(Map.entry(Errors.NONE, 100_000));
     }
 
     @Test
@@ -139,24 +157,28 @@ class LoopHoldTest {
         assertThat(answer(request, 11).errorCounts()).containsOnlyKeys(Errors.UNKNOWN_TOPIC_OR_PARTITION);
     }
 
+    /**
+     * A hash table keeps colliding keys in a tree if they have an order. {@link CollidingFetchBench} measures the gain.
+     */
     @Test
     void fetchOfTopicsThatCollide() {
-        FetchRequestData request = new FetchRequestData()
-                .setTopics(rows(
-                        4_000,
-                        i -> new FetchRequestData.FetchTopic()
-                                .setTopic(colliding(i))
-                                .setPartitions(List.of(new FetchRequestData.FetchPartition()))));
-        send(request, 11); // loads and compiles the code that the loop runs
-        assertThat(answer(request, 11).errorCounts()).containsEntry(Errors.UNKNOWN_TOPIC_OR_PARTITION, 4_000);
+        List<FetchSession.Name> names =
+                rows(4_000, i -> new FetchSession.Name(TopicId.ZERO, WideRequests.colliding(i), 0));
+        assertThat(new TreeSet<>(names)).hasSameSizeAs(names);
+
+        FetchRequestData request = WideRequests.fetchOfTopics(4_000, WideRequests::colliding);
+        assertThat(secondAnswer(request, 11).errorCounts()).containsEntry(Errors.UNKNOWN_TOPIC_OR_PARTITION, 4_000);
+        assertThat(most.refusedReads()).as("partitions read in one turn").isEqualTo(Slices.ROWS);
     }
 
     @Test
-    void produceToTopicsThatCollide() {
+    void produceToTopicsThatCollide() throws InvalidFrameException {
         ProduceRequestData request = new ProduceRequestData()
                 .setAcks((short) 1)
                 .setTopicData(new ProduceRequestData.TopicProduceDataCollection(2_000));
-        rows(700, i -> new TopicProduceData().setName(colliding(i))).forEach(request.topicData()::add);
+        rows(700, i -> new TopicProduceData().setName(WideRequests.colliding(i)))
+                .forEach(request.topicData()::add);
+        assertThat(isParsedOnTheLoop(request, 9)).isFalse();
         assertThat(((ProduceResponse) answer(request, 9)).data().responses().size())
                 .isEqualTo(700);
     }
@@ -164,20 +186,24 @@ class LoopHoldTest {
     @Test
     void batchesThatAreCostlyToValidateAreAppendedInOrder() {
         send(produce(List.of(gzip(1), gzip(1))), 9);
+        Map<Long, Long> before = allocatedByValidators();
         List<Long> offsets = ((ProduceResponse) answer(produce(List.of(gzip(400_000), gzip(1), gzip(400_000))), 9))
                 .data().responses().iterator().next().partitionResponses().stream()
                         .map(row -> row.baseOffset())
                         .toList();
         long first = offsets.get(0);
         assertThat(offsets).containsExactly(first, first + 400_000, first + 400_001);
+        assertValidatorsWorkedSince(before);
     }
 
     @Test
     void produceAndFetchOfThousandsOfPartitions() {
-        MemoryRecords batch = plain(1, RecordBatch.NO_TIMESTAMP);
-        assertThat(answer(WideRequests.produce(-1, WIDE, i -> batch), 9).errorCounts())
-                .isEqualTo(Map.of(Errors.NONE, WIDE));
-        FetchResponse response = (FetchResponse) answer(WideRequests.fetch(WIDE, 1), 11);
+        for (long timestamp : List.of(1L, RecordBatch.NO_TIMESTAMP)) {
+            MemoryRecords batch = plain(1, timestamp);
+            assertThat(answer(WideRequests.produce(-1, WIDE, i -> batch), 9).errorCounts())
+                    .isEqualTo(Map.of(Errors.NONE, WIDE));
+        }
+        FetchResponse response = (FetchResponse) secondAnswer(WideRequests.fetch(WIDE, 1), 11);
         assertThat(response.data().responses().get(0).partitions())
                 .hasSize(WIDE)
                 .filteredOn(row -> row.records().sizeInBytes() > 0)
@@ -186,7 +212,7 @@ class LoopHoldTest {
 
     @Test
     void listOffsetsOfThousandsOfPartitions() {
-        assertThat(answer(latestOffsets(), 1).errorCounts()).isEqualTo(Map.of(Errors.NONE, WIDE));
+        assertThat(secondAnswer(latestOffsets(), 1).errorCounts()).isEqualTo(Map.of(Errors.NONE, WIDE));
     }
 
     /** Records without a timestamp need Kafka's validator. */
@@ -195,8 +221,15 @@ class LoopHoldTest {
     void largestProduce(long timestamp) {
         MemoryRecords batch = plain(9_000, timestamp);
         assertThat(100 * batch.sizeInBytes()).isBetween(90 << 20, 100 << 20);
+        send(WideRequests.produce(-1, 3, i -> batch), 9);
+        Map<Long, Long> before = allocatedByValidators();
         assertThat(answer(WideRequests.produce(-1, 100, i -> batch), 9).errorCounts())
                 .isEqualTo(Map.of(Errors.NONE, 100));
+        if (timestamp == RecordBatch.NO_TIMESTAMP) {
+            assertValidatorsWorkedSince(before);
+        } else {
+            assertThat(most.writtenBytes()).as("bytes written in one turn").isBetween(1L, MOST_WRITTEN_BYTES);
+        }
     }
 
     @Test
@@ -205,9 +238,10 @@ class LoopHoldTest {
                 .setTopics(List.of(new WritableTxnMarkerTopic()
                         .setName(WideRequests.TOPIC)
                         .setPartitionIndexes(rows(WIDE, i -> i))));
-        assertThat(answer(new WriteTxnMarkersRequestData().setMarkers(List.of(marker)), 1)
+        assertThat(secondAnswer(new WriteTxnMarkersRequestData().setMarkers(List.of(marker)), 1)
                         .errorCounts())
                 .isEqualTo(Map.of(Errors.NONE, WIDE));
+        assertThat(most.writes()).as("markers in one turn").isBetween(1L, 64L);
     }
 
     private static ListOffsetsRequestData latestOffsets() {
@@ -248,31 +282,57 @@ class LoopHoldTest {
         return batch.build();
     }
 
-    /** "Aa" and "BB" have the same hash code. */
-    private static String colliding(int number) {
-        return Integer.toBinaryString(1 << 13 | number).replace("0", "Aa").replace("1", "BB");
-    }
-
     private static <T> List<T> rows(int count, IntFunction<T> row) {
         return IntStream.range(0, count).mapToObj(row).toList();
     }
 
-    private static AbstractResponse send(ApiMessage data, int version) {
+    private static AbstractRequest request(ApiMessage data, int version) {
         short at = (short) version;
-        AbstractRequest request = AbstractRequest.parseRequest(
+        return AbstractRequest.parseRequest(
                         ApiKeys.forId(data.apiKey()), at, MessageUtil.toByteBufferAccessor(data, at))
                 .request;
+    }
+
+    private static AbstractResponse send(ApiMessage data, int version) {
         try (RawClient client = new RawClient(port)) {
-            return client.call(request);
+            return client.patient().call(request(data, version));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    private static AbstractResponse answer(ApiMessage data, int version) {
-        LoopProbe probe = LoopProbe.start(cluster, TOPIC);
+    /** For a request that the loop handles itself. The first one also allocates for the classes that it loads. */
+    private AbstractResponse secondAnswer(ApiMessage data, int version) {
+        send(data, version);
+        return answer(data, version);
+    }
+
+    private AbstractResponse answer(ApiMessage data, int version) {
+        LoopProbe probe = LoopProbe.start(cluster.loopOf(1, TOPIC, 0));
         AbstractResponse response = send(data, version);
-        assertThat(probe.end()).as("longest hold of the loop, ms").isLessThanOrEqualTo(LONGEST_HOLD_MS);
+        most = probe.end();
+        assertThat(most.allocatedBytes()).as("bytes allocated in one turn").isBetween(1L, MOST_ALLOCATED_BYTES);
+        // Writes that return from another thread may share a turn with the next slice.
+        assertThat(most.writes()).as("writes in one turn").isLessThanOrEqualTo(2 * Slices.ROWS);
         return response;
+    }
+
+    private static boolean isParsedOnTheLoop(ApiMessage data, int version) throws InvalidFrameException {
+        byte[] frame = SampleRequests.bytes(ApiKeys.forId(data.apiKey()), (short) version, 0, data);
+        return RequestParser.parseIfQuick(ByteBuffer.wrap(frame)) != null;
+    }
+
+    private static void assertValidatorsWorkedSince(Map<Long, Long> before) {
+        assertThat(allocatedByValidators().entrySet())
+                .as("bytes allocated by the validation threads")
+                .anyMatch(thread -> thread.getValue() > before.getOrDefault(thread.getKey(), 0L));
+    }
+
+    /** Returns the bytes that each thread for slow validations has allocated, by the thread's id. */
+    private static Map<Long, Long> allocatedByValidators() {
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        return Thread.getAllStackTraces().keySet().stream()
+                .filter(thread -> thread.getName().contains("validation"))
+                .collect(Collectors.toMap(Thread::getId, thread -> threads.getThreadAllocatedBytes(thread.getId())));
     }
 }

@@ -1,53 +1,86 @@
 package io.tidemark.broker.net;
 
-import io.netty.util.concurrent.EventExecutor;
-import io.netty.util.internal.ThreadExecutorMap;
-import io.tidemark.broker.app.BrokerCluster;
+import com.sun.management.ThreadMXBean;
+import io.tidemark.broker.partition.loop.PartitionLoop;
+import io.tidemark.broker.partition.traffic.Counted;
 import java.lang.management.ManagementFactory;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 
 /**
- * Measures the longest processor time for which an event loop does not look at its sockets. Netty starts a timer's task
- * only after such a look. A client that asks again and again would also measure the time for which it is not scheduled.
+ * Counts what the thread of an event loop does from the end of one turn to the end of the next, and keeps the largest
+ * counts. That includes parsing and encoding between the turns.
  */
 final class LoopProbe {
-    private final EventExecutor loop;
-    private final CompletableFuture<Long> longestMs = new CompletableFuture<>();
-    private volatile boolean ending;
-    private long lastNanos = cpuNanos();
-    private long longestNanos;
+    private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
-    private LoopProbe() {
-        loop = ThreadExecutorMap.currentExecutor();
-        look();
-    }
+    /**
+     * @param allocatedBytes stands for the rows that were parsed, handled or encoded, since each becomes objects
+     * @param writes the number of writes to logs
+     * @param writtenBytes the size of the batches in those writes
+     * @param refusedReads the partitions in which a fetch has looked in vain
+     */
+    record Work(long allocatedBytes, long writes, long writtenBytes, long refusedReads) {
+        private Work since(Work earlier) {
+            return new Work(
+                    allocatedBytes - earlier.allocatedBytes,
+                    writes - earlier.writes,
+                    writtenBytes - earlier.writtenBytes,
+                    refusedReads - earlier.refusedReads);
+        }
 
-    /** Starts to measure the loop that has the first partition of the topic on broker 1. */
-    static LoopProbe start(BrokerCluster cluster, String topic) {
-        CompletableFuture<LoopProbe> probe = new CompletableFuture<>();
-        cluster.onLoop(1, topic, 0, host -> probe.complete(new LoopProbe()));
-        return probe.join();
-    }
-
-    /** Returns the longest time since the start, in milliseconds. */
-    long end() {
-        ending = true;
-        return longestMs.join();
-    }
-
-    private void look() {
-        long now = cpuNanos();
-        longestNanos = Math.max(longestNanos, now - lastNanos);
-        lastNanos = now;
-        if (ending) {
-            longestMs.complete(TimeUnit.NANOSECONDS.toMillis(longestNanos));
-        } else {
-            loop.schedule(this::look, 1, TimeUnit.MILLISECONDS);
+        private Work max(Work other) {
+            return new Work(
+                    Math.max(allocatedBytes, other.allocatedBytes),
+                    Math.max(writes, other.writes),
+                    Math.max(writtenBytes, other.writtenBytes),
+                    Math.max(refusedReads, other.refusedReads));
         }
     }
 
-    private static long cpuNanos() {
-        return ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
+    private final PartitionLoop loop;
+    private final CompletableFuture<Work> result = new CompletableFuture<>();
+    private volatile boolean ending;
+    private Work last;
+    private Work most = new Work(0, 0, 0, 0);
+
+    private LoopProbe(PartitionLoop loop) {
+        this.loop = loop;
+        last = total();
+        lookAfterNextTurn();
+    }
+
+    static LoopProbe start(PartitionLoop loop) {
+        return CompletableFuture.supplyAsync(() -> new LoopProbe(loop), loop::post)
+                .join();
+    }
+
+    /** Returns the largest counts of a turn since the start. */
+    Work end() {
+        ending = true;
+        return result.join();
+    }
+
+    /** A timer that is due runs in the next turn. Unlike a posted task, it does not keep the loop spinning. */
+    private void lookAfterNextTurn() {
+        loop.at(loop.now().ms(), () -> loop.atTurnEnd(this::look));
+    }
+
+    private void look() {
+        Work total = total();
+        most = most.max(total.since(last));
+        last = total;
+        if (ending) {
+            result.complete(most);
+        } else {
+            lookAfterNextTurn();
+        }
+    }
+
+    private Work total() {
+        return new Work(
+                THREADS.getCurrentThreadAllocatedBytes(),
+                loop.tally().of(Counted.WRITES),
+                loop.tally().of(Counted.BYTES_IN),
+                loop.tally().of(Counted.FAILED_FETCHES));
     }
 }

@@ -1,5 +1,7 @@
 package io.tidemark.broker.net;
 
+import io.tidemark.node.TestWaits;
+import java.io.Closeable;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -12,7 +14,13 @@ import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.RequestHeader;
 
 /** A client that can send any bytes. */
-public final class RawClient implements AutoCloseable {
+public final class RawClient implements Closeable {
+    /**
+     * A broker ends an unfinished login after 30 s by itself, and most requests of tests have that timeout. A client
+     * that waited so long would take this end for the answer that its test expects.
+     */
+    public static final int TIMEOUT_MS = 25_000;
+
     private final Socket socket;
     private final DataInputStream in;
     private int correlationId;
@@ -23,15 +31,21 @@ public final class RawClient implements AutoCloseable {
 
     private static Socket connected(int port) throws IOException {
         Socket socket = new Socket();
-        socket.connect(new InetSocketAddress("127.0.0.1", port), 5000);
+        socket.connect(new InetSocketAddress("127.0.0.1", port), TIMEOUT_MS);
         return socket;
     }
 
     /** Uses a socket that is connected already, such as one with TLS. */
     public RawClient(Socket socket) throws IOException {
         this.socket = socket;
-        socket.setSoTimeout(10_000);
+        socket.setSoTimeout(TIMEOUT_MS);
         in = new DataInputStream(socket.getInputStream());
+    }
+
+    /** Lets this client wait as long as a condition may take, for requests that are much work. */
+    public RawClient patient() throws IOException {
+        socket.setSoTimeout((int) TestWaits.PATIENCE.toMillis());
+        return this;
     }
 
     /** Returns the port of the server. */
@@ -85,7 +99,7 @@ public final class RawClient implements AutoCloseable {
         return content;
     }
 
-    /** Waits until the server has closed the connection without sending a byte. Fails after some seconds. */
+    /** Waits until the server has closed the connection without sending a byte. Fails at the timeout. */
     public boolean closedByPeer() throws IOException {
         try {
             return in.read() < 0;

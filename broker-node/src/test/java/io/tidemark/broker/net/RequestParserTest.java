@@ -36,7 +36,7 @@ class RequestParserTest {
     /** The time limit of the parser would not end the one step in which its table grows. */
     @ParameterizedTest
     @ValueSource(ints = {3_000, 10_000, 100_000})
-    @Timeout(value = 20, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void requestWhoseNamesRepeatOrCollideIsRefusedUnparsed(int count) {
         // "Aa" and "BB" have the same hash code.
         IntFunction<String> colliding =

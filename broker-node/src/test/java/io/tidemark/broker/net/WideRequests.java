@@ -8,7 +8,7 @@ import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
-/** Builds Produce and Fetch requests that name many partitions of one topic, for tests of large requests. */
+/** Builds Produce and Fetch requests that name many partitions or topics, for tests of large requests. */
 final class WideRequests {
     static final String TOPIC = "wide";
 
@@ -38,5 +38,20 @@ final class WideRequests {
         return new FetchRequestData()
                 .setTopics(List.of(
                         new FetchRequestData.FetchTopic().setTopic(TOPIC).setPartitions(rows)));
+    }
+
+    /** Asks for the first partition of that many topics. */
+    static FetchRequestData fetchOfTopics(int count, IntFunction<String> names) {
+        return new FetchRequestData()
+                .setTopics(IntStream.range(0, count)
+                        .mapToObj(i -> new FetchRequestData.FetchTopic()
+                                .setTopic(names.apply(i))
+                                .setPartitions(List.of(new FetchRequestData.FetchPartition())))
+                        .toList());
+    }
+
+    /** Returns one of 8,192 names with the same hash code, which "Aa" and "BB" have. */
+    static String colliding(int number) {
+        return Integer.toBinaryString(1 << 13 | number).replace("0", "Aa").replace("1", "BB");
     }
 }

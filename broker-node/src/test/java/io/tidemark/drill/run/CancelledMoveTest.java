@@ -1,11 +1,16 @@
 package io.tidemark.drill.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.tidemark.broker.app.BrokerCluster;
+import io.tidemark.broker.app.GroupClients;
+import io.tidemark.drill.DrillException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Tag;
@@ -21,23 +26,31 @@ class CancelledMoveTest {
     @Test
     void aStuckMoveIsUndoneAndAnEndedOneStays(@TempDir Path root) throws Exception {
         try (BrokerCluster cluster = new BrokerCluster(root, 1, 2, Map.of());
+                Admin admin = GroupClients.admin(cluster);
                 Admins admins = new Admins(cluster.bootstrap())) {
             NewTopic orders = new NewTopic("orders", Map.of(0, List.of(1), 1, List.of(1)));
-            admins.ask(admin -> admin.createTopics(List.of(orders)).all());
+            // A drill's client waits a second for each answer, which is too short for a request that is not repeated.
+            admin.createTopics(List.of(orders)).all().get();
             admins.reassign(ENDED, List.of(1, 2));
             cluster.awaitIsr("orders", 0, 2);
             cluster.stop(2);
             admins.reassign(STUCK, List.of(1, 2));
             cluster.awaitSameMetadata();
-            assertThat(admins.moves(STUCK)).isTrue();
+            assertThat(moves(admins, STUCK)).isTrue();
 
             admins.cancelMove(ENDED);
             admins.cancelMove(STUCK);
 
             cluster.awaitSameMetadata();
-            assertThat(admins.moves(STUCK)).isFalse();
+            assertThat(moves(admins, STUCK)).isFalse();
             assertThat(cluster.partition("orders", 0).replicas()).containsExactly(1, 2);
             assertThat(cluster.partition("orders", 1).replicas()).containsExactly(1);
         }
+    }
+
+    private static boolean moves(Admins admins, TopicPartition partition) {
+        return await("an answer")
+                .ignoreExceptionsInstanceOf(DrillException.class)
+                .until(() -> admins.moves(partition), Objects::nonNull);
     }
 }

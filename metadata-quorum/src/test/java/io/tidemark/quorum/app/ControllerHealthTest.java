@@ -17,7 +17,6 @@ import io.tidemark.quorum.ratis.QuorumHarness;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -94,9 +93,7 @@ class ControllerHealthTest {
         try (NodeDirectory directory = NodeDirectory.open(config.directory(), 101);
                 ControllerNode node = ControllerNode.start(config, directory, (what, cause) -> {})) {
             assertThat(get(node, "/livez").status()).isEqualTo(200);
-            Awaitility.await()
-                    .atMost(Duration.ofSeconds(60))
-                    .until(() -> get(node, "/readyz").status() == 200);
+            Awaitility.await().until(() -> get(node, "/readyz").status() == 200);
             assertThat(get(node, "/readyz").body())
                     .contains("\"state\":\"acting\"")
                     .contains("\"actingController\":101");
@@ -114,13 +111,10 @@ class ControllerHealthTest {
                     .contains("kafka_controller_kafkacontroller_metadataerrorcount 0\n")
                     .contains("kafka_controller_kafkacontroller_eventqueueoperationstimedoutcount 0\n");
             Awaitility.await("it decides on the first entry of its log")
-                    .atMost(Duration.ofSeconds(60))
                     .untilAsserted(() -> assertThat(get(node, "/metrics").body())
                             .containsPattern(
                                     "kafka_controller_kafkacontroller_eventqueueoperationsstartedcount [1-9]"));
-            Awaitility.await("MBeans")
-                    .atMost(Duration.ofSeconds(60))
-                    .untilAsserted(() -> assertThat(beans()).containsAll(BEANS));
+            Awaitility.await("MBeans").untilAsserted(() -> assertThat(beans()).containsAll(BEANS));
             assertThat(get(node, "/warnings").body())
                     .isEqualTo(
                             DiskSpace.warning(folder).map(line -> line + "\n").orElse(""));
@@ -163,7 +157,6 @@ class ControllerHealthTest {
                 nodes.add(ControllerNode.start(second, two, (what, cause) -> {}, shared));
 
                 Awaitility.await()
-                        .atMost(Duration.ofSeconds(60))
                         .untilAsserted(() -> assertThat(
                                         shared.page("/warnings", Map.of()).body())
                                 .contains("controller 103 has been silent for "));

@@ -49,7 +49,7 @@ class CoreQuorumTest {
         // One listener accepts connections for all brokers, as a paused process does, so only the sessions can fence
         // them.
         listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
-        quorum = QuorumHarness.withCore(folder, 3, 1_000);
+        quorum = QuorumHarness.withCore(folder, 3, QuorumHarness.SESSION_MS);
         quorum.leader();
         client = new HarnessClient(quorum);
         for (int id = 1; id <= 3; id++) {

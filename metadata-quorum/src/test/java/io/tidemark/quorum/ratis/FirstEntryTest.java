@@ -8,7 +8,6 @@ import io.tidemark.model.metadata.ScramUser;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -28,9 +27,7 @@ class FirstEntryTest {
             files.add(Files.writeString(directory.resolve("quorum.first-users"), "2 4096 YWRtaW4= AQ== Ag== Aw==\n"));
         }
         try (QuorumHarness quorum = QuorumHarness.withCore(root, 3, QuorumHarness.SESSION_MS)) {
-            Awaitility.await()
-                    .atMost(Duration.ofSeconds(60))
-                    .until(() -> files.stream().noneMatch(Files::exists));
+            Awaitility.await().until(() -> files.stream().noneMatch(Files::exists));
             AccessState access = quorum.converged().access();
             assertThat(Map.copyOf(access.credentials()))
                     .isEqualTo(Map.of(

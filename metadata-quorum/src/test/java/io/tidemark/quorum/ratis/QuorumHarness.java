@@ -14,6 +14,7 @@ import io.tidemark.model.metadata.Deletion;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumReply;
 import io.tidemark.node.NodeDirectory;
+import io.tidemark.node.TestWaits;
 import io.tidemark.node.Uuids;
 import io.tidemark.quorum.FreePorts;
 import io.tidemark.quorum.TestNodes;
@@ -60,7 +61,7 @@ public final class QuorumHarness implements AutoCloseable {
             System.getProperty("tidemark.test.quorum.rpc", "grpc").toUpperCase(Locale.ROOT));
 
     private static final int FIRST_ID = 101;
-    public static final Duration PATIENCE = Duration.ofSeconds(60);
+    public static final Duration PATIENCE = TestWaits.PATIENCE;
 
     /** The shipped default of broker.session.timeout.ms. */
     public static final long SESSION_MS = 2_500;

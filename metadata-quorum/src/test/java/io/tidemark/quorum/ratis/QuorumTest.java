@@ -95,7 +95,7 @@ class QuorumTest {
 
     @Test
     void refusalThatNeedsNoStateWritesNoEntry() throws Exception {
-        start(QuorumHarness.RPC, UnaryOperator.identity());
+        startAlone();
         long before = quorum.leader().image().index();
         try (HarnessClient client = new HarnessClient(quorum)) {
             QuorumReply.Answer answer = client.submit(new QuorumCommand.CreateTopics(List.of(), false, "me"));
@@ -107,10 +107,9 @@ class QuorumTest {
         }
     }
 
-    /** The term of a single controller changes only if it resigns. */
     @Test
     void oversizedDecisionIsRefusedAndTheLeaderStays() throws Exception {
-        quorum = new QuorumHarness(folder, 1, id -> new ScriptedDecisions());
+        startAlone();
         long term = quorum.leader().status().term();
         Map<String, String> large = new HashMap<>();
         for (int i = 0; i < 5; i++) {
@@ -129,7 +128,7 @@ class QuorumTest {
     /** A broker takes a committed entry that is missing from the answer for a purged one, and compares nothing. */
     @Test
     void historyHoldsEveryEntryThatItCallsCommitted() {
-        quorum = new QuorumHarness(folder, 1, id -> new ScriptedDecisions());
+        startAlone();
         QuorumServer leader = quorum.leader();
         long asked = leader.endIndex() + 10;
         LongSupplier growing = () -> {
@@ -150,7 +149,7 @@ class QuorumTest {
 
     @Test
     void failedDecisionIsAnsweredAndTheLeaderStays() throws Exception {
-        start(QuorumHarness.RPC, UnaryOperator.identity());
+        startAlone();
         long term = quorum.leader().status().term();
         try (HarnessClient client = new HarnessClient(quorum)) {
             QuorumReply.Answer answer =
@@ -159,6 +158,11 @@ class QuorumTest {
             assertThat(client.submit(ALLOCATE).error()).isEqualTo(ErrorCode.NONE);
             assertThat(quorum.leader().status().term()).isEqualTo(term);
         }
+    }
+
+    /** The term of a single controller changes only if it resigns. Three may also elect another on a busy machine. */
+    private void startAlone() {
+        quorum = new QuorumHarness(folder, 1, id -> new ScriptedDecisions());
     }
 
     private void start(QuorumRpc rpc, UnaryOperator<QuorumSettings> adjust) {

@@ -1,5 +1,6 @@
 package io.tidemark.quorum.ratis;
 
+import static io.tidemark.node.TestWaits.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -119,7 +120,7 @@ class SecuredQuorumTest {
                 suite == null ? own.parameters() : new SSLParameters(new String[] {suite}, new String[] {"TLSv1.2"});
         parameters.setApplicationProtocols(new String[] {"h2"});
         socket.setSSLParameters(parameters);
-        socket.setSoTimeout(20_000);
+        socket.setSoTimeout((int) PATIENCE.toMillis());
         socket.startHandshake();
         return socket;
     }

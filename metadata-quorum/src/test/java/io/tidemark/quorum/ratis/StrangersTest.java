@@ -1,5 +1,6 @@
 package io.tidemark.quorum.ratis;
 
+import static io.tidemark.node.TestWaits.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,7 +11,6 @@ import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumCommand.BrokerRef;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -59,7 +59,7 @@ class StrangersTest {
         // Makes single attempts: a client that retries forever would never return if the controller was stopped.
         try (QuorumHarness closing = quorum;
                 HarnessClient client = HarnessClient.ofOneAttempt(quorum)) {
-            Awaitility.await().atMost(Duration.ofSeconds(20)).ignoreExceptions().until(() -> {
+            Awaitility.await().ignoreExceptions().until(() -> {
                 QuorumCommand allocate = new QuorumCommand.AllocateProducerIds(1, 1);
                 return client.submit(allocate).error() == ErrorCode.NONE;
             });
@@ -79,7 +79,7 @@ class StrangersTest {
                 (client, to) -> client.getGroupManagementApi(to).info(client.getGroupId()),
                 (client, to) -> client.getLeaderElectionManagementApi(to).pause(),
                 (client, to) -> client.getSnapshotManagementApi(to).create(1_000),
-                (client, to) -> client.async().send(Message.EMPTY).get(10, TimeUnit.SECONDS),
+                (client, to) -> client.async().send(Message.EMPTY).get(PATIENCE.toSeconds(), TimeUnit.SECONDS),
                 (client, to) -> request(client, to, RaftClientRequest.messageStreamRequestType(1, 0, false)),
                 (client, to) -> request(client, to, RaftClientRequest.forwardRequestType()),
                 (client, to) -> request(client, to, RaftClientRequest.watchRequestType()));

@@ -84,6 +84,8 @@ class TopicRestoreTest {
     private static TopicId filled(String topic, int records) throws Exception {
         GroupClients.createTopic(cluster, topic, 1, 3);
         GroupClients.produce(cluster, topic, 1, 0, records);
+        // A coordinator refuses the offsets of a topic that it does not know yet.
+        cluster.awaitSameMetadata();
         return cluster.image().topic(topic).id();
     }
 

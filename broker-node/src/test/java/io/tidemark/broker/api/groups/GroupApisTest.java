@@ -1,5 +1,6 @@
 package io.tidemark.broker.api.groups;
 
+import static io.tidemark.node.TestWaits.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.broker.api.ApiDispatcher;
@@ -271,7 +272,7 @@ class GroupApisTest {
         ByteBufferAccessor bytes = MessageUtil.toByteBufferAccessor(body, version);
         FakeCall call = new FakeCall(AbstractRequest.parseRequest(key, version, bytes).request);
         apis.handle(call);
-        return call.answer.get(10, TimeUnit.SECONDS);
+        return call.answer.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
     }
 
     /** Java's consumer throws from poll if SyncGroup or Heartbeat has the error COORDINATOR_LOAD_IN_PROGRESS. */

@@ -1,5 +1,6 @@
 package io.tidemark.broker.api.records;
 
+import static io.tidemark.node.TestWaits.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.broker.api.FakeCall;
@@ -447,7 +448,11 @@ class HandDrivenLoopTest extends HandDrivenBroker {
     /** Returns the response as a client of that version reads it. */
     private static <T extends ApiMessage> T written(FakeCall call, T read, short version) {
         ByteBufferAccessor bytes = MessageUtil.toByteBufferAccessor(
-                call.answer.orTimeout(10, TimeUnit.SECONDS).join().data(), version);
+                call.answer
+                        .orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS)
+                        .join()
+                        .data(),
+                version);
         read.read(bytes, version);
         return read;
     }

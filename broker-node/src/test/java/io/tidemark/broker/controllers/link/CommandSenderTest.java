@@ -1,5 +1,6 @@
 package io.tidemark.broker.controllers.link;
 
+import static io.tidemark.node.TestWaits.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.broker.controllers.QuorumPort.OutcomeUnknownException;
@@ -11,7 +12,6 @@ import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumReply;
 import io.tidemark.model.metadata.QuorumReply.Answer;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -39,17 +39,27 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("cluster")
 class CommandSenderTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
-    private static final int TIMEOUT_MS = 2_000;
     private static final List<QuorumVoter> VOTERS = QuorumVoter.parseList("101@localhost:1,102@localhost:2");
 
     private final ByHand controllers = new ByHand();
     private final LeaderGuess leader = new LeaderGuess(VOTERS);
-    private final CommandSender sender = new CommandSender(
-            new LinkSettings(
-                    "broker-1", VOTERS, "cluster", QuorumRpc.GRPC, TIMEOUT_MS, 1_000, 1_000, 1_000, Optional.empty()),
-            leader,
-            controllers);
+    private CommandSender sender = sender((int) PATIENCE.toMillis());
+
+    private CommandSender sender(int timeoutMs) {
+        return new CommandSender(
+                new LinkSettings(
+                        "broker-1",
+                        VOTERS,
+                        "cluster",
+                        QuorumRpc.GRPC,
+                        timeoutMs,
+                        1_000,
+                        1_000,
+                        1_000,
+                        Optional.empty()),
+                leader,
+                controllers);
+    }
 
     @AfterEach
     void close() {
@@ -175,8 +185,10 @@ class CommandSenderTest {
 
     @Test
     void callFailsInTimeIfThereIsNoActiveController() throws InterruptedException {
+        sender.close();
+        sender = sender(500);
         CompletableFuture<Answer> result = submit();
-        Awaitility.await().atMost(PATIENCE).until(() -> {
+        Awaitility.await().until(() -> {
             Asked probe = controllers.probes.poll();
             if (probe != null) {
                 probe.fail();

@@ -1,5 +1,6 @@
 package io.tidemark.broker.controllers.link;
 
+import static io.tidemark.node.TestWaits.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -16,7 +17,6 @@ import io.tidemark.quorum.ratis.QuorumServer;
 import io.tidemark.quorum.ratis.ScriptedDecisions;
 import io.tidemark.tls.NodeIdentity;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -42,7 +42,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Heartbeats and polls bypass gRPC, and are still refused whenever a message would be (B5). */
 @Tag("cluster")
 class FrameShortcutTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final int BEATS = 100;
 
     @TempDir

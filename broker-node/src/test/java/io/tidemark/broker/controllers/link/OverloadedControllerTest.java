@@ -1,5 +1,6 @@
 package io.tidemark.broker.controllers.link;
 
+import static io.tidemark.node.TestWaits.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -24,7 +25,6 @@ import org.junit.jupiter.api.Test;
 /** A broker does not add to the load of a controller that is late, and gets its requests through (B5). */
 @Tag("long")
 class OverloadedControllerTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(15);
     private static final int TIMEOUT_MS = 500;
     private static final int INTERVAL_MS = 50;
     private static final QuorumCommand COMMAND = new QuorumCommand.NoOp();

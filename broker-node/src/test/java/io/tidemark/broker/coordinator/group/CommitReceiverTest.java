@@ -1,5 +1,6 @@
 package io.tidemark.broker.coordinator.group;
 
+import static io.tidemark.node.TestWaits.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.broker.api.FakeQuorum;
@@ -43,7 +44,7 @@ class CommitReceiverTest {
 
             assertThatThrownBy(
                             () -> receiver.requireNoMembers(groups.coordinator().orElseThrow(), List.of("group"))
-                                    .get(10, TimeUnit.SECONDS))
+                                    .get(PATIENCE.toSeconds(), TimeUnit.SECONDS))
                     .hasCauseInstanceOf(RetriableException.class);
         }
     }

@@ -4,6 +4,7 @@ import static io.tidemark.broker.app.AuthorizedCluster.allow;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.broker.app.AuthorizedCluster;
+import io.tidemark.broker.app.GroupClients;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -44,8 +45,7 @@ class StreamsGroupTest {
     static void start() throws Exception {
         cluster = new AuthorizedCluster(root, 1);
         cluster.createTopic(INPUT, 3);
-        // Creates the topic of the coordinators.
-        cluster.admin().listConsumerGroupOffsets("any").all().get();
+        GroupClients.awaitCoordinators(cluster.admin());
     }
 
     @AfterAll

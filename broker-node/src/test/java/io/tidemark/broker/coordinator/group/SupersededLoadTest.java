@@ -87,14 +87,10 @@ class SupersededLoadTest {
         }
         assertThat(answer()).isEqualTo(Errors.COORDINATOR_LOAD_IN_PROGRESS);
 
-        Awaitility.await()
-                .atMost(Duration.ofSeconds(30))
-                .pollInSameThread()
-                .pollInterval(Duration.ofMillis(5))
-                .until(() -> {
-                    loop.runOnce(MonoClock.SYSTEM.now());
-                    return answer() != Errors.COORDINATOR_LOAD_IN_PROGRESS;
-                });
+        Awaitility.await().pollInSameThread().pollInterval(Duration.ofMillis(5)).until(() -> {
+            loop.runOnce(MonoClock.SYSTEM.now());
+            return answer() != Errors.COORDINATOR_LOAD_IN_PROGRESS;
+        });
         assertThat(answer()).isEqualTo(Errors.GROUP_ID_NOT_FOUND);
     }
 

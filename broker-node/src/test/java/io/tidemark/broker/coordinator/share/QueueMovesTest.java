@@ -103,6 +103,7 @@ class QueueMovesTest {
     void q3_11_locksOutlastAllMovesThatKeepTheLeader() throws Exception {
         create("kept", 1, 6);
         clients.set(ConfigResource.Type.GROUP, "kept", "share.record.lock.duration.ms", "60000");
+        cluster.awaitSameMetadata();
         try (KafkaShareConsumer<String, String> member = clients.member("kept", QueueClients.EXPLICIT)) {
             List<ConsumerRecord<String, String>> held = take(member, 6);
             reassign("kept", 1, 2);
@@ -134,6 +135,7 @@ class QueueMovesTest {
         create("dlq.left", 1, 0);
         clients.set(ConfigResource.Type.GROUP, "left", "errors.deadletterqueue.topic.name", "dlq.left");
         clients.set(ConfigResource.Type.GROUP, "left", "errors.deadletterqueue.copy.record.enable", "true");
+        cluster.awaitSameMetadata();
         try (KafkaShareConsumer<String, String> member = clients.member("left", QueueClients.EXPLICIT)) {
             take(member, 2).forEach(record -> member.acknowledge(record, AcknowledgeType.REJECT));
             commit(member);

@@ -1,5 +1,6 @@
 package io.tidemark.broker.net.peer;
 
+import static io.tidemark.node.TestWaits.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -87,7 +88,7 @@ class PeerConnectionTest {
 
         Throwable cause() throws Exception {
             try {
-                response.get(10, TimeUnit.SECONDS);
+                response.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
                 throw new AssertionError("was answered");
             } catch (ExecutionException e) {
                 return e.getCause();
@@ -178,7 +179,7 @@ class PeerConnectionTest {
     }
 
     private static void check(Outcome outcome, MemoryRecords expected) throws Exception {
-        PeerResponse response = outcome.response.get(10, TimeUnit.SECONDS);
+        PeerResponse response = outcome.response.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
         MemoryRecords records = (MemoryRecords) ((FetchResponse) response.body())
                 .data()
                 .responses()

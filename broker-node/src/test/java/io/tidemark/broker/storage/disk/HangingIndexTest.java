@@ -1,5 +1,6 @@
 package io.tidemark.broker.storage.disk;
 
+import static io.tidemark.node.TestWaits.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -48,7 +49,7 @@ class HangingIndexTest {
             Future<Void> hanging = flushBeside(index);
             await().during(Duration.ofMillis(300)).until(() -> !hanging.isDone());
 
-            assertThat(flushBeside(other)).succeedsWithin(Duration.ofSeconds(10));
+            assertThat(flushBeside(other)).succeedsWithin(PATIENCE);
         } finally {
             for (HangingFile table : tables) {
                 table.close();
