@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * A test may assert that something took at least some time.
  */
 @Tag("core")
+@Tag("repository")
 class TimeBoundsTest {
     private static final Pattern IN_VERIFY = Pattern.compile("Tag\\(\"(core|cluster|machine)\"\\)");
 

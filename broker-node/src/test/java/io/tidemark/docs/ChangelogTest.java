@@ -12,6 +12,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks that each version in the changelog begins with what a user must not miss: fixes of data, and upgrade steps. */
 @Tag("core")
+@Tag("repository")
 class ChangelogTest {
     private static final String DATA = "Fixes that concern data";
     private static final String STEPS = "Before you upgrade";

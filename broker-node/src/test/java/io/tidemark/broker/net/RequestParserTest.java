@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** X22. */
-@Tag("cluster")
+@Tag("long")
 class RequestParserTest {
     /** Writes CreateTopics of version 4 by hand, since Kafka's classes are as slow in building it as in parsing it. */
     private static ByteBuffer createTopics(int count, IntFunction<String> names) {
