@@ -32,7 +32,8 @@ import org.objectweb.asm.signature.SignatureVisitor;
  *
  * @param uses the other classes that its declarations and instructions name
  * @param calls the methods that it calls or refers to, as {@code java.lang.System.nanoTime}
- * @param firstOfMain the first method or field that its {@code main} method uses, in that form; null without such a method
+ * @param firstOfMain the first method or field that its {@code main} method uses, in that form; null without such a
+ *     method
  */
 record CompiledClass(String name, boolean isTest, Set<String> uses, Set<String> calls, String firstOfMain) {
     /** The classes of all modules by name, with the tests, and without the generated messages. */

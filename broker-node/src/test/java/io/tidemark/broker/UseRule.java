@@ -25,7 +25,9 @@ record UseRule(Predicate<String> bound, Function<CompiledClass, Stream<String>> 
         return new UseRule(bound, type -> type.calls().stream().filter(forbidden));
     }
 
-    /** Tests whether a class is in one of these packages. As in ArchUnit, * is one name, and .. is any number of them. */
+    /**
+     * Tests whether a class is in one of these packages. As in ArchUnit, * is one name, and .. is any number of them.
+     */
     static Predicate<String> in(String... packages) {
         List<PackageMatcher> matchers =
                 Stream.of(packages).map(PackageMatcher::of).toList();

@@ -10,7 +10,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Checks that each version in the changelog begins with what a user must not miss: fixes of data, and upgrade steps. */
+/**
+ * Checks that each version in the changelog begins with what a user must not miss: fixes of data, and upgrade steps.
+ */
 @Tag("core")
 @Tag("repository")
 class ChangelogTest {

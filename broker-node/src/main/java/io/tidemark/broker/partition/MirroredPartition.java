@@ -25,8 +25,9 @@ import java.util.Objects;
 import java.util.function.UnaryOperator;
 
 /**
- * Connects a partition with the {@link MirrorSources} while this broker leads it for a mirror. It runs a {@link MirrorCopy}: it hands
- * out its questions, passes the source's answers to it, and has the replica append the result. Called on the partition loop only.
+ * Connects a partition with the {@link MirrorSources} while this broker leads it for a mirror. It runs a
+ * {@link MirrorCopy}: it hands out its questions, passes the source's answers to it, and has the replica append the
+ * result. Called on the partition loop only.
  */
 public final class MirroredPartition {
     private static final String TOMBSTONES_MS = "delete.retention.ms";

@@ -23,8 +23,9 @@ public final class Turns {
     private Turns() {}
 
     /**
-     * Returns each part with the reason for its place. The changed subjects come first and take a part each, round after
-     * round, the one with the most changed files first. Every four hours, each list of parts begins at another place.
+     * Returns each part with the reason for its place. The changed subjects come first and take a part each, round
+     * after round, the one with the most changed files first. Every four hours, each list of parts begins at another
+     * place.
      *
      * @param parts the subjects of each part but part 0
      * @param changed a subject for each changed file that has it

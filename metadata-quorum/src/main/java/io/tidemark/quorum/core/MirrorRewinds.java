@@ -26,8 +26,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Decides the orders by which a user takes records out of a copy, which no leader does by itself (M17): truncates partitions,
- * renames topics so that they are copied anew (M18), and drops topics. Lives for one command.
+ * Decides the orders by which a user takes records out of a copy, which no leader does by itself (M17): truncates
+ * partitions, renames topics so that they are copied anew (M18), and drops topics. Lives for one command.
  */
 final class MirrorRewinds {
     private static final String SUFFIX = ".before-rewind";

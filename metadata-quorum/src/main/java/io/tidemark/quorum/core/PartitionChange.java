@@ -157,7 +157,10 @@ final class PartitionChange {
         return targetIsr(List.of(replica)).floor(Floor.UNKNOWN);
     }
 
-    /** Elects the leader again as if uncleanly, because it will truncate committed records that the others still have (M18). */
+    /**
+     * Elects the leader again as if uncleanly, because it will truncate committed records that the others still have
+     * (M18).
+     */
     PartitionChange rewinding() {
         rewinding = true;
         return targetIsr(List.of(before.leader()));

@@ -11,7 +11,8 @@ package io.tidemark.model.metadata;
  * @param foreign true if the log may have batches from the producers of another cluster (M21)
  * @param mirrored true if a mirror made the last copy, and not a restore; stays true after the switch
  * @param rewoundEpoch the leader epoch that the last rewind began, or 0 (M18)
- * @param cutAt the offset to which a leader must truncate its log before it declares itself recovered; else {@link #NO_TRUNCATION}
+ * @param cutAt the offset to which a leader must truncate its log before it declares itself recovered; else
+ *     {@link #NO_TRUNCATION}
  * @param countedIds {@link BackupState#countedIds} once a mirror has switched; else 0
  */
 public record CopyState(

@@ -266,7 +266,10 @@ public sealed interface MetadataRecord {
     /** Sets the mode of a topic, and begins a leader epoch of at least {@code leastEpoch} in each partition (M1, M11). */
     record ModeSet(TopicId topicId, CopyState.Mode mode, int leastEpoch) implements OfMirrorTopic {}
 
-    /** Follows the change that leaves the leader of a copied partition alone in the ISR, and says where it truncates (M18). */
+    /**
+     * Follows the change that leaves the leader of a copied partition alone in the ISR, and says where it truncates
+     * (M18).
+     */
     record PartitionRewound(TopicId topicId, int partition, long offset) implements OfMirrorTopic {}
 
     /** Notes the name and the version of a {@link MirrorOrder.Seal}, so that an earlier one is refused if it comes late. */

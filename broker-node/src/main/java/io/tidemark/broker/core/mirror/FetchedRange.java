@@ -1,8 +1,8 @@
 package io.tidemark.broker.core.mirror;
 
 /**
- * Offsets of one leader epoch, with the place of their batches in a response of the source. A {@link MirrorCopy} receives
- * the response as ranges, and returns the ranges to append.
+ * Offsets of one leader epoch, with the place of their batches in a response of the source. A {@link MirrorCopy}
+ * receives the response as ranges, and returns the ranges to append.
  *
  * @param to exclusive
  * @param size the bytes from {@code position} on; 0 if there are no records, so that fillers cover the offsets (M12)

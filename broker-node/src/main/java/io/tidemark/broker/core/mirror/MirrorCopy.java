@@ -523,7 +523,8 @@ public final class MirrorCopy {
     /**
      * Returns the reason why the partition is not copied, or null.
      *
-     * @param lowestTruncation the log cannot be truncated below this offset, up to which it is compacted (G1.37) or tiered (H8)
+     * @param lowestTruncation the log cannot be truncated below this offset, up to which it is compacted (G1.37) or
+     *     tiered (H8)
      */
     public Stop obstacle(long lowestTruncation) {
         if (stop == null || (trouble != null && trouble.anew())) {

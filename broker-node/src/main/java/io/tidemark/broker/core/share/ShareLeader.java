@@ -6,9 +6,9 @@ import java.util.List;
 
 /**
  * The state machine of one share partition on its leader, without I/O or a clock. It decides which members are admitted
- * ({@link MemberAdmission}) and whose turn it is ({@link WaitingLine}), and leaves the records to a {@link SharedPartition}.
- * {@code ShareHost} passes each event to {@link #step}, carries out the effects, and then passes
- * {@link ShareEvent.Proceed}. A member goes through these states, and may leave in each:
+ * ({@link MemberAdmission}) and whose turn it is ({@link WaitingLine}), and leaves the records to a
+ * {@link SharedPartition}. {@code ShareHost} passes each event to {@link #step}, carries out the effects, and then
+ * passes {@link ShareEvent.Proceed}. A member goes through these states, and may leave in each:
  *
  * <pre>
  *   joined   --a load succeeds that began after it joined--------------&gt; waiting

@@ -6,8 +6,8 @@ import com.google.common.hash.Hashing;
 import java.util.List;
 
 /**
- * The subject of a chart, which gives the two values of each {@link ChartPoint} their meaning. Files hold the ordinal and
- * questions the name, so a new kind goes last.
+ * The subject of a chart, which gives the two values of each {@link ChartPoint} their meaning. Files hold the ordinal
+ * and questions the name, so a new kind goes last.
  */
 public enum Kind {
     /** The bytes per second that clients write to and read from a broker. */
@@ -28,9 +28,9 @@ public enum Kind {
     private static final List<Kind> ALL = List.of(values());
 
     /**
-     * Returns the key of a chart in a {@link ChartFrame}: a hash of the name, and the kind in the last byte. So a long name
-     * takes no more room than a short one. The hash is cryptographic, so that a user cannot simply make up a name that
-     * shows another's chart.
+     * Returns the key of a chart in a {@link ChartFrame}: a hash of the name, and the kind in the last byte. So a long
+     * name takes no more room than a short one. The hash is cryptographic, so that a user cannot simply make up a name
+     * that shows another's chart.
      *
      * @param name of the topic or group; empty for the other kinds
      */

@@ -207,7 +207,10 @@ public final class RemoteCache {
         return blocks.has(block.key()) || loads.containsKey(block.key());
     }
 
-    /** Loads neighbouring ranges that it does not have with one call. Returns false if that could delay a waiting reader. */
+    /**
+     * Loads neighbouring ranges that it does not have with one call. Returns false if that could delay a waiting
+     * reader.
+     */
     synchronized boolean loadAhead(List<? extends CachedRange<?>> run) {
         long nowMs = clockMs.getAsLong();
         CachePool pool = poolOf(run.get(0));

@@ -20,7 +20,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** Commits the offsets of a {@link SourceSnapshot} in the local cluster, and remembers them so that it sends only changes (M25). */
+/**
+ * Commits the offsets of a {@link SourceSnapshot} in the local cluster, and remembers them so that it sends only
+ * changes (M25).
+ */
 final class OffsetCopier {
     private static final long REFRESH_MS = 24 * 3_600_000L;
 
