@@ -514,6 +514,7 @@
         </executions>
       </plugin>
       <plugin>
+        <!-- Bound to no phase: .ci/lint checks the formatting, which takes minutes in a new clone. -->
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
         <version>3.11.0</version>
@@ -529,15 +530,6 @@
             <removeUnusedImports/>
           </java>
         </configuration>
-        <executions>
-          <execution>
-            <goals>
-              <goal>check</goal>
-            </goals>
-            <!-- Not earlier: it would add a fifth to "mvn test", and to the build that the scripts run. -->
-            <phase>pre-integration-test</phase>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>

@@ -53,7 +53,7 @@ mutate() {
     for class in "${classes[@]}"; do targets+=${targets:+,}$package.$class,$package.$class\$*; done
   fi
   rm -rf "$module/target/mutation"
-  mvn -B -q -Dstyle.color=never -pl "$module" -am -Dspotless.check.skip=true test-compile org.pitest:pitest-maven:mutationCoverage \
+  mvn -B -q -Dstyle.color=never -pl "$module" -am test-compile org.pitest:pitest-maven:mutationCoverage \
     -DtargetClasses="$targets" -DtargetTests="$package.*" -DexcludedTestClasses="$without" -Dthreads="$threads" \
     > "$module/target/mutation.log" 2>&1 || { tail -40 "$module/target/mutation.log" >&2; die "PIT failed for $package"; }
   [[ -s $module/target/mutation/mutations.csv ]] || die "PIT made no changes in $package; see $module/target/mutation.log"

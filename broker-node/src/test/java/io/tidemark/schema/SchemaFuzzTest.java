@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * hang a broker's console or fill its heap. An input has a byte for the format, and then the referenced schemas, the schema and
  * the record, with {@link #BORDER} between them.
  */
-@Tag("core")
+@Tag("cluster")
 class SchemaFuzzTest {
     private enum Format {
         AVRO,

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A store in a directory keeps its files private, whole and inside. */
-@Tag("core")
+@Tag("cluster")
 class DirectoryStoreTest extends StoreContract {
     @TempDir
     Path folder;

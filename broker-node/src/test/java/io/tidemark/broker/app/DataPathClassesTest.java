@@ -8,7 +8,7 @@ import org.apache.kafka.common.message.ProduceResponseData;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("core")
+@Tag("cluster")
 class DataPathClassesTest {
     @Test
     void classesAreFoundInFoldersAndJarsAndCanBeInitialized() {

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** U2.7: from {@code format --add-scram} to the first login. */
-@Tag("cluster")
+@Tag("long")
 class FirstUserTest {
     private static final String HOST = TestNodes.HOST;
 

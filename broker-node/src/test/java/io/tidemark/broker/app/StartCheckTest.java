@@ -30,7 +30,7 @@ import org.yaml.snakeyaml.Yaml;
  * A node refuses to start if it would ignore a security setting in a file, a variable or a JVM option, and names all
  * such settings at once (U4.13).
  */
-@Tag("core")
+@Tag("cluster")
 class StartCheckTest {
     private static final String TOKENS = "KAFKA_LISTENERS=PLAINTEXT://127.0.0.1:1,SASL_PLAINTEXT://127.0.0.1:2"
             + " & KAFKA_SASL_ENABLED_MECHANISMS=OAUTHBEARER & KAFKA_TRANSACTION_PARTITION_VERIFICATION_ENABLE=false";

@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Frames are read as they were sent, however the bytes are split, and no buffer is lost or used twice. */
-@Tag("core")
-@net.jqwik.api.Tag("core")
+@Tag("cluster")
+@net.jqwik.api.Tag("cluster")
 class FrameReaderTest {
     private static final int LIMIT = 10 << 20;
 

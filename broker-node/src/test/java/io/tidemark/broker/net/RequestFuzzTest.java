@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Any bytes are split into frames at the correct positions, and each request is either parsed or refused as unreadable.
  */
-@Tag("core")
+@Tag("cluster")
 class RequestFuzzTest {
     private static final int MAX_FRAME = 1 << 20;
     /** Two bytes of a request become an object of some dozens. */

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Checks which connections get BoringSSL (U1.3). */
-@Tag("core")
+@Tag("cluster")
 class TlsEnginesTest {
     private static final TestIssuer NODES = new TestIssuer("nodes");
 

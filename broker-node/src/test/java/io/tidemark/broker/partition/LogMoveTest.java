@@ -46,7 +46,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Moves a log between disks on one event loop: beside a fast producer, and away from a disk that hangs (D9). */
-@Tag("core")
+@Tag("cluster")
 class LogMoveTest {
     private static final PartitionId ID = new PartitionId(new TopicId(1, 2), 0);
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Draws, prints, reads and shrinks schedules, without running them. */
-@Tag("core")
+@Tag("cluster")
 class ScheduleTest {
     private static List<Schedule> drawn(Schedule.Mode mode) {
         return LongStream.range(mode.firstSeed, mode.firstSeed + 200)

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
 /** Which backup the options of a restore choose (W11). */
-@Tag("core")
+@Tag("cluster")
 class RestorePointTest {
     private final ScriptedCluster cluster = new ScriptedCluster();
 

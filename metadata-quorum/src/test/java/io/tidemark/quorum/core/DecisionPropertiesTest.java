@@ -31,7 +31,7 @@ import net.jqwik.api.Tag;
  * Runs random commands, valid and invalid, on random clusters. Every decision can be applied, and every new image keeps
  * the invariants. A failure names the seed of its run.
  */
-@Tag("core")
+@Tag("cluster")
 class DecisionPropertiesTest {
     private static final int COMMANDS = 120;
     private static final int BROKERS = 5;

@@ -40,7 +40,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Changes that are too large for one entry when a broker goes or returns (B4, R7.98). */
-@Tag("core")
+@Tag("cluster")
 class LargeChangesTest {
     private static final int MOST = 10;
     private static final EntryBound BOUND = new EntryBound(MOST, Integer.MAX_VALUE);

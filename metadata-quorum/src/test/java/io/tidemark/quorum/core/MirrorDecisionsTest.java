@@ -58,7 +58,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The controller keeps copies in line with a source, switches them, and refuses orders that come late. */
-@Tag("core")
+@Tag("cluster")
 class MirrorDecisionsTest {
     private static final String OLD = "old";
     private static final String SOURCE_ID = new TopicId(1, 1).toString();

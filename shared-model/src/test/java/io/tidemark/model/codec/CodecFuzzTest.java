@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Gives arbitrary bytes to every codec of the metadata. A codec must return a value that survives another round trip,
  * or throw an UnreadableException. It must not throw anything else, nor take memory out of proportion to the bytes.
  */
-@Tag("core")
+@Tag("cluster")
 class CodecFuzzTest {
     /** Two bytes of a message can become an object of dozens of bytes. */
     private static final int BYTES_PER_BYTE = 400;

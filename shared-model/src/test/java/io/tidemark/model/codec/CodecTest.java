@@ -39,7 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Checks that every kind of record, command, reply and query survives a round trip, and that data of newer versions is
  * refused.
  */
-@Tag("core")
+@Tag("cluster")
 class CodecTest {
     private static final int VALUES_PER_KIND = 200;
 

@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Counts what a fetch of many partitions waits for: other loops, paused partitions, and the follower's next fetch. */
-@Tag("core")
+@Tag("cluster")
 class FetchAcrossLoopsTest extends ManyLoopsBroker {
     private static final int MB = 1 << 20;
 

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Work for all partitions of a loop takes several turns, so that it does not hold the loop (X22). */
-@Tag("core")
+@Tag("cluster")
 class SlicedUpkeepTest extends HandDrivenBroker {
     private final List<PartitionHost> visited = new ArrayList<>();
 

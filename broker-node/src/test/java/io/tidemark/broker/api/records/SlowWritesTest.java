@@ -29,7 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** B25: the writes of a leader become slow, and its followers fetch each record after 15 ms. */
-@Tag("core")
+@Tag("cluster")
 class SlowWritesTest extends HandDrivenBroker {
     private static final List<Integer> FOLLOWERS = List.of(2, 3);
     private static final ReplicaSettings SETTINGS = ReplicaSettings.of(1, 30_000, 100, 1000, LeaderLease.endless());

@@ -41,8 +41,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A batch takes little heap whatever it holds, and has the outcome that Kafka's validator gives it. */
-@Tag("core")
-@net.jqwik.api.Tag("core")
+@Tag("cluster")
+@net.jqwik.api.Tag("cluster")
 class StreamedBatchTest {
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     private static final TopicPartition NAME = new TopicPartition("t".repeat(249), 0);

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Proves that {@link ReplicationPropertyTest} can fail: its histories commit records, and each planted fault is
  * detected.
  */
-@Tag("core")
+@Tag("cluster")
 class HistoryCheckerTest {
     @Test
     void randomHistoriesCommitRecords() {

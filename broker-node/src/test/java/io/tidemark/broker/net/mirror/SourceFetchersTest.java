@@ -51,7 +51,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the real fetchers and a real partition against a {@link ScriptedSource}, on a simulated clock (M8, M19). */
-@Tag("core")
+@Tag("cluster")
 class SourceFetchersTest {
     private static final Path ROOT = Path.of("/data");
     private static final PartitionId ID = new PartitionId(new TopicId(1, 2), 0);

@@ -60,7 +60,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What health pages and metrics report about loops and their partitions. The loop runs only when a test drives it. */
-@Tag("core")
+@Tag("cluster")
 class HealthOfLoopsTest {
     private static final TopicId TOPIC = new TopicId(1, 2);
     private static final long LAG_LIMIT_MS = 30_000;

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Every operation of a data directory works on a real file system for the longest names of partitions. */
-@Tag("core")
+@Tag("cluster")
 class LongNamesTest {
     private static final TopicId TOPIC_ID = new TopicId(1, 2);
 

@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Renamed logs keep their records and offsets through a crash at any step (R7.88). Two logs exchange their names, and a
  * third takes the hidden name of a deleted topic.
  */
-@Tag("core")
+@Tag("cluster")
 class RenameCrashTest {
     private static final Path ROOT = Path.of("/data");
     /** With this partition, the folders of the longest names are cut. */

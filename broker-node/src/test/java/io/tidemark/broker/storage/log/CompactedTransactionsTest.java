@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compacts logs with transactions (G1.13, T3.19, T3.20). */
-@Tag("core")
+@Tag("cluster")
 class CompactedTransactionsTest {
     @Test
     void abortedRecordsGoAndReplaceNothing() throws IOException {

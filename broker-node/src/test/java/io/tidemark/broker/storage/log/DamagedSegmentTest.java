@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * The disk returns other bytes than were written, without an error. This was once treated as a failing disk, which
  * stopped the broker, and stopped it again at the next start. Now only the damaged offsets cannot be read.
  */
-@Tag("core")
+@Tag("cluster")
 class DamagedSegmentTest {
     private static final int BATCHES = 12;
     private static final int RECORDS = 4;

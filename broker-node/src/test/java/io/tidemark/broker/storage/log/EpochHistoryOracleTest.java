@@ -31,7 +31,7 @@ import org.apache.kafka.storage.internals.log.EpochEntry;
  * Compares the epoch history with Kafka's LeaderEpochFileCache (R6.20 to R6.22): after the same random changes, both
  * have the same entries and give the same answers, without exceptions.
  */
-@Tag("core")
+@Tag("cluster")
 class EpochHistoryOracleTest {
     private static final int MAX_EPOCH = 12;
     private static final int MAX_OFFSET = 40;

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /**
  * The computed limit is never below the decompressed size, and no ordinary batch has to be decompressed to be accepted.
  */
-@Tag("core")
+@Tag("cluster")
 class InflationGuardTest {
     private static final long LIMIT = 64 << 20;
 

@@ -17,7 +17,7 @@ import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
 
 /** After any sequence of appends, rolls, cuts, deletions and restarts, a log has the same records as a plain list. */
-@Tag("core")
+@Tag("cluster")
 class LogModelTest {
     private record Batch(long base, int count, int epoch) {
         long next() {

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The tool behind scripts/log.sh, on the files of two brokers that are still running. */
-@Tag("core")
+@Tag("cluster")
 class LogToolTest {
     @TempDir
     Path root;

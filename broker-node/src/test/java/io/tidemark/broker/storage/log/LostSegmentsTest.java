@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Deletes segment files of a stopped broker (G3.13, G3.14). The log has segments at the offsets 0, 8, 15 and 20, and
  * ends at 29. Its stored high watermark and recovery point are 26.
  */
-@Tag("core")
+@Tag("cluster")
 class LostSegmentsTest {
     private static final Path FOLDER = CrashRig.ROOT.resolve(CrashRig.NAME.toString());
 

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Damages sealed segments on a simulated disk, and repairs them from a second log (G3). */
-@Tag("core")
+@Tag("cluster")
 class RepairTest {
     private static final LogName NAME = new LogName("keyed", 0);
     private static final PartitionId ID = new PartitionId(new TopicId(4, 4), 0);

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * with truncations, crashes, power losses and lost indexes (T3.9, T3.12, T3.16, T3.17). Kafka's classes get only the
  * batches that have survived. {@code -Dtransactions.seeds=N} runs more histories.
  */
-@Tag("core")
+@Tag("cluster")
 class TransactionOracleTest {
     @TempDir
     Path root;

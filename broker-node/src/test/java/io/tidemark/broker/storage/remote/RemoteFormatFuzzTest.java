@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Any content with right checksums is refused as damaged, or gives a value that can be written and read again, and that
  * brokers and restores can use.
  */
-@Tag("core")
+@Tag("cluster")
 class RemoteFormatFuzzTest {
     private static final int BYTES_PER_BYTE = 200;
     private static final RemoteFolder FOLDER = new RemoteFolder("cluster", new PartitionId(new TopicId(1, 2), 0));

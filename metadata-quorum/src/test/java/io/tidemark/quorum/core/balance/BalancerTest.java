@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Checks on a small cluster which replicas the balancer moves and within which limits (R7.110 to R7.113), and when it
  * purges deleted topics (R7.87). A seat is a place in the ISR or ELR.
  */
-@Tag("core")
+@Tag("cluster")
 class BalancerTest {
     private static final long GIB = LoadedCluster.GIB;
     private final LoadedCluster c = new LoadedCluster(1);

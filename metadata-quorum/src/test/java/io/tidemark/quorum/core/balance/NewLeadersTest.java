@@ -16,7 +16,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Tag;
 
 /** The controller places new partitions so that the balancer leaves their leaders alone (R7.82, R7.110). */
-@Tag("core")
+@Tag("cluster")
 class NewLeadersTest {
     /** Racks of unequal size can force a gap, which the balancer closes later with any partition. */
     @Property(tries = 30)
