@@ -45,6 +45,20 @@ class CitedRulesTest {
         return numbers;
     }
 
+    /** Returns the lines in which a digit follows a capital letter, because the patterns are slow on all sources. */
+    private static String linesWithNumbers(String text) {
+        StringBuilder lines = new StringBuilder();
+        for (int i = 1; i < text.length(); i++) {
+            char before = text.charAt(i - 1);
+            if (before >= 'A' && before <= 'Z' && Character.isDigit(text.charAt(i))) {
+                int end = text.indexOf('\n', i) < 0 ? text.length() : text.indexOf('\n', i);
+                lines.append(text, text.lastIndexOf('\n', i) + 1, end).append('\n');
+                i = end;
+            }
+        }
+        return lines.toString();
+    }
+
     private static Set<String> cited(String suffix, UnaryOperator<String> part) throws IOException {
         Set<String> numbers = new TreeSet<>();
         try (Stream<Path> files = Files.walk(Path.of("src"))) {
@@ -52,7 +66,7 @@ class CitedRulesTest {
                     .filter(path -> !path.endsWith("CitedRulesTest.java"))
                     .toList()) {
                 String text = part.apply(Files.readString(file));
-                numbers.addAll(found(NUMBER, text));
+                numbers.addAll(found(NUMBER, linesWithNumbers(text)));
                 numbers.addAll(found(TEST_NAME, text));
             }
         }
@@ -90,7 +104,7 @@ class CitedRulesTest {
             try (Stream<Path> files = Files.walk(Path.of("..", module, "src"))) {
                 for (Path file :
                         files.filter(path -> path.toString().endsWith(".java")).toList()) {
-                    cited.addAll(found(SECURITY, Files.readString(file)));
+                    cited.addAll(found(SECURITY, linesWithNumbers(Files.readString(file))));
                 }
             }
         }

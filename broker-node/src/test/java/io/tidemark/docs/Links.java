@@ -38,8 +38,10 @@ public final class Links {
     /** Returns each page or heading that these files name and the tree lacks, as "file: name". */
     public List<String> missingFor(List<Path> files) {
         return files.stream()
-                .flatMap(file -> NAMED.matcher(Tree.read(file))
-                        .results()
+                .flatMap(file -> Tree.read(file)
+                        .lines()
+                        .filter(line -> line.contains(".md"))
+                        .flatMap(line -> NAMED.matcher(line).results())
                         .map(MatchResult::group)
                         .filter(name -> !exists(name))
                         .map(name -> file.getFileName() + ": " + name))

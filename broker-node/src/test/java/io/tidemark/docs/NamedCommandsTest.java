@@ -24,8 +24,10 @@ class NamedCommandsTest {
     private static final Pattern OPTION = Pattern.compile("--[a-z][a-z-]*");
     /** The file of a broker's charts begins with these words, which are no command. */
     private static final String HEADER_OF_CHARTS = "tidemark charts ";
-    /** Only the sources that contain this are parsed, which saves time. */
-    private static final Pattern MAY_NAME_A_COMMAND = Pattern.compile("tidemark[ \"]|Command\\.of|\\.sh\\b");
+    /** Only the sources that contain one of these are parsed, which saves time. */
+    private static final List<Pattern> MAY_NAME_A_COMMAND = Stream.of("tidemark[ \"]", "Command\\.of", "\\.sh\\b")
+            .map(Pattern::compile)
+            .toList();
     /** Options of scripts/dist.sh, of Helm and of Kafka's tools that pages name without their command. */
     private static final List<String> OF_OTHER_PROGRAMS = List.of(
             "--base",
@@ -46,6 +48,11 @@ class NamedCommandsTest {
         return Stream.concat(UserPagesTest.pages().stream(), Stream.of("CHANGELOG.md"))
                 .map(TREE.root()::resolve)
                 .toList();
+    }
+
+    private static boolean mayNameACommand(String source) {
+        return MAY_NAME_A_COMMAND.stream()
+                .anyMatch(pattern -> pattern.matcher(source).find());
     }
 
     /** Pages for developers have other languages too, such as that of scenarios, so short forms mean nothing there. */
@@ -84,7 +91,7 @@ class NamedCommandsTest {
     void messagesNameCommandsThatExistAndNoScripts() throws IOException {
         List<String> messages = Messages.of(TREE.filesEndingIn(".java").stream()
                 .filter(file -> TREE.name(file).contains("/src/main/"))
-                .filter(file -> MAY_NAME_A_COMMAND.matcher(Tree.read(file)).find())
+                .filter(file -> mayNameACommand(Tree.read(file)))
                 .toList());
 
         assertThat(messages.stream().flatMap(Messages::commandsIn).toList())
