@@ -31,7 +31,7 @@
 #                   tier (14000000000)              such a cluster has a cold tier, and some have backups or mirrors
 #                   everything (15000000000)        each cluster has all these features together
 #                 With --strict or --loss, it runs only their seeds that have this feature, such as queues or tier
-#   --from N      the first seed (1); with --with NAME, also the Nth seed of that kind
+#   --from N      the first seed (1); with --with NAME, N may also count from 0 within that range
 #   --strict      the same as --from 16000000000: one machine may lose power, disks and files, and a judge that knows only
 #                 what clients sent and were answered accepts no loss (docs/internals/simulation-strict.md)
 #   --loss        the same as --from 17000000000: in each seed a log loses its committed end

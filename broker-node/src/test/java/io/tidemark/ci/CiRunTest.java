@@ -225,6 +225,9 @@ class CiRunTest {
                         "test-software.sh check hosts",
                         "drill.sh run cut --seed 1");
         assertThat(output).containsSubsequence("network needs this software", "git hosts", "== software");
+        passes("--list", "network");
+        assertThat(output.lines()).containsExactly("short FastTest", "drill cut hosts");
+        assertThat(calls()).isEmpty();
         passes("-Drings=core");
         assertThat(calls()).containsExactly(INSTALL, VERIFY + " -Drings=core");
         for (String wrong : List.of(
