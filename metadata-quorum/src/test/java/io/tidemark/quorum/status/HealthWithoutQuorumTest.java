@@ -3,12 +3,14 @@ package io.tidemark.quorum.status;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.config.HealthConfig;
+import io.tidemark.config.QuorumRpc;
 import io.tidemark.config.QuorumVoter;
 import io.tidemark.node.HealthServer;
 import io.tidemark.node.MetricName;
 import io.tidemark.node.MetricSource;
 import io.tidemark.node.Page;
 import io.tidemark.node.Readiness;
+import io.tidemark.node.TestWaits;
 import io.tidemark.node.Uuids;
 import io.tidemark.quorum.FreePorts;
 import java.io.ByteArrayOutputStream;
@@ -50,6 +52,11 @@ class HealthWithoutQuorumTest {
     @Test
     void brokersReportTheirPartitionsIfNoControllerAnswers() throws Exception {
         int nobody = FreePorts.next();
+        // The first connection of a process loads gRPC, which on a busy machine outlasts the limit of the command.
+        List<QuorumVoter> absent = QuorumVoter.parseList("101@127.0.0.1:" + nobody);
+        assertThat(StatusProbe.ask(absent, Uuids.random(), QuorumRpc.GRPC, TestWaits.PATIENCE.toMillis()))
+                .singleElement()
+                .satisfies(result -> assertThat(result.problem()).doesNotContain("no answer within"));
         try (HealthServer one = HealthServer.start(ANY_PORT, "one");
                 HealthServer two = HealthServer.start(ANY_PORT, "two")) {
             one.ready(() -> Readiness.of(true, "ready", Map.of()));
