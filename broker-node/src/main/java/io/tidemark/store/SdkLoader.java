@@ -73,10 +73,16 @@ final class SdkLoader extends URLClassLoader {
         }
     }
 
+    /** True for {@link Store}, {@link StoreException} and the classes inside them. */
+    private static boolean isShared(String name) {
+        int inner = name.indexOf('$');
+        String outer = inner < 0 ? name : name.substring(0, inner);
+        return outer.equals(Store.class.getName()) || outer.equals(StoreException.class.getName());
+    }
+
     @Override
     protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-        boolean shared =
-                name.startsWith(PACKAGE) ? name.startsWith(PACKAGE + "Store") : name.startsWith("io.tidemark.");
+        boolean shared = name.startsWith(PACKAGE) ? isShared(name) : name.startsWith("io.tidemark.");
         synchronized (getClassLoadingLock(name)) {
             return shared || findLoadedClass(name) != null || findResource(name.replace('.', '/') + ".class") == null
                     ? super.loadClass(name, resolve)

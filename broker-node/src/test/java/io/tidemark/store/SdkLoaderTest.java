@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A process whose class path lacks the AWS SDK finds it in lib/s3. A small server plays both S3 and its token service. */
-@Tag("long")
+@Tag("cluster")
 class SdkLoaderTest {
     private static final String ROLE = """
             <AssumeRoleWithWebIdentityResponse><AssumeRoleWithWebIdentityResult><Credentials>
