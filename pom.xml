@@ -29,8 +29,7 @@
     <rings>core|cluster|machine</rings>
     <!-- Two JVMs run tests at the same time, because most tests of clusters wait more than they work. -->
     <tests.forks>2</tests.forks>
-    <!-- The profile "quick" sets these. -->
-    <tests.loading/>
+    <!-- The profile "quick" sets this. -->
     <quick.build>false</quick.build>
     <!-- The profile "error-prone" sets a real phase. -->
     <errorprone.phase>none</errorprone.phase>
@@ -332,7 +331,7 @@
           <version>3.5.4</version>
           <configuration>
             <!-- Most tests end before the work of the optimizing compiler pays off, and it would take a core from them. -->
-            <argLine>${tests.jvm} ${tests.loading} -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</argLine>
+            <argLine>${tests.jvm} -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</argLine>
             <forkCount>${tests.forks}</forkCount>
             <!-- The same on every file system. The last classes in this order are short, so both JVMs end together. -->
             <runOrder>reversealphabetical</runOrder>
@@ -544,8 +543,6 @@
         <maven.compiler.useIncrementalCompilation>false</maven.compiler.useIncrementalCompilation>
         <!-- Only the benchmarks of JMH need an annotation processor. -->
         <maven.compiler.proc>none</maven.compiler.proc>
-        <!-- A JVM that runs the ring core spends much of its time on loading classes. -->
-        <tests.loading>-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</tests.loading>
       </properties>
     </profile>
     <profile>
