@@ -27,8 +27,8 @@ import org.objectweb.asm.signature.SignatureReader;
 import org.objectweb.asm.signature.SignatureVisitor;
 
 /**
- * What a class file of Tidemark uses, for the checks of the code's own rules. It holds only names, because ArchUnit's
- * full model of all classes takes too long to build for {@code mvn test}.
+ * Lists the classes and methods that one class file uses, for the checks of the code's own rules. It holds only names,
+ * because ArchUnit's full model of all classes takes too long to build for {@code mvn test}.
  *
  * @param uses the other classes that its declarations and instructions name
  * @param calls the methods that it calls or refers to, as {@code java.lang.System.nanoTime}

@@ -43,7 +43,7 @@ class RingsTest {
             + "|org\\.awaitility\\..*"
             + "|io\\.tidemark\\..*\\.(QuorumHarness|BrokerCluster|DrillCluster|TestSoftware)");
 
-    /** Whether each name matches {@link #NOT_IN_THE_CORE}; most tests use the same classes. */
+    /** Caches the matches of {@link #NOT_IN_THE_CORE} by class name, because most tests use the same classes. */
     private static final Map<String, Boolean> FORBIDDEN = new HashMap<>();
 
     /** The rings of each class that has tests, without the examples below. */

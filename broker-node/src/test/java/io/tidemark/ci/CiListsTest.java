@@ -52,10 +52,10 @@ class CiListsTest {
     }
 
     /** Returns the entries of that kind in all parts, without part and kind. */
-    private static List<String> inParts(String kind) throws IOException {
-        return entries(".ci/parts.txt").stream()
-                .filter(words -> words.get(1).equals(kind))
-                .map(words -> String.join(" ", words.subList(2, words.size())))
+    private static List<String> inParts(String kind) {
+        return catalog.entries().stream()
+                .filter(entry -> entry.kind().equals(kind))
+                .map(entry -> String.join(" ", entry.words()))
                 .toList();
     }
 

@@ -20,7 +20,7 @@ public final class Catalog {
     private final TestSources sources;
 
     /**
-     * What a word of {@code .ci/run --only} stands for.
+     * The tests, drills and scripts that the argument of {@code .ci/run --only} selects.
      *
      * @param shortTests the classes of the rings that "mvn verify" runs
      */

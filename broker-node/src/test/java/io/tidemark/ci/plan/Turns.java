@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 /** Puts the parts of the ring long into the order in which a run takes them, as far as its hour reaches. */
 public final class Turns {
     /** The reason for a part that no changed subject asks for. */
-    public static final String IN_TURN = "in turn";
+    private static final String IN_TURN = "in turn";
 
     private static final long SECONDS_OF_A_TURN = 4 * 3600;
 

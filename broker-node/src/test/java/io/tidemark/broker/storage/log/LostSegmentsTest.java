@@ -109,7 +109,7 @@ class LostSegmentsTest {
         }
     }
 
-    /** What is wrong with the segment at offset 8, whose batches begin at 8 and 10. */
+    /** The kinds of damage in the segment at offset 8, whose batches begin at 8 and 10. */
     enum Damage {
         FIRST_BATCH,
         LAST_BATCH,
