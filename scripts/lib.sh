@@ -139,6 +139,14 @@ require_java() {
     || die "$JAVA is $(head -n 1 <<<"$text"); Tidemark needs Java 17 or later; $JDK_HINT"
 }
 
+# Prints the folder of the newest JDK of this machine, which is the one that a package gets. Needs require_java.
+newest_jdk() {
+  local home
+  for home in "${JAVA_RELEASE%/*}" /usr/lib/jvm/*; do
+    [[ ! -x $home/bin/jlink ]] || echo "$(sed -n 's/^JAVA_VERSION="\(.*\)"/\1/p' "$home/release") $home"
+  done | sort -V | tail -n 1 | cut -d ' ' -f 2-
+}
+
 # Needed to build, not to run.
 require_maven() {
   require_java

@@ -3,13 +3,17 @@
 #
 # usage: scripts/dev/bench.sh [--only NAME,...] [--quick] [--rounds N] [--target TARGET,...]
 #                         [--tidemark-only NAME,...] [--memory N] [--gb N] [--seconds N] [--warm-up N]
-#                         [--json FILE] [--data DIR] [--keep]
+#                         [--loops N] [--java DIR] [--json FILE] [--data DIR] [--keep]
+#        scripts/dev/bench.sh --against COMMIT|--against-loops N|--against-java DIR|--against-set KEY=VALUE [--help]
 #        scripts/dev/bench.sh --self-check
 #
 # Both clusters are three controllers (512 MB heap) and three brokers (1 GB) as processes on this machine, one cluster
 # up at a time, in turns; the clients are the same jars with the same settings. Everything runs in its own directory,
 # which is removed at the end; only the JSON file remains. If an ISR of Tidemark shrinks during a work without faults, the
 # figures of that cluster are left out, and the exit status is 1. The first run with Kafka fetches it with Maven.
+#
+# With an option that begins with --against, it compares two clusters of Tidemark instead, closely enough to show a gain
+# of 5 %. That mode has works and options of its own, which "--against itself --help" lists.
 #
 # Works; those from fresh to wide share a cluster, in this order:
 #   start       format and cold start of six processes until the first acked write
@@ -77,6 +81,9 @@
 #   --gb N         data of a broker for restart (default 2)
 #   --seconds N    length of a measurement at a fixed rate (default 30)
 #   --warm-up N    GB that throughput writes to a new cluster before it measures; other works write a share (default 10)
+#   --loops N      event loops of each broker of Tidemark (default 4, as on a server with eight cores)
+#   --java DIR     the Java of both sides' servers and of the client (default: the newest JDK of this machine, which a
+#                  package would get)
 #   --json FILE    default target/bench.json
 #   --data DIR     where the clusters keep their data during the run (default: a temporary directory); throughput writes
 #                  50 GB
@@ -85,6 +92,14 @@
 set -euo pipefail
 # shellcheck source-path=SCRIPTDIR source=../lib.sh
 source "$(dirname "$(readlink -f "$0")")/../lib.sh"
+
+if [[ " $*" == *" --against"* ]]; then
+  require_java
+  require_class_path
+  exec "$(newest_jdk)/bin/java" -Xmx512m -XX:+UseG1GC -XX:MaxGCPauseMillis=20 --enable-native-access=ALL-UNNAMED \
+    "-Dtidemark.scripts=$ROOT/scripts" -Dslf4j.internal.verbosity=WARN \
+    -Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider -cp "$CLASS_PATH" io.tidemark.drill.bench.AgainstMain "$@"
+fi
 
 WORKS=(start fresh throughput latency consume memory everyday everyday-zstd everyday-lz4 steady kill pause term controller partitions idle
   large large-stop huge huge-kill mirror backup backup-large connections restart storage
@@ -106,6 +121,8 @@ gb=2
 memory=12
 seconds=30
 warm_up=10
+loops=4
+java_home=
 json=$ROOT/target/bench.json
 parent=${TMPDIR:-/tmp}
 keep=no
@@ -125,6 +142,8 @@ while [[ $# -gt 0 ]]; do
     --memory) [[ $# -ge 2 && $2 =~ ^[0-9]+$ ]] || die "$1 needs a number"; memory=$2; shift 2 ;;
     --seconds) [[ ${2:-} =~ ^[1-9][0-9]*$ ]] || die "$1 needs a number"; seconds=$2; shift 2 ;;
     --warm-up) [[ ${2:-} =~ ^[1-9][0-9]*$ ]] || die "$1 needs a number"; warm_up=$2; shift 2 ;;
+    --loops) [[ ${2:-} =~ ^[1-9][0-9]*$ ]] || die "$1 needs a number"; loops=$2; shift 2 ;;
+    --java) [[ -x ${2:-}/bin/java ]] || die "$1 needs the folder of a Java"; java_home=$(absolute "$2"); shift 2 ;;
     --json) [[ $# -ge 2 ]] || die "$1 needs a value"; json=$2; shift 2 ;;
     --data) [[ $# -ge 2 ]] || die "$1 needs a value"; parent=$2; shift 2 ;;
     --keep) keep=yes; shift ;;
@@ -184,6 +203,10 @@ export TIDEMARK_CONTROLLER_HEAP_OPTS=-Xmx512m TIDEMARK_BROKER_HEAP_OPTS=-Xmx1g
 export KAFKA_CONTROLLER_HEAP_OPTS='-Xmx512m -Xms512m' KAFKA_BROKER_HEAP_OPTS='-Xmx1g -Xms1g'
 # The cluster's scripts must not build anything during a measurement.
 export TIDEMARK_BUILT=yes
+JAVA_HOME=${java_home:-$(newest_jdk)}
+export JAVA_HOME
+require_java
+[[ -z ${CLASS_ARCHIVES:-} ]] || "$ROOT/scripts/class-archives.sh" --missing broker controller
 CLIENT_OPTIONS=(-Xmx512m -XX:+UseG1GC -XX:MaxGCPauseMillis=20)
 
 mkdir -p "$parent"
@@ -273,6 +296,7 @@ write_inventory() {
   printf '%s\n' "${secured[@]}" | sed -n '/ /s/^1:/set broker /p'
   echo "set all default.replication.factor=3"
   echo "set all min.insync.replicas=2"
+  echo "set broker num.network.threads=$loops"
   # Five minutes at full speed between two rounds of retention would fill the disk.
   [[ ${1:-} != *calm ]] || echo "set broker log.retention.check.interval.ms=5000"
 }
@@ -466,7 +490,7 @@ facts=(
   "java=$("$JAVA" -version 2>&1 | sed -n 2p)"
   "kafka=$(sed -n 's/.*<kafka.version>\(.*\)<.*/\1/p' "$ROOT/scripts/kafka-tools/pom.xml"), G1 as in its own scripts, broker $KAFKA_BROKER_HEAP_OPTS, controller $KAFKA_CONTROLLER_HEAP_OPTS"
   "kafka-equal=Serial GC, broker $TIDEMARK_BROKER_HEAP_OPTS, controller $TIDEMARK_CONTROLLER_HEAP_OPTS, the session of Tidemark's brokers"
-  "tidemark=Serial GC, broker $TIDEMARK_BROKER_HEAP_OPTS, controller $TIDEMARK_CONTROLLER_HEAP_OPTS"
+  "tidemark=$loops event loops, Serial GC, broker $TIDEMARK_BROKER_HEAP_OPTS, controller $TIDEMARK_CONTROLLER_HEAP_OPTS"
   "clients=kafka-clients of the same version, ${CLIENT_OPTIONS[*]}"
   "throughput=acks=all idempotent batch.size=65536 linger.ms=5, 6 partitions, RF 3, min.insync.replicas 2"
   "latency=1,000 records/s of 1000 B, acks=all idempotent linger.ms=0, from the time a record was due"

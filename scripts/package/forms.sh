@@ -46,13 +46,6 @@ add_kafka_tools() {
   done
 }
 
-newest_jdk() {
-  local home
-  for home in "${JAVA_RELEASE%/*}" /usr/lib/jvm/*; do
-    [[ ! -x $home/bin/jlink ]] || echo "$(sed -n 's/^JAVA_VERSION="\(.*\)"/\1/p' "$home/release") $home"
-  done | sort -V | tail -n 1 | cut -d ' ' -f 2-
-}
-
 add_runtime() {
   local from=${jdk:-$(newest_jdk)}
   [[ -n $from ]] || die "--runtime needs a JDK with jlink; name one with --jdk"

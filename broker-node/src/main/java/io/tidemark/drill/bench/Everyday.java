@@ -29,17 +29,17 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
  */
 record Everyday(String bootstrap, Servers servers) {
     /** All works share it, because idle partitions make each request of Kafka dearer. */
-    private static final String TOPIC = "everyday";
+    static final String TOPIC = "everyday";
 
-    private static final int PARTITIONS = 48;
+    static final int PARTITIONS = 48;
+    static final int STEADY_RATE = 5_000;
+    static final int GROUPS = 3;
     private static final int VALUE_BYTES = 330;
-    private static final int STEADY_RATE = 5_000;
-    private static final int GROUPS = 3;
 
     /** Writes at full speed, and measures the second amount of bytes. */
     Throughput.Outcome fullSpeed(String compression, long warmUp, long measured) {
         new ManyPartitions(bootstrap).prepare(TOPIC, PARTITIONS);
-        return new Throughput(bootstrap, servers).run(settings(compression), orders(), warmUp, measured);
+        return new Throughput(bootstrap, servers).run(settings(bootstrap, compression), orders(), warmUp, measured);
     }
 
     /** Returns the CPU of all servers in percent of a core, in the second of two such periods. */
@@ -48,10 +48,10 @@ record Everyday(String bootstrap, Servers servers) {
         List<ProducerRecord<byte[], byte[]>> orders = orders();
         long records = (long) seconds * STEADY_RATE;
         ExecutorService threads = Executors.newFixedThreadPool(GROUPS);
-        try (KafkaProducer<byte[], byte[]> producer =
-                new KafkaProducer<>(settings("none"), new ByteArraySerializer(), new ByteArraySerializer())) {
+        try (KafkaProducer<byte[], byte[]> producer = new KafkaProducer<>(
+                settings(bootstrap, "none"), new ByteArraySerializer(), new ByteArraySerializer())) {
             List<CompletableFuture<Void>> groups = IntStream.range(0, GROUPS)
-                    .mapToObj(group -> atTheEnd("group-" + group))
+                    .mapToObj(group -> atTheEnd(bootstrap, "group-" + group))
                     .map(consumer -> CompletableFuture.runAsync(() -> read(consumer, 2 * records), threads))
                     .toList();
             RateLimiter pace = RateLimiter.create(STEADY_RATE);
@@ -72,7 +72,7 @@ record Everyday(String bootstrap, Servers servers) {
     }
 
     /** Returns a consumer whose group has skipped the records of the earlier works. */
-    private KafkaConsumer<byte[], byte[]> atTheEnd(String group) {
+    static KafkaConsumer<byte[], byte[]> atTheEnd(String bootstrap, String group) {
         KafkaConsumer<byte[], byte[]> consumer = new KafkaConsumer<>(
                 Map.of("bootstrap.servers", bootstrap, "group.id", group),
                 new ByteArrayDeserializer(),
@@ -89,12 +89,12 @@ record Everyday(String bootstrap, Servers servers) {
         }
     }
 
-    private Map<String, Object> settings(String compression) {
+    static Map<String, Object> settings(String bootstrap, String compression) {
         return Map.of("bootstrap.servers", bootstrap, "compression.type", compression);
     }
 
     /** Returns so many different records that no batch has one twice, which would flatter the compression. */
-    private static List<ProducerRecord<byte[], byte[]>> orders() {
+    static List<ProducerRecord<byte[], byte[]>> orders() {
         Random random = new Random(1);
         List<ProducerRecord<byte[], byte[]>> orders = new ArrayList<>();
         for (int i = 0; i < 50_000; i++) {

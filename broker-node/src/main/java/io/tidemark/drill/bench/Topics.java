@@ -12,6 +12,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.ReplicaInfo;
+import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
@@ -93,6 +94,10 @@ final class Topics implements AutoCloseable {
                 info -> info.leader() != null
                         && !info.leader().isEmpty()
                         && info.isr().size() == info.replicas().size());
+    }
+
+    TopicDescription describe(String topic) {
+        return admin.describe(topic);
     }
 
     void configure(String topic, String key, String value) {
