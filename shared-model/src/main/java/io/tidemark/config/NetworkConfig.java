@@ -9,6 +9,7 @@ import java.util.Map;
  * Limits of connections and requests.
  *
  * @param loops {@code num.network.threads}: event loops, each of which runs a share of the partitions
+ * @param leastThreads the threads that run the event loops while the load is low
  * @param requestMaxBytes largest request; a larger one closes the connection
  * @param maxConnections most open connections of the node; at the limit no connection is accepted until another closes
  * @param maxConnectionsPerIp most open connections from one client address; further ones are closed at once
@@ -26,6 +27,7 @@ import java.util.Map;
  */
 public record NetworkConfig(
         int loops,
+        int leastThreads,
         int requestMaxBytes,
         int maxConnections,
         int maxConnectionsPerIp,
@@ -51,6 +53,7 @@ public record NetworkConfig(
         reader.computed("num.network.threads", loops);
         return new NetworkConfig(
                 reader.integer("num.network.threads", loops),
+                reader.integer("num.network.threads.min"),
                 reader.integer("socket.request.max.bytes"),
                 reader.integer("max.connections"),
                 reader.integerFrom("max.connections.per.ip", least),

@@ -10,6 +10,7 @@ import io.tidemark.broker.controllers.link.MetadataListener.IndexedEntry;
 import io.tidemark.broker.disks.drive.DataDrive;
 import io.tidemark.broker.disks.drive.HangingLoops;
 import io.tidemark.broker.net.ListenerSecurity;
+import io.tidemark.broker.net.LoopThreads;
 import io.tidemark.broker.partition.loop.Partitions;
 import io.tidemark.broker.storage.directory.Removal;
 import io.tidemark.broker.storage.disk.NativeLibraries;
@@ -54,6 +55,7 @@ public final class Broker {
     private final Storage storage;
     private final QuorumWiring quorum;
     private final LoopWiring loops;
+    private final NetworkWiring network;
     private final ConsoleWiring console;
     private final List<Endpoint> endpoints;
     private volatile long brokerEpoch = -1;
@@ -112,7 +114,7 @@ public final class Broker {
         parts.add(Part.onClose(secured::close));
         parts.add(access);
         parts.add(policies);
-        NetworkWiring network = parts.add(new NetworkWiring(broker, secured, storage.descriptors()));
+        this.network = parts.add(new NetworkWiring(broker, secured, storage.descriptors()));
         QuotaWiring quotas = parts.add(new QuotaWiring(broker, network, access));
         this.loops = parts.add(new LoopWiring(broker, storage, threads, quorum));
         Partitions partitions = loops.partitions();
@@ -242,6 +244,10 @@ public final class Broker {
     }
 
     /** For tests that make a partition fail. */
+    LoopThreads threads() {
+        return network.server().threads();
+    }
+
     Partitions partitions() {
         return loops.partitions();
     }

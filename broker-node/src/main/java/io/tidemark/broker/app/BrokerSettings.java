@@ -88,6 +88,7 @@ final class BrokerSettings {
     static NetSettings net(BrokerConfig config) {
         return new NetSettings(
                 config.network().loops(),
+                config.network().leastThreads(),
                 config.network().requestMaxBytes(),
                 config.network().maxInFlightRequests(),
                 config.network().maxInFlightBytes());

@@ -112,7 +112,7 @@ final class LoopWiring implements Part {
                             publisher::image,
                             fetch));
             loop.waker(host);
-            loop.stalls(host.counts().watch());
+            loop.stalls(host.ownWatch());
             host.host(loop);
         }
     }

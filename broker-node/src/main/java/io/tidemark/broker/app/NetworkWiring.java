@@ -3,6 +3,7 @@ package io.tidemark.broker.app;
 import io.tidemark.broker.api.LoginApis;
 import io.tidemark.broker.net.CallHandler;
 import io.tidemark.broker.net.ListenerSecurity;
+import io.tidemark.broker.net.LoopThreads;
 import io.tidemark.broker.net.NetServer;
 import io.tidemark.broker.net.peer.PeerLink;
 import io.tidemark.broker.net.peer.PeerLinks;
@@ -56,6 +57,11 @@ final class NetworkWiring implements Part {
         registry.health().add(server.metrics());
         registry.health().machine().watchMemory(server.memory().shortage()::warning);
         registry.jobs().every(KEEP_ROOM_MS, "count the free file descriptors", this::keepRoom);
+        LoopThreads threads = server.threads();
+        registry.health().add(threads::put);
+        if (threads.adapts()) {
+            registry.jobs().every(LoopThreads.ADAPT_EVERY_MS, "adapt the threads of the event loops", threads::adapt);
+        }
     }
 
     /** Opens the listeners; see {@link BoundListeners#bind}. */

@@ -79,6 +79,15 @@ public interface Call extends Frame {
     int loopIndex();
 
     /**
+     * Moves the connection to another event loop, and runs {@code then} there unless the connection ends meanwhile. Later
+     * requests wait until that has returned. Returns false, and does nothing, if the connection is busy with anything
+     * but this call. Called by the handler, on the event loop.
+     */
+    default boolean moveTo(int loop, Runnable then) {
+        return false;
+    }
+
+    /**
      * True if the calling thread is a worker that runs the handler of this call (X22). It may wait for the event loops,
      * and must not touch their state.
      */

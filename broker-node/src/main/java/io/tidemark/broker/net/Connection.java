@@ -3,15 +3,17 @@ package io.tidemark.broker.net;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.ChannelPromise;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.tidemark.broker.security.access.Decisions;
 import io.tidemark.node.Complaints;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.network.ClientInformation;
@@ -24,13 +26,14 @@ import org.slf4j.LoggerFactory;
  * request, while the client is muted, or while there is no memory for the next request. All state is confined to the
  * event loop.
  */
-final class Connection extends ChannelInboundHandlerAdapter implements Guarded {
+final class Connection extends ChannelDuplexHandler implements Guarded {
     private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
 
     /** Used by the handlers of this connection, which run one after the other, and read for the metrics. */
     volatile ClientInformation software = ClientInformation.EMPTY;
 
-    private final LoopHost host;
+    private final List<LoopHost> loops;
+    private volatile LoopHost host;
     private final NetSettings settings;
     private final Handover handover;
     private final RequestWorkers workers;
@@ -65,6 +68,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Guarded {
     private Runnable whenDisconnected = () -> {};
 
     Connection(
+            List<LoopHost> loops,
             LoopHost host,
             NetSettings settings,
             CallHandler handler,
@@ -73,6 +77,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Guarded {
             String listenerName,
             long id,
             FrameBudget budget) {
+        this.loops = loops;
         this.host = host;
         this.settings = settings;
         this.handover = new Handover(this, handler, workers);
@@ -128,6 +133,11 @@ final class Connection extends ChannelInboundHandlerAdapter implements Guarded {
 
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
+        ended();
+    }
+
+    /** May be called twice. Netty does not report the end of a channel that is between two loops. */
+    private void ended() {
         closed = true;
         whenDisconnected.run();
         if (!delivering) {
@@ -139,6 +149,44 @@ final class Connection extends ChannelInboundHandlerAdapter implements Guarded {
         }
         handover.close();
         responses.close();
+    }
+
+    /** True if nothing but the newest request ties this connection to its loop. */
+    boolean mayMove() {
+        return responses.hasOnlyOne()
+                && !stopped()
+                && !muted()
+                && !memory.awaited()
+                && !inputEnded
+                && !handover.watched();
+    }
+
+    /** Moves to that loop, and runs {@code then} there, also if the connection has ended meanwhile. */
+    void moveTo(int loop, Runnable then) {
+        // Not at once, because the channel may be in the middle of a read.
+        later(() -> channel().deregister().addListener(left -> {
+            if (!channel().isOpen()) {
+                ended();
+                then.run();
+                return;
+            }
+            LoopHost target = loops.get(loop);
+            reader.pool(target.frames());
+            host = target;
+            target.eventLoop().register(channel()).addListener(arrived -> {
+                if (!arrived.isSuccess()) {
+                    ended();
+                }
+                then.run();
+                target.wake();
+            });
+        }));
+    }
+
+    /** Netty may have queued this call on the loop that the connection has left. It looks the loop up again here. */
+    @Override
+    public void close(ChannelHandlerContext ctx, ChannelPromise promise) {
+        ctx.close(promise);
     }
 
     /** Hands over no request for that time, not even one that has been read (U5.5). Called on the event loop only. */

@@ -146,6 +146,27 @@ final class ConnectionCall implements Call {
     }
 
     @Override
+    public boolean moveTo(int loop, Runnable then) {
+        if (!connection.mayMove()) {
+            return false;
+        }
+        Runnable whenHandled = continueLater();
+        connection.moveTo(loop, () -> {
+            try {
+                if (connection.open()) {
+                    then.run();
+                }
+            } catch (RuntimeException e) {
+                closeConnection("a request could not be handled: " + e);
+                throw e;
+            } finally {
+                whenHandled.run();
+            }
+        });
+        return true;
+    }
+
+    @Override
     public Executor slowValidation() {
         return connection.workers().batches();
     }

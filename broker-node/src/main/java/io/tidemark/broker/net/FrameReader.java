@@ -50,7 +50,7 @@ public final class FrameReader {
     private static final Set<Integer> HTTP_METHODS =
             Set.of(0x47455420, 0x504F5354, 0x48454144, 0x50555420, 0x4F505449, 0x50524920);
 
-    private final FramePool pool;
+    private FramePool pool;
     private int maxFrameBytes;
     private final FrameBudget budget;
     /**
@@ -169,6 +169,11 @@ public final class FrameReader {
         int bytes = decrypted.stream().mapToInt(ByteBuf::readableBytes).sum();
         pending = pool.overdraw(Math.max(MIN_READ, bytes), budget);
         copyDecrypted();
+    }
+
+    /** Takes further buffers from the pool of the loop to which the connection has moved. */
+    void pool(FramePool ofLoop) {
+        pool = ofLoop;
     }
 
     /** Changes the limit for the announced length of further frames. */

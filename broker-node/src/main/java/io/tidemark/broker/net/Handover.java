@@ -30,8 +30,8 @@ final class Handover {
     private ConnectionCall awaited;
     /** True while the newest request is with a worker, or waits for one. */
     private boolean withWorker;
-    /** True while the newest request is handled in slices. */
-    private boolean sliced;
+    /** The number of later turns for which the handler of the newest request waits. */
+    private int sliced;
 
     /** Null unless the connection has had a share session. */
     private ConnectionWatcher watcher;
@@ -46,9 +46,14 @@ final class Handover {
         watcher = only;
     }
 
+    /** True if state on this loop belongs to the connection. */
+    boolean watched() {
+        return watcher != null;
+    }
+
     /** True if later requests must stay behind the newest one. */
     boolean busy() {
-        return withWorker || sliced || postponed != null;
+        return withWorker || sliced > 0 || postponed != null;
     }
 
     /** True if a request waits for the answer to an earlier one. Another thread may see an older state. */
@@ -115,12 +120,12 @@ final class Handover {
     }
 
     void slicesBegin() {
-        sliced = true;
+        sliced++;
         connection.holdBack();
     }
 
     void slicesDone() {
-        sliced = false;
+        sliced--;
         connection.resume();
     }
 

@@ -1,25 +1,15 @@
 package io.tidemark.broker.net;
 
 import io.netty.channel.EventLoop;
-import io.netty.util.concurrent.Future;
 import io.tidemark.broker.latency.LoopCounts;
 import io.tidemark.broker.latency.LoopWatch;
 import io.tidemark.broker.partition.loop.HostedLoop;
 import io.tidemark.model.MonoTime;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
 
 /**
- * Runs one network event loop: its connections, and at most one {@link HostedLoop}. A turn runs the hosted loop and
- * then flushes the connections that have unsent responses. A turn follows the reads of a connection and each
- * {@link #wake} (several wake-ups before a turn are one), and runs at the deadline of the hosted loop.
- *
- * <p>Netty looks at its sockets only when it has no task left. So turns that wake each other give way to the sockets
- * every few milliseconds (X22).
+ * One event loop: its connections, and at most one {@link HostedLoop}. It runs on a {@link LoopThread}, which it shares
+ * with other loops while the load is low.
  */
 public final class LoopHost implements HostedLoop.Waker {
     /** A connection that has written data but not flushed it. */
@@ -27,51 +17,40 @@ public final class LoopHost implements HostedLoop.Waker {
         void flush();
     }
 
-    static final long MOST_MS_WITHOUT_READS = 3;
-
-    private final EventLoop eventLoop;
+    private final MovableLoop eventLoop;
     private final int index;
+    private final LoopThread own;
     private final FramePool frames;
-    private final LoopCounts counts;
     private final HandshakeSlots handshakes;
     private final NetworkMemory memory;
-    private final Consumer<Throwable> onFailure;
-    private final Runnable wokenTurn = this::takeWokenTurn;
-    private final Runnable timedTurn = this::takeTimedTurn;
-    private final Runnable turnAfterReads = this::takeTurnAfterReads;
-    private final AtomicBoolean awake = new AtomicBoolean();
-    private final List<Flushable> written = new ArrayList<>();
+
+    /** The thread that runs this loop; during a move, the one that it has left. */
+    private volatile LoopThread thread;
+
     private HostedLoop hosted;
+
     /**
-     * True while data of a connection is handled. The turn at the end of the read serves every wake-up on this loop
-     * until then.
+     * @param own the thread with the same index
+     * @param first the thread on which this loop begins
      */
-    private boolean reading;
-
-    /** The time that turns have taken since the sockets were last known to be looked at. */
-    private long busyMs;
-
-    /** True while a turn waits for a look at the sockets. It serves all wake-ups and deadlines until then. */
-    private boolean givingWay;
-
-    private Future<?> timer;
-    private MonoTime timerAt;
-
-    LoopHost(EventLoop eventLoop, int index, NetworkMemory memory, LoopCounts counts, Consumer<Throwable> onFailure) {
-        this.eventLoop = eventLoop;
+    LoopHost(int index, LoopThread own, LoopThread first, NetworkMemory memory) {
+        this.eventLoop = new MovableLoop(first.netty());
         this.index = index;
+        this.own = own;
+        this.thread = first;
         this.memory = memory;
         this.frames = new FramePool(memory, eventLoop::inEventLoop);
         this.handshakes = new HandshakeSlots(memory.loops());
-        this.onFailure = onFailure;
-        this.counts = counts;
-        eventLoop.scheduleWithFixedDelay(
-                () -> counts.watch().probe(System.nanoTime()), 0, LoopWatch.PROBE_NANOS, TimeUnit.NANOSECONDS);
     }
 
-    /** Returns the times of this loop's requests. */
+    /** Returns the times of the requests of the calling thread. Called on the event loop only. */
     public LoopCounts counts() {
-        return counts;
+        return thread.counts();
+    }
+
+    /** Returns the watch of the thread on which this loop is the first. */
+    public LoopWatch ownWatch() {
+        return own.counts().watch();
     }
 
     /** 0 .. loops - 1. */
@@ -79,7 +58,7 @@ public final class LoopHost implements HostedLoop.Waker {
         return index;
     }
 
-    /** True if the calling thread is that of this event loop. */
+    /** True if the calling thread is the one that runs this event loop now. */
     @Override
     public boolean inLoop() {
         return eventLoop.inEventLoop();
@@ -105,24 +84,28 @@ public final class LoopHost implements HostedLoop.Waker {
             if (hosted != null) {
                 throw new IllegalStateException("loop " + index + " hosts another already");
             }
-            hosted = loop;
-            wake();
+            thread.regroup(() -> hosted = loop);
         });
     }
 
-    /** Requests a turn soon. May be called on any thread, and is cheap on the event loop itself. */
+    /** Null before {@link #host}. */
+    HostedLoop hosted() {
+        return hosted;
+    }
+
+    /** Requests a turn soon. May be called on any thread, also during a move, because a turn follows each arrival. */
     @Override
     public void wake() {
-        if (eventLoop.inEventLoop() && reading) {
-            return;
-        }
-        if (awake.compareAndSet(false, true)) {
-            try {
-                eventLoop.execute(wokenTurn);
-            } catch (RejectedExecutionException ended) {
-                // Work on other threads may finish after the broker has stopped, and nobody waits for its result.
-            }
-        }
+        thread.wake();
+    }
+
+    void depart() {
+        eventLoop.depart();
+    }
+
+    void arrive(LoopThread target) {
+        thread = target;
+        eventLoop.arrive(target.netty());
     }
 
     /** Reads the clock whose time is passed to each turn. */
@@ -153,92 +136,21 @@ public final class LoopHost implements HostedLoop.Waker {
      * Called on the event loop only.
      */
     public void readStarts() {
-        reading = true;
+        thread.readStarts();
     }
 
     /** Called on the event loop only. */
     public void readComplete() {
-        reading = false;
-        busyMs = 0;
-        turn();
+        thread.readComplete();
     }
 
     /** Flushes the connection at the end of the turn. Called on the event loop only, once per turn and connection. */
     public void written(Flushable connection) {
-        written.add(connection);
-        wake();
-    }
-
-    private void takeTimedTurn() {
-        timer = null;
-        turnOrGiveWay();
+        thread.written(connection);
     }
 
     /** Runs the task when the event loop has looked at its sockets again. Called on the event loop only. */
     void afterReads(Runnable task) {
         eventLoop.schedule(task, 0, TimeUnit.NANOSECONDS);
-    }
-
-    private void takeWokenTurn() {
-        if (awake.get()) {
-            turnOrGiveWay();
-        }
-    }
-
-    private void turnOrGiveWay() {
-        if (givingWay) {
-            return;
-        }
-        if (busyMs > MOST_MS_WITHOUT_READS) {
-            givingWay = true;
-            afterReads(turnAfterReads);
-        } else {
-            turn();
-        }
-    }
-
-    private void takeTurnAfterReads() {
-        givingWay = false;
-        busyMs = 0;
-        turn();
-    }
-
-    private void turn() {
-        awake.set(false);
-        long begunNanos = System.nanoTime();
-        counts.watch().turnBegins(begunNanos);
-        MonoTime begun = new MonoTime(TimeUnit.NANOSECONDS.toMillis(begunNanos));
-        HostedLoop loop = hosted;
-        if (loop != null) {
-            try {
-                loop.runOnce(begun);
-                arm(loop.nextDeadline());
-            } catch (Throwable failure) {
-                hosted = null;
-                onFailure.accept(failure);
-            }
-        }
-        for (int i = 0; i < written.size(); i++) {
-            written.get(i).flush();
-        }
-        written.clear();
-        long endedNanos = System.nanoTime();
-        counts.watch().turnEnds(endedNanos);
-        busyMs += TimeUnit.NANOSECONDS.toMillis(endedNanos) - begun.ms();
-    }
-
-    /**
-     * Schedules a turn at the deadline. A timer that is set for an earlier time stays: setting it again at every turn
-     * would cost more than one turn without work.
-     */
-    private void arm(MonoTime deadline) {
-        if (deadline == null || (timer != null && timerAt.compareTo(deadline) <= 0)) {
-            return;
-        }
-        if (timer != null) {
-            timer.cancel(false);
-        }
-        timerAt = deadline;
-        timer = eventLoop.schedule(timedTurn, Math.max(1, deadline.since(now())), TimeUnit.MILLISECONDS);
     }
 }

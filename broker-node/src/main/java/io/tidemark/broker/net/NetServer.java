@@ -7,10 +7,8 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
-import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.ServerChannelRecvByteBufAllocator;
 import io.netty.channel.epoll.Epoll;
@@ -22,7 +20,6 @@ import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.AttributeKey;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
 import io.tidemark.broker.latency.ProcessClocks;
 import io.tidemark.broker.latency.RequestTimes;
@@ -68,7 +65,8 @@ public final class NetServer implements AutoCloseable {
     private final EventLoopGroup group;
     private final ConnectionAcceptor acceptor;
     private final Map<EventExecutor, LoopHost> hosts = new IdentityHashMap<>();
-    private final List<LoopHost> loops = new ArrayList<>();
+    private final LoopThreads threads;
+    private final List<LoopHost> loops;
     private final Complaints complaints = new Complaints();
     private final RequestTimes times = new RequestTimes(new ProcessClocks(), System.nanoTime());
     private final NetworkMemory memory;
@@ -104,13 +102,10 @@ public final class NetServer implements AutoCloseable {
         this.strangers = new Strangers(admission::most);
         SocketShutdown sockets = new SocketShutdown();
         this.acceptor = new ConnectionAcceptor(transport(), sockets);
-        this.group = new MultiThreadIoEventLoopGroup(
-                settings.loops(), new DefaultThreadFactory("loop"), sockets.guarding(transport()));
-        for (EventExecutor executor : group) {
-            LoopHost host = new LoopHost((EventLoop) executor, loops.size(), memory, times.addLoop(), onLoopFailure);
-            hosts.put(executor, host);
-            loops.add(host);
-        }
+        this.threads = new LoopThreads(settings, sockets.guarding(transport()), memory, times, onLoopFailure);
+        this.loops = threads.loops();
+        this.group = threads.inTurn();
+        loops.forEach(host -> hosts.put(host.eventLoop(), host));
         long reviewMs = reviewMs(limits.maxIdleMs());
         for (LoopHost host : loops) {
             host.eventLoop()
@@ -208,6 +203,10 @@ public final class NetServer implements AutoCloseable {
         return times;
     }
 
+    public LoopThreads threads() {
+        return threads;
+    }
+
     public List<LoopHost> loops() {
         return List.copyOf(loops);
     }
@@ -258,6 +257,7 @@ public final class NetServer implements AutoCloseable {
     private void accept(Channel channel, ListenerSettings listener, CallHandler handler) {
         LoopHost host = hosts.get(channel.eventLoop());
         Connection connection = new Connection(
+                loops,
                 host,
                 settings,
                 handler,
@@ -341,8 +341,7 @@ public final class NetServer implements AutoCloseable {
         connections.keySet().forEach(channel -> closing.add(channel.close()));
         closing.forEach(future -> future.awaitUninterruptibly(1, TimeUnit.SECONDS));
         workers.close();
-        loops.forEach(host -> host.eventLoop().execute(host.frames()::close));
-        group.shutdownGracefully(0, 3, TimeUnit.SECONDS).awaitUninterruptibly(5, TimeUnit.SECONDS);
+        threads.close();
         acceptor.close();
         memory.free().close();
     }

@@ -14,6 +14,7 @@ import java.util.stream.Collectors;
  */
 public record Loops(long seed) {
     public static final String KEY = "num.network.threads";
+    public static final String LEAST_THREADS = "num.network.threads.min";
 
     private static final List<Integer> CHOICES = List.of(1, 2, 3, 8);
 
@@ -22,6 +23,15 @@ public record Loops(long seed) {
         // The first draws of Random are alike for neighbouring seeds.
         Collections.shuffle(order, new Random(new SplittableRandom(seed).nextLong()));
         return order.get(Math.floorMod(broker, order.size()));
+    }
+
+    /**
+     * Draws the threads that a broker's loops have at least: one, two or one each. A test's load is too low to make a
+     * broker start more by itself.
+     */
+    public int leastThreadsOf(int broker) {
+        List<Integer> choices = List.of(1, 2, Collections.max(CHOICES));
+        return choices.get(new SplittableRandom(31 * seed + broker).nextInt(choices.size()));
     }
 
     /** Returns the setting for a broker's line in an inventory, with a blank before it. */

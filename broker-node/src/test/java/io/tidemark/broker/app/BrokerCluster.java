@@ -1,5 +1,6 @@
 package io.tidemark.broker.app;
 
+import io.tidemark.broker.net.LoopThreads;
 import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.partition.loop.PartitionLoop;
 import io.tidemark.config.BrokerConfig;
@@ -153,6 +154,7 @@ public final class BrokerCluster implements AutoCloseable {
         properties.putAll(extra);
         properties.putAll(own.apply(id));
         properties.computeIfAbsent(Loops.KEY, key -> loops.of(id));
+        properties.computeIfAbsent(Loops.LEAST_THREADS, key -> loops.leastThreadsOf(id));
         BrokerConfig config = BrokerConfig.from(new ConfigReader("test", properties));
         try {
             nodes.put(id, NodeDirectory.openAny(config));
@@ -179,6 +181,11 @@ public final class BrokerCluster implements AutoCloseable {
     /** Returns the loop of a broker's replica. */
     public PartitionLoop loopOf(int id, String topic, int partition) {
         return brokers.get(id).partitions().loopOf(partition(topic, partition).id());
+    }
+
+    /** Returns the threads of a broker's event loops. */
+    public LoopThreads threads(int id) {
+        return brokers.get(id).threads();
     }
 
     /** Returns the address of a broker's console. */

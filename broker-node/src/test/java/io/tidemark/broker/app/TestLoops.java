@@ -17,6 +17,13 @@ public final class TestLoops {
         return String.valueOf(loops.of(broker));
     }
 
+    /** Returns the value of {@link Loops#LEAST_THREADS} for a broker, and prints it. */
+    public String leastThreadsOf(int broker) {
+        System.out.println(
+                test + " gives broker " + broker + " " + Loops.LEAST_THREADS + "=" + loops.leastThreadsOf(broker));
+        return String.valueOf(loops.leastThreadsOf(broker));
+    }
+
     private static String callingTest() {
         return StackWalker.getInstance()
                 .walk(frames -> frames.map(frame -> frame.getClassName().replaceAll(".*\\.|\\$.*", ""))

@@ -42,7 +42,7 @@ class BusyLoopTest {
                 host.eventLoop().schedule(() -> inARow = 0, 0, TimeUnit.NANOSECONDS);
             }
             most = Math.max(most, inARow);
-            while (LoopHost.now().since(now) <= LoopHost.MOST_MS_WITHOUT_READS) {
+            while (LoopHost.now().since(now) <= LoopThread.MOST_MS_WITHOUT_READS) {
                 Thread.onSpinWait();
             }
             if (wakes) {

@@ -27,7 +27,7 @@ import org.apache.kafka.common.requests.FetchResponse;
 /**
  * Handles one fetch until its response is sent: looks at the changed partitions of its session in order, and waits for
  * more data until the response is large enough or cannot grow, a partition has an error, or the fetch expires (R4.20,
- * R4.21, R4.24). A {@link ParallelRead} reads the partitions of other loops for it. Used on the connection's loop only.
+ * R4.21, R4.24). A {@link ParallelRead} reads the partitions of other threads for it. Used on the connection's loop only.
  */
 final class FetchCall {
     /**
@@ -57,7 +57,7 @@ final class FetchCall {
 
     private List<FetchSession.Partition> looking = List.of();
     private int next;
-    /** Null unless a look is in a slice that has partitions of other loops. */
+    /** Null unless a look is in a slice that has partitions of other threads. */
     private ParallelRead ahead;
     /** True if the response's limit has held back records in this look. */
     private boolean limitReached;
@@ -317,7 +317,7 @@ final class FetchCall {
         }
         PartitionLoop loop = partitions.loopOf(partition.id());
         boolean first = answer.bytes() == 0 || partition == answer.firstWithRecords();
-        if (loop == home || looking.size() == 1) {
+        if (home.sharesThreadWith(loop) || looking.size() == 1) {
             next++;
             newLook(partition, loop, left(), first, false).start();
             return;

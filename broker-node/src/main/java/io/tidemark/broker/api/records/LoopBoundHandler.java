@@ -16,7 +16,8 @@ import org.apache.kafka.common.requests.ProduceRequest;
 
 /**
  * Guards the handlers of Produce and Fetch, which run only on an event loop. A request with so many rows that a worker
- * has parsed it returns to its loop, unless it names far more partitions than the cluster has (X22).
+ * has parsed it returns to its loop, unless it names far more partitions than the cluster has (X22). A follower's
+ * connection first moves to its {@link FollowerHome}.
  */
 record LoopBoundHandler(Supplier<ClusterImage> image, Partitions partitions, ApiHandler handler) implements ApiHandler {
     /** About a thousand partitions. */
@@ -25,6 +26,10 @@ record LoopBoundHandler(Supplier<ClusterImage> image, Partitions partitions, Api
     @Override
     public void handle(Call call) {
         if (!call.onWorker()) {
+            int home = FollowerHome.of(call, partitions);
+            if (home != call.loopIndex() && call.moveTo(home, () -> handle(call))) {
+                return;
+            }
             if (isWideFetch(call)) {
                 handleInNextTurn(call);
             } else {

@@ -25,7 +25,7 @@ final class ParallelRead {
     private final int from;
 
     private final Errors[] missing;
-    /** The outcomes that the fetch has not taken. Null for rows of the connection's loop, which it reads itself. */
+    /** The outcomes that the fetch has not taken. Null for rows of the connection's thread, which it reads itself. */
     private final PartitionLook[] looks;
     /** The tentative looks whose records the fetch has taken, by their loops. */
     private final Map<PartitionLoop, List<PartitionLook>> taken = new LinkedHashMap<>();
@@ -92,7 +92,7 @@ final class ParallelRead {
             boolean tentative = i > head && certain < most;
             certain -= most;
             PartitionLoop loop = partitions.loopOf(partition.id());
-            if (loop != fetch.home() && !(tentative && known != null && known.declined())) {
+            if (!fetch.home().sharesThreadWith(loop) && !(tentative && known != null && known.declined())) {
                 if (known != null) {
                     known.discard();
                 }

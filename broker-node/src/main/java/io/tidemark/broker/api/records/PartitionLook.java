@@ -394,7 +394,7 @@ final class PartitionLook extends PartitionRows.Visit implements ReadSink {
         row = foundRow;
         if (visit != null) {
             visit.lookEnded();
-        } else if (loop() == fetch.home()) {
+        } else if (loop().sharesThreadWith(fetch.home())) {
             fetch.receive(this);
         } else {
             fetch.home().execute(new Runnable() {

@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Decides how much each follower partition of a loop may fetch now. It keeps a {@link ThrottleLine} for each quota, with
+ * Decides how much each follower partition of a thread may fetch now. It keeps a {@link ThrottleLine} for each quota, with
  * a timer while partitions wait in it. Called on the partition loop only.
  */
 final class FetchThrottle {

@@ -12,7 +12,7 @@ import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.Endpoint;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -20,7 +20,7 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/** Fetches for the follower partitions of one loop, with one connection and one session for each leader. */
+/** Fetches for the follower partitions of one loop. The loops of a thread share a connection to each leader. */
 public final class FollowerFetchers implements LoopFetchers {
     /**
      * The part of the broker's configuration that fetchers need.
@@ -43,10 +43,11 @@ public final class FollowerFetchers implements LoopFetchers {
     private final Function<Endpoint, PeerLink> links;
     private final Supplier<ClusterImage> image;
     private final Settings settings;
-    private final FetchThrottle throttle;
     private final LastComparisons comparisons;
-    private final Map<Integer, LeaderFetch> leaders = new HashMap<>();
-    private final Map<FollowingPartition, LeaderFetch> following = new HashMap<>();
+    private final LeaderFetches own;
+    private final Map<FollowingPartition, Integer> leaders = new LinkedHashMap<>();
+    /** The fetches of this loop's thread; null while the loop changes its thread. */
+    private LeaderFetches shared;
 
     /** @param links opens a connection to a broker; if connecting fails, the requests sent on it fail */
     public FollowerFetchers(
@@ -55,17 +56,35 @@ public final class FollowerFetchers implements LoopFetchers {
         this.links = links;
         this.image = image;
         this.settings = settings;
-        this.throttle = new FetchThrottle(loop, settings.partitionMaxBytes(), this::positionMoved);
+        this.own = new LeaderFetches(loop, links, this::endpointOf, settings);
+        this.shared = own;
         this.comparisons = new LastComparisons(loop, image, new PeerLinks(image, settings.listener(), links));
     }
 
     @Override
     public void start(FollowingPartition partition, int leader, int leaderEpoch) {
         stop(partition);
-        LeaderFetch fetch = leaders.computeIfAbsent(
-                leader, id -> new LeaderFetch(id, loop, links, this::endpointOf, settings, throttle));
-        following.put(partition, fetch);
-        fetch.add(partition);
+        leaders.put(partition, leader);
+        if (shared != null) {
+            shared.add(partition, leader);
+        }
+    }
+
+    @Override
+    public void shareWith(LoopFetchers first) {
+        withdraw();
+        shared = ((FollowerFetchers) first).own;
+        leaders.forEach(shared::add);
+    }
+
+    /** When all loops of a thread have withdrawn, its connections are closed, and no answer reaches a partition. */
+    @Override
+    public void withdraw() {
+        LeaderFetches left = shared;
+        shared = null;
+        if (left != null) {
+            List.copyOf(leaders.keySet()).forEach(left::remove);
+        }
     }
 
     /** Null while the leader's address is unknown. It is looked up again before each connection attempt (O24). */
@@ -77,18 +96,17 @@ public final class FollowerFetchers implements LoopFetchers {
     @Override
     public void stop(FollowingPartition partition) {
         partition.stopped();
-        throttle.remove(partition);
-        LeaderFetch fetch = following.remove(partition);
-        if (fetch != null && fetch.remove(partition)) {
-            leaders.remove(fetch.leader());
+        if (leaders.remove(partition) != null && shared != null) {
+            shared.remove(partition);
         }
     }
 
     @Override
     public void askLeaderOffsets(FollowingPartition partition, int leaderEpoch) {
-        LeaderFetch fetch = following.get(partition);
-        if (fetch != null) {
-            fetch.askOffsets(partition, leaderEpoch, image.get().level());
+        if (shared != null) {
+            shared.askOffsets(partition, leaderEpoch, image.get().level());
+        } else {
+            loop.post(() -> askLeaderOffsets(partition, leaderEpoch));
         }
     }
 
@@ -110,22 +128,19 @@ public final class FollowerFetchers implements LoopFetchers {
 
     @Override
     public void positionMoved(FollowingPartition partition) {
-        LeaderFetch fetch = following.get(partition);
-        if (fetch != null) {
-            fetch.moved(partition);
+        if (shared != null) {
+            shared.moved(partition);
         }
     }
 
     @Override
     public void endOfTurn(MonoTime now) {
-        for (LeaderFetch fetch : leaders.values()) {
-            fetch.sendIfDue(now.ms());
-        }
+        own.sendDue(now.ms());
     }
 
     @Override
     public List<FetchedFrom> fetchedFrom() {
-        return leaders.values().stream().map(LeaderFetch::fetched).toList();
+        return own.fetched();
     }
 
     @Override

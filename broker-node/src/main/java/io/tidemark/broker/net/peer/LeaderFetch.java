@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Fetches from one leader for all partitions of a loop that follow it. The requests of its incremental session
+ * Fetches from one leader for all partitions of a thread that follow it. The requests of its incremental session
  * (KIP-227) name only partitions whose position has moved. The offset in a request is also the acknowledgement, so it
  * is read after everything appended is written (B22).
  *

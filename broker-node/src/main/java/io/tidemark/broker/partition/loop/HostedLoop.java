@@ -1,6 +1,7 @@
 package io.tidemark.broker.partition.loop;
 
 import io.tidemark.model.MonoTime;
+import java.util.List;
 
 /**
  * A loop that another component drives, one thread at a time: a network event loop in production, or a test or the
@@ -13,6 +14,20 @@ public interface HostedLoop {
 
     /** The latest time for the next call of {@link #runOnce}; null if nothing waits for time. */
     MonoTime nextDeadline();
+
+    /**
+     * Returns what runs these loops in common turns, on the calling thread. This loop is the first of them, and all are
+     * of its class.
+     */
+    default HostedLoop together(List<HostedLoop> all) {
+        if (all.size() > 1) {
+            throw new IllegalArgumentException(getClass() + " needs a thread of its own");
+        }
+        return this;
+    }
+
+    /** Undoes {@link #together}. The loops do not run until they are part of another such call, on any thread. */
+    default void separate() {}
 
     /** Requests a call of {@link #runOnce}. Several requests between two calls count as one. */
     interface Waker {

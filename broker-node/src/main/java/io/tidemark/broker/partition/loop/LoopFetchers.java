@@ -7,8 +7,14 @@ import java.util.List;
 
 /** The fetchers of one loop, as the loop itself uses them. Called on the partition loop only. */
 public interface LoopFetchers extends Fetchers {
-    /** Sends the fetches that are due. Everything that was appended in this turn is written by now. */
+    /** Sends the fetches that are due, for all loops that share these. Everything that was appended in this turn is written by now. */
     void endOfTurn(MonoTime now);
+
+    /** Fetches in the sessions of {@code first}, which belongs to the first loop of this thread. */
+    default void shareWith(LoopFetchers first) {}
+
+    /** Takes this loop's partitions out of their sessions, until the next {@link #shareWith}. */
+    default void withdraw() {}
 
     /** What was fetched, by leader. */
     default List<FetchedFrom> fetchedFrom() {

@@ -41,21 +41,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Drives many partitions on one thread, together with their timers and waiting readers. Each call of {@link #runOnce}
- * is one turn of the loop:
- *
- * <pre>
- *   1. runs the tasks that were posted: metadata, answers of the controllers, results of blocking work
- *   2. runs the timers that are due
- *   3. writes all batches staged since the last turn, with one gathering write per partition
- *   4. runs the tasks of {@link #atTurnEnd}: waiting fetches are answered; back to step 3 if they staged something
- *   5. starts the syncs of all these writes, so that they can share one commit of the file system; creates new logs;
- *      starts the background syncs that are due
- *   6. lets the followers send their next fetches
- * </pre>
- *
- * So everything that arrives within one turn shares a write, a wake-up of each reader and a fetch. Requests do not wait
- * for a turn: the host passes them to the partitions as it reads them, and then calls {@link #runOnce}.
+ * Drives many partitions on one thread at a time, together with their timers and waiting readers. Its {@link Crew} has
+ * the steps of a turn.
  *
  * <p>Called on the partition loop only, except {@link #post}, {@link #execute}, {@link #index} and {@link #ports}.
  */
@@ -76,7 +63,7 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
 
         @Override
         public boolean inLoop() {
-            return Thread.currentThread() == thread;
+            return Thread.currentThread() == crew.first().thread;
         }
     }
 
@@ -146,8 +133,6 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
     private long nextToken;
     private long roster;
     private int epochsPerTurn = EPOCHS_PER_TURN;
-    /** The leader epochs that have begun in this turn. */
-    private int newEpochs;
     /** Number of cancelled timers in the queue. */
     private int cancelled;
 
@@ -157,7 +142,7 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
     /** The end of the last slow write that was counted. */
     private long stoodUntilMs = Long.MIN_VALUE;
 
-    private MonoTime now;
+    private volatile Crew crew;
 
     /** Creates loop number {@code index} of {@code loops}. */
     public PartitionLoop(int index, int loops, MonoClock clock, PartitionPorts ports) {
@@ -166,7 +151,7 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
         this.due = new DueWork(loops);
         this.clock = clock;
         this.ports = ports;
-        this.now = clock.now();
+        this.crew = new Crew(List.of(this), clock.now());
     }
 
     /** Lowers {@link #EPOCHS_PER_TURN}, for simulated clusters, which have too few partitions to reach it. */
@@ -224,14 +209,14 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
         this.waker = host;
     }
 
-    /** Must be called before the first turn. */
+    /** Sets the watch of the thread on which this loop is the first. Must be called before the first turn. */
     public void stalls(LoopWatch ofHost) {
         this.stalls = ofHost;
     }
 
     @Override
     public LoopWatch stalls() {
-        return stalls;
+        return crew.first().stalls;
     }
 
     public int index() {
@@ -257,9 +242,9 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
         waker.wake();
     }
 
-    /** Runs {@code task} now if the caller is on this loop, else posts it. May be called on any thread. */
+    /** Runs {@code task} now if the caller is on this loop's thread, else posts it. May be called on any thread. */
     public void execute(Runnable task) {
-        if (waker.inLoop()) {
+        if (waker.inLoop() && crew.runsAtOnce(this)) {
             task.run();
         } else {
             post(task);
@@ -274,15 +259,16 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
     /** The time of the current turn. */
     @Override
     public MonoTime now() {
-        return now;
+        return crew.now;
     }
 
     /** Reads the clock for work that the host starts between two turns, such as a request that it has just read. */
     @Override
     public MonoTime refreshTime() {
-        thread = Thread.currentThread();
-        now = clock.now();
-        return now;
+        Crew current = crew;
+        current.first().runsHere();
+        current.now = clock.now();
+        return current.now;
     }
 
     @Override
@@ -307,7 +293,7 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
 
     @Override
     public void wroteSlowly(long tookMs) {
-        long endMs = now.ms();
+        long endMs = now().ms();
         partitions.loops().forEach(loop -> loop.post(() -> loop.noteSlowWrite(tookMs, endMs)));
     }
 
@@ -365,19 +351,19 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
         topicTallies.forEach(each);
     }
 
-    /** Returns the thread that last ran this loop; null before the first turn. */
+    /** Returns the thread on which this loop is the first; null if that has not run yet. */
     public Thread thread() {
         return thread;
     }
 
     @Override
     public void log(LogName partition, Supplier<String> text) {
-        lines.write(now, partition, text);
+        lines.write(now(), partition, text);
     }
 
     @Override
     public boolean storesEpochAtOnce() {
-        return newEpochs++ < epochsPerTurn;
+        return crew.newEpochs++ < epochsPerTurn;
     }
 
     PartitionLines lines() {
@@ -526,8 +512,8 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
     public void notifyWatchers(long[] tokens, PartitionId id, boolean data) {
         for (long token : tokens) {
             PartitionLoop home = partitions.loop((int) (token % loops));
-            if (home == this) {
-                tell(token, id, data);
+            if (sharesThreadWith(home)) {
+                home.tell(token, id, data);
             } else {
                 home.post(() -> home.tell(token, id, data));
             }
@@ -553,29 +539,86 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
         }
     }
 
+    // ---- the loops of one thread ----
+
+    @Override
+    public HostedLoop together(List<HostedLoop> all) {
+        List<PartitionLoop> members =
+                all.stream().map(PartitionLoop.class::cast).toList();
+        Crew formed = new Crew(members, clock.now());
+        runsHere();
+        for (PartitionLoop member : members) {
+            member.crew = formed;
+            member.fetchers.shareWith(fetchers);
+        }
+        formed.settle();
+        return formed;
+    }
+
+    void leaveCrew() {
+        fetchers.withdraw();
+        crew = new Crew(List.of(this), crew.now);
+    }
+
+    /** True if the other loop runs on this loop's thread. That does not change during a task of either. */
+    public boolean sharesThreadWith(PartitionLoop other) {
+        return other.crew == crew;
+    }
+
+    /** Runs a turn of this loop and of those that share its thread. */
     @Override
     public void runOnce(MonoTime time) {
-        thread = Thread.currentThread();
-        now = time;
-        newEpochs = 0;
-        runPosted();
-        runTimers();
-        do {
-            writeStaged();
-            runTurnEnd();
-        } while (!staged.isEmpty());
-        due.begin(now.ms());
-        fetchers.endOfTurn(now);
+        crew.runOnce(time);
+    }
+
+    @Override
+    public MonoTime nextDeadline() {
+        return crew.nextDeadline();
+    }
+
+    // ---- the steps of a turn ----
+
+    void runsHere() {
+        if (thread != Thread.currentThread()) {
+            thread = Thread.currentThread();
+        }
+    }
+
+    /** Runs the tasks that have been posted so far, however many they are. */
+    void runAllPosted() {
+        for (int left = posted.size(); left > 0; left--) {
+            guarded(posted.remove());
+        }
+    }
+
+    boolean hasStaged() {
+        return !staged.isEmpty();
+    }
+
+    void beginDue() {
+        due.begin(now().ms());
+    }
+
+    void sendFetches() {
+        fetchers.endOfTurn(now());
+    }
+
+    void endTurn() {
         slices.turnEnded();
         if (!posted.isEmpty() || !staged.isEmpty() || !turnEnd.isEmpty() || due.hasSyncs()) {
             waker.wake();
         }
     }
 
+    /** Returns this loop's part of a limit for the work of a turn. */
+    int shareOf(int limit) {
+        return crew.shareOf(limit);
+    }
+
     /** Ends after a slice of writes, because thousands of paused partitions may resume together (X22). */
-    private void runPosted() {
-        int mostStaged = staged.size() + Slices.ROWS;
-        for (int i = 0; i < POSTED_PER_TURN && staged.size() < mostStaged; i++) {
+    void runPosted() {
+        int mostStaged = staged.size() + shareOf(Slices.ROWS);
+        for (int i = 0; i < shareOf(POSTED_PER_TURN) && staged.size() < mostStaged; i++) {
             Runnable task = posted.poll();
             if (task == null) {
                 return;
@@ -584,8 +627,8 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
         }
     }
 
-    private void runTimers() {
-        while (!timers.isEmpty() && (timers.peek().cancelled || timers.peek().atMs <= now.ms())) {
+    void runTimers() {
+        while (!timers.isEmpty() && (timers.peek().cancelled || timers.peek().atMs <= now().ms())) {
             Due timer = timers.poll();
             if (timer.cancelled) {
                 cancelled--;
@@ -595,7 +638,7 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
         }
     }
 
-    private void writeStaged() {
+    void writeStaged() {
         if (staged.isEmpty()) {
             return;
         }
@@ -606,7 +649,7 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
         }
     }
 
-    private void runTurnEnd() {
+    void runTurnEnd() {
         for (int i = turnEnd.size(); i > 0; i--) {
             guarded(turnEnd.poll());
         }
@@ -621,14 +664,12 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
         }
     }
 
-    @Override
-    public MonoTime nextDeadline() {
+    long nextDeadlineMs() {
         while (!timers.isEmpty() && timers.peek().cancelled) {
             timers.poll();
             cancelled--;
         }
         long next = timers.isEmpty() ? Long.MAX_VALUE : timers.peek().atMs;
-        next = Math.min(next, Math.min(fetchers.nextDeadlineMs(), due.nextDeadlineMs()));
-        return next == Long.MAX_VALUE ? null : new MonoTime(next);
+        return Math.min(next, Math.min(fetchers.nextDeadlineMs(), due.nextDeadlineMs()));
     }
 }

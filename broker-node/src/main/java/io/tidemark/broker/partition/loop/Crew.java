@@ -1,0 +1,128 @@
+package io.tidemark.broker.partition.loop;
+
+import io.tidemark.model.MonoTime;
+import java.util.List;
+
+/**
+ * Runs the {@link PartitionLoop}s of one thread as if they were one: they have one time, call each other directly, and
+ * share the first one's fetches. Each call of {@link #runOnce} is one turn, in which all of them take each step before
+ * the next step begins:
+ *
+ * <pre>
+ *   1. runs the tasks that were posted: metadata, answers of the controllers, results of blocking work
+ *   2. runs the timers that are due
+ *   3. writes all batches staged since the last turn, with one gathering write per partition
+ *   4. runs the tasks of atTurnEnd: waiting fetches are answered; back to step 3 if they staged something
+ *   5. starts the syncs of all these writes, so that they can share one commit of the file system; creates new logs;
+ *      starts the background syncs that are due
+ *   6. lets the followers send their next fetches
+ * </pre>
+ *
+ * So everything that arrives within one turn shares a write, a wake-up of each reader and a fetch. Requests do not wait
+ * for a turn: the host passes them to the partitions as it reads them, and then calls {@link #runOnce}.
+ */
+final class Crew implements HostedLoop {
+    private final PartitionLoop[] loops;
+
+    /** The time of the current turn. */
+    MonoTime now;
+
+    /** The leader epochs that have begun in this turn. */
+    int newEpochs;
+
+    /** The only loop that may run while the crew is being formed; null afterwards. */
+    private PartitionLoop settling;
+
+    private boolean deferred;
+
+    Crew(List<PartitionLoop> loops, MonoTime now) {
+        this.loops = loops.toArray(PartitionLoop[]::new);
+        this.now = now;
+    }
+
+    PartitionLoop first() {
+        return loops[0];
+    }
+
+    /** Returns one loop's part of a limit for the work of a turn. */
+    int shareOf(int limit) {
+        return Math.max(1, limit / loops.length);
+    }
+
+    /**
+     * Runs the tasks that the loops have sent each other while they had different threads. A direct call would otherwise
+     * overtake them, and so a producer's batch could overtake its last one.
+     */
+    void settle() {
+        do {
+            deferred = false;
+            for (PartitionLoop loop : loops) {
+                settling = loop;
+                loop.runAllPosted();
+            }
+        } while (deferred);
+        settling = null;
+    }
+
+    /** True if a task for that loop may run at once. Otherwise the caller must post it. */
+    boolean runsAtOnce(PartitionLoop loop) {
+        if (settling == null || settling == loop) {
+            return true;
+        }
+        deferred = true;
+        return false;
+    }
+
+    @Override
+    public void separate() {
+        for (PartitionLoop loop : loops) {
+            loop.leaveCrew();
+        }
+    }
+
+    @Override
+    public void runOnce(MonoTime time) {
+        first().runsHere();
+        now = time;
+        newEpochs = 0;
+        for (PartitionLoop loop : loops) {
+            loop.runPosted();
+        }
+        for (PartitionLoop loop : loops) {
+            loop.runTimers();
+        }
+        do {
+            for (PartitionLoop loop : loops) {
+                loop.writeStaged();
+            }
+            for (PartitionLoop loop : loops) {
+                loop.runTurnEnd();
+            }
+        } while (anyStaged());
+        for (PartitionLoop loop : loops) {
+            loop.beginDue();
+        }
+        first().sendFetches();
+        for (PartitionLoop loop : loops) {
+            loop.endTurn();
+        }
+    }
+
+    private boolean anyStaged() {
+        for (PartitionLoop loop : loops) {
+            if (loop.hasStaged()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    @Override
+    public MonoTime nextDeadline() {
+        long next = Long.MAX_VALUE;
+        for (PartitionLoop loop : loops) {
+            next = Math.min(next, loop.nextDeadlineMs());
+        }
+        return next == Long.MAX_VALUE ? null : new MonoTime(next);
+    }
+}
