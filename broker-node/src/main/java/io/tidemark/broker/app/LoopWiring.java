@@ -46,6 +46,12 @@ final class LoopWiring implements Part {
     /** Shorter than the usual scrape timeout. */
     private static final long METRICS_PATIENCE_MS = 5_000;
 
+    /**
+     * The newest writes that a thread keeps for readers. They are read within milliseconds, so a ring that stays in the
+     * processor's cache is enough. All rings together take a 64th of the heap at most.
+     */
+    private static final int RECENT_BYTES = 512 << 10;
+
     private final BrokerContext broker;
     private final Storage storage;
     private final QuorumWiring quorum;
@@ -68,6 +74,8 @@ final class LoopWiring implements Part {
             loop.syncWithin(
                     broker.config().log().unsyncedMaxMs(),
                     storage.drives().all().size());
+            loop.keepRecentWrites(
+                    (int) Math.min(RECENT_BYTES, Runtime.getRuntime().maxMemory() / 64 / count));
             loops.add(loop);
         }
         this.partitions = new Partitions(loops);

@@ -106,7 +106,7 @@ final class LogWriter {
         long bytes = log.stagedBytes();
         MonoTime begun = partition.loop().refreshTime();
         try {
-            log.write();
+            log.write(partition.loop().recentWrites());
         } catch (IOException e) {
             work.fail(e);
             return null;

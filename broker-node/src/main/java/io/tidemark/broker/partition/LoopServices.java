@@ -5,6 +5,7 @@ import io.tidemark.broker.partition.remote.RemoteCache;
 import io.tidemark.broker.partition.traffic.Tally;
 import io.tidemark.broker.storage.directory.LogDirectory;
 import io.tidemark.broker.storage.log.LogName;
+import io.tidemark.broker.storage.log.RecentWrites;
 import io.tidemark.model.MonoTime;
 import io.tidemark.model.PartitionId;
 import java.util.concurrent.Executor;
@@ -33,6 +34,9 @@ public interface LoopServices {
 
     /** Like {@link #post}, and tells the task for how many milliseconds it has waited for the loop. */
     void postTimed(LongConsumer task);
+
+    /** Returns the copies of the newest writes of this loop's thread; null if it keeps none. */
+    RecentWrites recentWrites();
 
     LogCreations creations(LogDirectory directory);
 

@@ -373,6 +373,9 @@ public final class Process {
         for (int i = 0; i < loops.size(); i++) {
             built.add(new PartitionLoop(i, loops.size(), sim.queue()::mono, ports));
             built.get(i).syncWithin(unsyncedMaxMs, machine.volumes.size());
+            if (sim.plan().get(Setting.RECENT_BYTES) > 0) {
+                built.get(i).keepRecentWrites(sim.plan().get(Setting.RECENT_BYTES));
+            }
         }
         partitions = new Partitions(built);
         TopicSettings topics = new TopicSettings(
@@ -410,6 +413,9 @@ public final class Process {
                             publisher::image,
                             fetch));
             driver.drive(loop);
+        }
+        if (loops.size() > 1 && sim.plan().get(Setting.REGROUP_MS) > 0) {
+            loops.get(0).regroupNowAndThen(loops, sim.plan().get(Setting.REGROUP_MS));
         }
         handlers.put(ApiKeys.PRODUCE, new ProduceHandler(publisher::image, partitions));
         handlers.put(

@@ -54,7 +54,11 @@ enum Setting {
     /** The min ISR of the clients' topics. No seed draws another, because a min ISR of 1 can lose records. */
     MIN_ISR(2, chance -> 2),
     /** Turns the {@link SwapChecks} on. No seed draws this switch: it suits only brokers with one sound disk. */
-    READS_IN_SWAPS(0, chance -> 0);
+    READS_IN_SWAPS(0, chance -> 0),
+    /** The loops of a broker move to one thread and apart again, about once in this time; 0 for never. */
+    REGROUP_MS(0, chance -> chance.of(List.of(0, 300, 3_000))),
+    /** The newest writes that a loop keeps in memory for readers; 0 for none. */
+    RECENT_BYTES(0, chance -> chance.of(List.of(0, 2 << 10, 64 << 10)));
 
     final int usual;
 

@@ -6,7 +6,10 @@ import io.tidemark.model.MonoTime;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Runs one partition loop of a process in virtual time, as a network event loop does in production. */
+/**
+ * Runs one partition loop of a process in virtual time, as a network event loop does in production. While the loops share
+ * a thread, the first one's driver takes the turns of all.
+ */
 final class SimLoop implements HostedLoop.Waker {
     private final Simulation sim;
     private final Process process;
@@ -15,6 +18,9 @@ final class SimLoop implements HostedLoop.Waker {
     private final List<Runnable> answers = new ArrayList<>();
 
     private PartitionLoop loop;
+    /** The drivers of the loops that share this one's thread. */
+    private List<SimLoop> sharing = List.of(this);
+
     private boolean running;
     private boolean turnAsked;
     private long armedFor = Long.MAX_VALUE;
@@ -38,9 +44,32 @@ final class SimLoop implements HostedLoop.Waker {
         return loop;
     }
 
+    /** Joins all loops on one thread, separates them again, and so on. */
+    void regroupNowAndThen(List<SimLoop> all, int meanMs) {
+        later(1_000L * chance.between(1, 2 * meanMs), () -> {
+            boolean join = sharing.size() == 1;
+            regroup(all, join ? List.of(all) : all.stream().map(List::of).toList());
+            regroupNowAndThen(all, meanMs);
+        });
+    }
+
+    private void regroup(List<SimLoop> all, List<List<SimLoop>> threads) {
+        running = false;
+        all.forEach(driver -> driver.inside(() -> driver.loop.separate()));
+        threads.forEach(thread -> thread.forEach(driver -> driver.sharing = thread));
+        for (List<SimLoop> thread : threads) {
+            SimLoop first = thread.get(0);
+            first.inside(() -> first.loop.together(
+                    thread.stream().<HostedLoop>map(SimLoop::loop).toList()));
+            first.wake();
+        }
+    }
+
     @Override
     public void wake() {
-        if (!turnAsked) {
+        if (sharing.get(0) != this) {
+            sharing.get(0).wake();
+        } else if (!turnAsked) {
             turnAsked = true;
             later(chance.delay(20, 400), () -> turnAsked = false);
         }
@@ -49,7 +78,7 @@ final class SimLoop implements HostedLoop.Waker {
     /** All loops share one thread here, so the thread cannot tell which loop runs. */
     @Override
     public boolean inLoop() {
-        return running;
+        return sharing.get(0).running;
     }
 
     void later(long micros, Runnable task) {
@@ -66,11 +95,12 @@ final class SimLoop implements HostedLoop.Waker {
     }
 
     private void inside(Runnable task) {
-        running = true;
+        SimLoop first = sharing.get(0);
+        first.running = true;
         try {
             task.run();
         } finally {
-            running = false;
+            first.running = false;
         }
     }
 
@@ -83,10 +113,14 @@ final class SimLoop implements HostedLoop.Waker {
         if (loop == null) {
             return;
         }
-        sim.checks().beforeTurn(loop);
+        sharing.forEach(driver -> sim.checks().beforeTurn(driver.loop));
         inside(() -> loop.runOnce(sim.queue().mono()));
         arm();
-        sim.checks().afterTurn(process, loop);
+        sharing.forEach(driver -> sim.checks().afterTurn(process, driver.loop));
+        sharing.forEach(SimLoop::sendAnswers);
+    }
+
+    private void sendAnswers() {
         List<Runnable> leaving = List.copyOf(answers);
         answers.clear();
         leaving.forEach(Runnable::run);

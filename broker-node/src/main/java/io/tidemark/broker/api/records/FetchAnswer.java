@@ -171,6 +171,9 @@ final class FetchAnswer {
             } else {
                 partition.sent(row.highWatermark(), row.lastStableOffset(), row.logStartOffset());
             }
+            if (row.records().sizeInBytes() > 0) {
+                partition.sentRecords();
+            }
             addRow(response.responses(), partition.name, row);
         }
         rows.clear();

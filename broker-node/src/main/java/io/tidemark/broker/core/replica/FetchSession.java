@@ -68,6 +68,9 @@ public final class FetchSession {
         private long sentLogStart = -1;
         private long offeredBound;
         private boolean watched;
+        /** True if the last row had records, and the reader has not named the partition since. */
+        private boolean sentRecords;
+
         private Pause pause = Pause.NONE;
 
         /** True while this partition is in {@link FetchSession#dirty}. */
@@ -122,7 +125,25 @@ public final class FetchSession {
             return highWatermark != sentHighWatermark || stableOffset != sentStableOffset || logStart != sentLogStart;
         }
 
+        /**
+         * R4.34: true if the reader has moved to the end of the records that it was just sent, and these were all that it
+         * may read. The partition then counts as idle: it reports its next change, and a read before that finds nothing.
+         */
+        private boolean hasAllAt(Want next) {
+            return sentRecords
+                    && watched
+                    && next.offset() == sentHighWatermark
+                    && next.offset() == sentStableOffset
+                    && next.leaderEpoch() == want.leaderEpoch();
+        }
+
+        /** Called after {@link #sent} if that row had records. */
+        public void sentRecords() {
+            sentRecords = true;
+        }
+
         public void sent(long highWatermark, long stableOffset, long logStart) {
+            sentRecords = false;
             sentHighWatermark = highWatermark;
             sentStableOffset = stableOffset;
             sentLogStart = logStart;
@@ -282,13 +303,18 @@ public final class FetchSession {
                 mostRows = Math.max(mostRows, partitions.size());
                 nameBytes += bytesOf(row.name());
             } else {
+                boolean keepsUp = !follower && known.hasAllAt(row.want());
                 known.want = row.want();
                 known.told = true;
+                known.sentRecords = false;
                 if (follower) {
                     // R4.31: a follower ignores an answer to its former position, and so the high watermark in it.
                     known.sentHighWatermark = -1;
                 }
                 unread.remove(known);
+                if (keepsUp) {
+                    continue;
+                }
             }
             markDirty(known);
         }

@@ -18,6 +18,7 @@ import io.tidemark.broker.storage.directory.LogDirectory;
 import io.tidemark.broker.storage.directory.Removal;
 import io.tidemark.broker.storage.log.LogName;
 import io.tidemark.broker.storage.log.OpenedLog;
+import io.tidemark.broker.storage.log.RecentWrites;
 import io.tidemark.broker.storage.log.TopicSettings;
 import io.tidemark.model.MonoTime;
 import io.tidemark.model.PartitionId;
@@ -124,6 +125,7 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
     private final PartitionLines lines = new PartitionLines();
     private Partitions partitions;
     private LoopFetchers fetchers;
+    private RecentWrites recentWrites;
     private LoopWatch stalls = LoopWatch.none();
     private volatile TransactionLinks transactions;
     private volatile MirrorSources sources;
@@ -167,6 +169,16 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
      */
     public void syncWithin(long boundMs, int disks) {
         due.bound(boundMs == 0 ? null : new BackgroundSyncs.Settings(boundMs, loops, disks));
+    }
+
+    /** Lets this loop keep so many bytes of its newest writes for readers. Must be called before the first turn. */
+    public void keepRecentWrites(int bytes) {
+        recentWrites = new RecentWrites(bytes);
+    }
+
+    @Override
+    public RecentWrites recentWrites() {
+        return crew.first().recentWrites;
     }
 
     /** Must be called before the first turn. */
@@ -553,6 +565,11 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
         }
         formed.settle();
         return formed;
+    }
+
+    @Override
+    public void separate() {
+        crew.separate();
     }
 
     void leaveCrew() {

@@ -13,8 +13,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * A region of a segment file with whole batches. It keeps the file readable until it is released. It starts with one
- * reference, which belongs to the reader. If a truncation shortens the file below the end of the slice, copies fail
- * with an IOException. A slice for a consumer may have holes where it leaves out empty batches.
+ * reference, which belongs to the reader. If a truncation shortens the file below the end of the slice, copies from
+ * the file fail with an IOException. A slice for a consumer may have holes where it leaves out empty batches.
  */
 public final class FileSlice {
     /** Positions of the file that a slice leaves out; {@code end} is exclusive. */
@@ -25,6 +25,9 @@ public final class FileSlice {
     private final long position;
     private final int length;
     private final List<Hole> holes;
+    /** The segment's newest writes at the time of the read; null if none is in memory. */
+    private RecentWrites.Kept newest;
+
     private final AtomicInteger references = new AtomicInteger(1);
     /** Null unless {@link #channel} keeps the file open. */
     private ReopeningFile.Opening lent;
@@ -44,7 +47,9 @@ public final class FileSlice {
         }
         ReopeningFile file = segment.file();
         Check.that(segment.retain(), "the segment of a slice is in use");
-        return new FileSlice(segment, file, region.start(), length, region.holes());
+        FileSlice slice = new FileSlice(segment, file, region.start(), length, region.holes());
+        slice.newest = segment.newest;
+        return slice;
     }
 
     /** Exchanges the caller's reference for slices without holes, which have the same bytes. */
@@ -162,6 +167,10 @@ public final class FileSlice {
     /** Fills {@code target} with the bytes that begin {@code from} bytes into this slice. */
     public void read(ByteBuffer target, int from) throws IOException {
         Check.that(holes.isEmpty(), "a slice is split before it is sent");
+        segment.copiedLately = true;
+        if (newest != null && newest.copyTo(target, position + from)) {
+            return;
+        }
         int bytes = target.remaining();
         if (file.read(target, position + from) != bytes) {
             throw new EOFException("segment " + segment.path() + " was truncated while it was being sent");

@@ -11,10 +11,15 @@ import java.util.List;
  * them to the active segment. {@code end <= stagedEnd}; the two are equal if nothing is staged.
  */
 final class LogTail {
+    /** After so many writes in a row without a reader, no more copies are kept in the {@link RecentWrites}. */
+    private static final int MOST_UNREAD = 2;
+
     private final List<ByteBuffer> staged = new ArrayList<>();
     private int stagedBytes;
     private long end;
     private long stagedEnd;
+    /** The writes since a reader last copied bytes. */
+    private int unread;
 
     LogTail(long end) {
         this.end = end;
@@ -72,9 +77,21 @@ final class LogTail {
         staged.add(batches.duplicate());
     }
 
-    /** Writes all staged batches and returns their size in bytes. After an IOException this object must not be used. */
-    int write(Segment active) throws IOException {
+    /**
+     * Writes all staged batches and returns their size in bytes. After an IOException this object must not be used.
+     *
+     * @param recent null if no copy is to be kept
+     */
+    int write(Segment active, RecentWrites recent) throws IOException {
+        RecentWrites.Kept kept =
+                recent != null && (active.copiedLately || active.newest != null && unread < MOST_UNREAD)
+                        ? recent.keep(staged, active.size, stagedBytes, active.newest)
+                        : null;
+        unread = active.copiedLately ? 0 : unread + 1;
+        active.copiedLately = false;
+        active.newest = null;
         active.file().write(staged.toArray(ByteBuffer[]::new), active.size);
+        active.newest = kept;
         int written = stagedBytes;
         active.size += written;
         end = stagedEnd;

@@ -42,6 +42,14 @@ public final class Segment {
     /** Null if the segment is cold. */
     MemoryIndex index;
 
+    /** The copies of the newest writes; null if the last write was not copied. */
+    RecentWrites.Kept newest;
+    /**
+     * True if a reader has copied bytes since the last write, and so would gain from a copy of the next. Any thread sets it,
+     * and a lost update costs only a read.
+     */
+    boolean copiedLately;
+
     /** True once the stored index may describe another file with the same base offset. */
     volatile boolean replaced;
     /** See {@code SegmentSummary.checkedMs}; -1 if only the index knows. */

@@ -236,12 +236,17 @@ public final class SegmentLog {
 
     /** Writes all staged batches with one gathering write and returns the new log end offset. */
     public long write() throws IOException {
+        return write(null);
+    }
+
+    /** Like {@link #write()}, and keeps a copy in {@code recent} if readers are waiting for such writes. */
+    public long write(RecentWrites recent) throws IOException {
         Check.that(!broken, "a log whose write failed is not written to");
         if (tail.nothingStaged()) {
             return tail.end();
         }
         broken = true;
-        int written = tail.write(segments.active());
+        int written = tail.write(segments.active(), recent);
         broken = false;
         flushes.wrote(written);
         return tail.end();
@@ -280,6 +285,7 @@ public final class SegmentLog {
             index.deleteSnapshots(id, old.base() + 1, tail.end());
         }
         old.agesFromMs = old.maxTimestamp;
+        old.newest = null;
         segments.dropIndexes(settings.disk().hotBytes());
         segments.create(tail.end());
         segments.note.last(tail.end());

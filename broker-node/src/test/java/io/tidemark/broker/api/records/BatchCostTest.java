@@ -9,23 +9,30 @@ import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.FutureTask;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Counts what one small batch with acks=all costs the event loops of its three replicas. Each batch is counted alone.
@@ -35,6 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 @EnabledOnOs(value = OS.LINUX, disabledReason = "reads the counters of threads in /proc")
 class BatchCostTest {
     private static final String TOPIC = "orders";
+    private static final int PARTITIONS = 4;
     private static final int BATCHES = 100;
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
@@ -52,42 +60,89 @@ class BatchCostTest {
         }
     }
 
-    @Test
-    void smallBatchTakesFewSystemCallsWakeUpsAndBytes(@TempDir Path root) throws Exception {
-        // With several loops, the counts would depend on which of them gets a connection.
-        try (BrokerCluster cluster = new BrokerCluster(root, 1, 3, Map.of("num.network.threads", "1"));
+    /**
+     * The wake-ups are those for the request, and for a response and a fetch of each follower. A consumer adds its next
+     * fetch. A client whose connection is on another thread than the partition adds hand-offs, but a follower never does.
+     */
+    @ParameterizedTest
+    @CsvSource({
+        // loops, threads, consumers, most wake-ups, most bytes
+        "1, 1, 0, 5, 32000",
+        "4, 1, 0, 5, 32000",
+        "16, 1, 3, 8, 50000",
+        "4, 4, 0, 7, 32000",
+    })
+    void smallBatchTakesFewSystemCallsWakeUpsAndBytes(
+            String loopCount, String threads, int consumers, long wakeUps, long bytes, @TempDir Path root)
+            throws Exception {
+        Map<String, String> settings = Map.of("num.network.threads", loopCount, "num.network.threads.min", threads);
+        try (BrokerCluster cluster = new BrokerCluster(root, 1, 3, settings);
                 Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrap()));
-                Producer<byte[], byte[]> producer = new KafkaProducer<>(
-                        Map.of("bootstrap.servers", cluster.bootstrap(), "linger.ms", 0),
-                        new ByteArraySerializer(),
-                        new ByteArraySerializer())) {
-            admin.createTopics(List.of(new NewTopic(TOPIC, 1, (short) 3))).all().get();
+                Clients clients = new Clients(cluster.bootstrap(), consumers)) {
+            admin.createTopics(List.of(new NewTopic(TOPIC, PARTITIONS, (short) 3)))
+                    .all()
+                    .get();
             cluster.awaitIsr(TOPIC, 0, 3);
-            List<Loop> loops = List.of(loopOf(cluster, 1), loopOf(cluster, 2), loopOf(cluster, 3));
+            cluster.awaitSameMetadata();
+            Set<Loop> loops = threadsOf(cluster);
 
             // Linux counts neither send nor recv here, but sendfile, and the writev of a response in several parts.
-            assertThat(cost(producer, loops, loop -> loop.counter("io", "syscw")))
-                    .as("writes: one for each replica")
-                    .isEqualTo(3);
-            assertThat(cost(producer, loops, loop -> loop.counter("io", "syscr")))
-                    .as("reads: one for each follower")
-                    .isEqualTo(2);
-            assertThat(cost(producer, loops, loop -> loop.counter("status", "voluntary_ctxt_switches")))
-                    .as("wake-ups: the request, and a response and a fetch for each follower")
-                    .isLessThanOrEqualTo(5);
-            assertThat(cost(producer, loops, loop -> THREADS.getThreadAllocatedBytes(loop.id())))
+            assertThat(cost(clients, loops, loop -> loop.counter("io", "syscr")))
+                    .as("reads: none, because the newest writes are in memory")
+                    .isEqualTo(0);
+            assertThat(cost(clients, loops, loop -> loop.counter("status", "voluntary_ctxt_switches")))
+                    .as("wake-ups")
+                    .isLessThanOrEqualTo(wakeUps);
+            assertThat(cost(clients, loops, loop -> THREADS.getThreadAllocatedBytes(loop.id())))
                     .as("allocated bytes")
-                    .isBetween(1L, 32_000L);
+                    .isBetween(1L, bytes);
+            if (threads.equals("1")) {
+                // One thread wakes another with a write.
+                assertThat(cost(clients, loops, loop -> loop.counter("io", "syscw")))
+                        .as("writes: one for each replica")
+                        .isEqualTo(3);
+            }
+        }
+    }
+
+    /** A producer, and consumers of its partition. */
+    private static final class Clients implements AutoCloseable {
+        private final Producer<byte[], byte[]> producer;
+        private final List<KafkaConsumer<byte[], byte[]>> consumers = new ArrayList<>();
+
+        Clients(String bootstrap, int consumerCount) {
+            producer = new KafkaProducer<>(
+                    Map.of("bootstrap.servers", bootstrap, "linger.ms", 0),
+                    new ByteArraySerializer(),
+                    new ByteArraySerializer());
+            for (int i = 0; i < consumerCount; i++) {
+                consumers.add(new KafkaConsumer<>(
+                        Map.of("bootstrap.servers", bootstrap, "auto.offset.reset", "earliest"),
+                        new ByteArrayDeserializer(),
+                        new ByteArrayDeserializer()));
+                consumers.get(i).assign(List.of(new TopicPartition(TOPIC, 0)));
+            }
+        }
+
+        void passOneBatch() throws Exception {
+            producer.send(new ProducerRecord<>(TOPIC, 0, null, new byte[330])).get();
+            consumers.forEach(consumer ->
+                    assertThat(consumer.poll(BrokerCluster.PATIENCE)).hasSize(1));
+        }
+
+        @Override
+        public void close() {
+            producer.close();
+            consumers.forEach(KafkaConsumer::close);
         }
     }
 
     /** Returns the first quartile of what a batch adds to the counters of all loops. */
-    private static long cost(Producer<byte[], byte[]> producer, List<Loop> loops, ToLongFunction<Loop> counter)
-            throws Exception {
+    private static long cost(Clients clients, Set<Loop> loops, ToLongFunction<Loop> counter) throws Exception {
         long[] costs = new long[BATCHES];
         long before = loops.stream().mapToLong(counter).sum();
         for (int i = 0; i < BATCHES; i++) {
-            producer.send(new ProducerRecord<>(TOPIC, new byte[330])).get();
+            clients.passOneBatch();
             long after = loops.stream().mapToLong(counter).sum();
             costs[i] = after - before;
             before = after;
@@ -96,10 +151,18 @@ class BatchCostTest {
         return costs[BATCHES / 4];
     }
 
-    private static Loop loopOf(BrokerCluster cluster, int broker) throws Exception {
-        FutureTask<Loop> found = new FutureTask<>(() -> new Loop(
-                Thread.currentThread().getId(), Path.of("/proc/thread-self").toRealPath()));
-        cluster.onLoop(broker, TOPIC, 0, host -> found.run());
-        return found.get();
+    /** Neighbouring partitions are on neighbouring loops, so these partitions reach all threads. */
+    private static Set<Loop> threadsOf(BrokerCluster cluster) throws Exception {
+        Set<Loop> threads = new HashSet<>();
+        for (int broker = 1; broker <= 3; broker++) {
+            for (int partition = 0; partition < PARTITIONS; partition++) {
+                FutureTask<Loop> found = new FutureTask<>(() -> new Loop(
+                        Thread.currentThread().getId(),
+                        Path.of("/proc/thread-self").toRealPath()));
+                cluster.onLoop(broker, TOPIC, partition, host -> found.run());
+                threads.add(found.get());
+            }
+        }
+        return threads;
     }
 }
