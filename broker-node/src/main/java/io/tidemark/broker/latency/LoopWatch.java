@@ -2,12 +2,13 @@ package io.tidemark.broker.latency;
 
 import io.tidemark.broker.storage.log.LogName;
 import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
  * Notices when one event loop stands still, and finds the reason. The loop reports each reading of its clock. A long
  * gap within a turn is a {@link Stall}. A gap between turns is one only if the loop has missed its {@link #probe}, since
- * it may just have had no work. Used on that loop only, except {@link #ended}.
+ * it may just have had no work. Used on that loop only, except {@link #ended} and {@link #allWriteNanos}.
  */
 public final class LoopWatch {
     /** The time between two probes. With it, each stall of 50 ms is noticed. */
@@ -18,6 +19,7 @@ public final class LoopWatch {
 
     private final ProcessClocks process;
     private final Consumer<Stall> stalls;
+    private final AtomicLong allWriteNanos = new AtomicLong();
 
     /** The last moment at which the loop is known to have run. */
     private long seen = Stamps.NOT_YET;
@@ -69,10 +71,18 @@ public final class LoopWatch {
 
     public void wrote(Path directory, long nanos) {
         writeNanos += nanos;
+        if (nanos > 0) {
+            allWriteNanos.lazySet(allWriteNanos.get() + nanos);
+        }
         if (nanos > longestWrite) {
             longestWrite = nanos;
             slowestDirectory = directory;
         }
+    }
+
+    /** Returns the time of all writes so far. May be called on any thread. */
+    public long allWriteNanos() {
+        return allWriteNanos.get();
     }
 
     /**

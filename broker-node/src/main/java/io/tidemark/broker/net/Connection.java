@@ -136,7 +136,7 @@ final class Connection extends ChannelDuplexHandler implements Guarded {
         ended();
     }
 
-    /** May be called twice. Netty does not report the end of a channel that is between two loops. */
+    /** May be called twice. */
     private void ended() {
         closed = true;
         whenDisconnected.run();
@@ -166,7 +166,7 @@ final class Connection extends ChannelDuplexHandler implements Guarded {
         // Not at once, because the channel may be in the middle of a read.
         later(() -> channel().deregister().addListener(left -> {
             if (!channel().isOpen()) {
-                ended();
+                endedBetweenLoops();
                 then.run();
                 return;
             }
@@ -175,12 +175,18 @@ final class Connection extends ChannelDuplexHandler implements Guarded {
             host = target;
             target.eventLoop().register(channel()).addListener(arrived -> {
                 if (!arrived.isSuccess()) {
-                    ended();
+                    endedBetweenLoops();
                 }
                 then.run();
                 target.wake();
             });
         }));
+    }
+
+    /** Netty does not report the end of a channel that is between two loops, but its handlers hold memory. */
+    private void endedBetweenLoops() {
+        ended();
+        channel().pipeline().fireChannelInactive().fireChannelUnregistered();
     }
 
     /** Netty may have queued this call on the loop that the connection has left. It looks the loop up again here. */

@@ -39,6 +39,7 @@ final class LoopThread {
     private final Runnable timedTurn = this::takeTimedTurn;
     private final Runnable turnAfterReads = this::takeTurnAfterReads;
     private final AtomicBoolean awake = new AtomicBoolean();
+    private final AtomicBoolean probed = new AtomicBoolean();
     private final List<LoopHost.Flushable> written = new ArrayList<>();
     private final List<LoopHost> hosts = new ArrayList<>();
 
@@ -118,11 +119,20 @@ final class LoopThread {
     private void add(List<LoopHost> more) {
         if (thread == null) {
             thread = Thread.currentThread();
-            netty.scheduleWithFixedDelay(
-                    () -> counts.watch().probe(System.nanoTime()), 0, LoopWatch.PROBE_NANOS, TimeUnit.NANOSECONDS);
+            netty.scheduleWithFixedDelay(this::probe, 0, LoopWatch.PROBE_NANOS, TimeUnit.NANOSECONDS);
         }
         hosts.addAll(more);
         hosts.sort(Comparator.comparingInt(LoopHost::index));
+    }
+
+    private void probe() {
+        counts.watch().probe(System.nanoTime());
+        probed.set(true);
+    }
+
+    /** True if this thread has run its timers since the last call. May be called on any thread. */
+    boolean takeSignOfLife() {
+        return probed.getAndSet(false);
     }
 
     /** Separates the hosted loops, makes a change to the set of them, and lets the new set run together. */

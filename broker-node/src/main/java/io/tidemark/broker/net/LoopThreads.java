@@ -10,8 +10,6 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import io.tidemark.broker.latency.RequestTimes;
 import io.tidemark.node.MetricName;
 import io.tidemark.node.MetricSink;
-import java.lang.management.ManagementFactory;
-import java.lang.management.ThreadMXBean;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -38,12 +36,8 @@ public final class LoopThreads {
     private final List<LoopThread> threads = new ArrayList<>();
     private final List<LoopHost> loops = new ArrayList<>();
     private final ThreadDemand demand;
-    private final ThreadMXBean clocks = ManagementFactory.getThreadMXBean();
+    private final List<ThreadLoad> loads;
 
-    /** The CPU time of each thread at the last sample. */
-    private final long[] cpuNanos;
-
-    private long sampledNanos = System.nanoTime();
     private volatile int inUse;
 
     /** Completes when the last change has ended, which waits while a thread hangs in a disk. */
@@ -59,11 +53,11 @@ public final class LoopThreads {
             Consumer<Throwable> onFailure) {
         int count = settings.loops();
         // Without the threads' clocks, nothing could tell that more threads are needed.
-        this.inUse = clocks.isThreadCpuTimeSupported() ? Math.min(count, settings.leastThreads()) : count;
+        this.inUse = ThreadLoad.canBeMeasured() ? Math.min(count, settings.leastThreads()) : count;
         this.demand = new ThreadDemand(inUse, count);
-        this.cpuNanos = new long[count];
         this.netty = new MultiThreadIoEventLoopGroup(count, new DefaultThreadFactory("loop"), transport);
         netty.forEach(one -> threads.add(new LoopThread((IoEventLoop) one, times.addLoop(), onFailure)));
+        this.loads = threads.stream().map(ThreadLoad::new).toList();
         for (int i = 0; i < count; i++) {
             loops.add(new LoopHost(i, threads.get(i), threads.get(i % inUse), memory));
         }
@@ -106,16 +100,8 @@ public final class LoopThreads {
 
     /** Samples how busy the threads are, and begins a change if one is due. */
     public synchronized void adapt() {
-        long now = System.nanoTime();
-        double[] shares = new double[inUse];
-        for (int i = 0; i < shares.length; i++) {
-            Thread thread = threads.get(i).thread();
-            long used = thread == null ? 0 : clocks.getThreadCpuTime(thread.getId());
-            shares[i] = (double) (used - cpuNanos[i]) / Math.max(1, now - sampledNanos);
-            cpuNanos[i] = used;
-        }
-        sampledNanos = now;
-        int wanted = demand.next(shares);
+        int wanted = demand.next(
+                loads.stream().limit(inUse).mapToDouble(ThreadLoad::sample).toArray());
         if (wanted != inUse && change.isDone() && !closed) {
             LOG.info("the {} event loops run on {} of their threads now, as the load needs", loops.size(), wanted);
             step(wanted > inUse);

@@ -13,6 +13,7 @@ import io.netty.channel.IoRegistration;
 import io.netty.util.concurrent.AbstractScheduledEventExecutor;
 import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.ScheduledFuture;
+import java.nio.channels.ClosedChannelException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Queue;
@@ -24,6 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * An event loop of Netty without a thread of its own. It keeps its tasks, timers and channels itself, and runs them on
@@ -222,7 +224,10 @@ final class MovableLoop extends AbstractScheduledEventExecutor implements IoEven
                     current.submit(interest);
                 }
             } catch (Exception e) {
-                LOG.warn("closing a connection that cannot follow its event loop to another thread: {}", e.toString());
+                LOG.atLevel(e instanceof ClosedChannelException ? Level.DEBUG : Level.WARN)
+                        .log(
+                                "closing a connection that cannot follow its event loop to another thread: {}",
+                                e.toString());
                 execute(this::close);
             }
         }

@@ -12,10 +12,10 @@ final class ThreadDemand {
     /** The time between two samples. */
     static final long SAMPLE_MS = 250;
 
-    /** Beyond this share of a core, requests begin to queue at a thread. */
+    /** Beyond this share of its time, requests begin to queue at a thread. */
     static final double BUSY = 0.7;
 
-    /** Threads are joined if the joined thread would need less than this share of a core. */
+    /** Threads are joined if the joined thread would need less than this share of its time. */
     static final double QUIET = 0.4;
 
     /** A single burst, such as the creation of a large topic, is over before more threads could help. */
@@ -34,7 +34,7 @@ final class ThreadDemand {
         this.most = most;
     }
 
-    /** @param shares for each thread in use, the share of a core that it has used since the last sample */
+    /** @param shares for each thread in use, its {@link ThreadLoad} since the last sample */
     int next(double[] shares) {
         int threads = shares.length;
         int fewer = fewer(threads);

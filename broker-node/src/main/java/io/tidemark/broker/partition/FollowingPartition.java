@@ -157,6 +157,11 @@ public final class FollowingPartition {
         });
     }
 
+    /** Like {@link #heard}, and may be called on any thread. */
+    public void hearLater(ReplicaEvent event) {
+        partition.loop().post(() -> heard(event));
+    }
+
     /**
      * Offers the replica a base at which its log can start over (H8, H10).
      *

@@ -39,6 +39,11 @@ public record Loops(long seed) {
         return " " + KEY + "=" + of(broker);
     }
 
+    /** Like {@link #settingOf}, with the drawn least number of threads. */
+    public String settingsWithThreadsOf(int broker) {
+        return settingOf(broker) + " " + LEAST_THREADS + "=" + leastThreadsOf(broker);
+    }
+
     /** Returns words such as "event loops: broker 1 has 8, broker 2 has 1". */
     public String describe(Collection<Integer> brokers) {
         return brokers.stream()

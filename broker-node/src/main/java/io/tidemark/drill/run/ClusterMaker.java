@@ -3,7 +3,6 @@ package io.tidemark.drill.run;
 import io.tidemark.drill.DrillException;
 import io.tidemark.drill.plan.ClusterPlan;
 import io.tidemark.drill.plan.Drill;
-import io.tidemark.drill.plan.Loops;
 import io.tidemark.node.ClientSettings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -66,8 +65,8 @@ final class ClusterMaker {
     }
 
     /** Returns a maker whose brokers have these numbers of event loops. */
-    ClusterMaker with(Loops drawn) {
-        return new ClusterMaker(scripts, kafkaOptions, drawn::settingOf, launcher, brokerSettings);
+    ClusterMaker withLoops(IntFunction<String> ofBroker) {
+        return new ClusterMaker(scripts, kafkaOptions, ofBroker, launcher, brokerSettings);
     }
 
     /**

@@ -181,7 +181,8 @@ public final class DrillMain implements Callable<Integer> {
             Loops loops = new Loops(chosen);
             journal.tell("--seed " + chosen + " chooses the "
                     + loops.describe(drill.cluster().layout().brokers()));
-            maker = maker.with(loops);
+            // The long run also tries loops on several threads, which the load of a drill would not start.
+            maker = maker.withLoops(drill.soak().isPresent() ? loops::settingsWithThreadsOf : loops::settingOf);
         }
         Breakdowns breakdowns = Breakdowns.watch();
         if (drill.soak().isPresent()) {

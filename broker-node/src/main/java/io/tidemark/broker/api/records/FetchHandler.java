@@ -193,6 +193,10 @@ public final class FetchHandler implements ApiHandler {
         if (session.isFollower()) {
             session.clock().fetched(now, request.replicaEpoch());
             call.whenDisconnected(session.clock()::disconnected);
+            if (resolved.outcome() == FetchSessions.Outcome.OPENED) {
+                reader.ofFollower(request.replicaId());
+                closeAbandoned(request.replicaId());
+            }
         }
         FetchAnswer answer = new FetchAnswer(resolved.outcome() != FetchSessions.Outcome.CONTINUED);
         Runnable whenDone = () -> {};
@@ -205,6 +209,24 @@ public final class FetchHandler implements ApiHandler {
                 rows,
                 forgotten(request, byId),
                 now);
+    }
+
+    /**
+     * Closes the sessions of a follower's earlier connections, on all loops. A follower connects again whenever its threads
+     * change, and these sessions would take the slots of consumers for minutes.
+     */
+    private void closeAbandoned(int follower) {
+        for (PartitionLoop loop : partitions.loops()) {
+            LoopSessions own = loops.get(loop.index());
+            loop.execute(() -> own.readers.values().stream()
+                    .filter(reader -> reader.abandonedBy(follower))
+                    .map(SessionReader::session)
+                    .toList()
+                    .forEach(session -> {
+                        own.sessions.close(session);
+                        close(own, session);
+                    }));
+        }
     }
 
     private static List<FetchSession.Row> rows(FetchRequest request, boolean byId) {

@@ -33,6 +33,8 @@ final class SessionReader implements Watcher {
     private final boolean byId;
     private final KafkaPrincipal owner;
     private final long token;
+    /** -1 for a consumer. */
+    private int follower = -1;
 
     /** The version of the client's rights under which all partitions of the session were last checked. */
     private long checkedVersion = Rights.UNVERSIONED;
@@ -204,6 +206,16 @@ final class SessionReader implements Watcher {
         if (current != null) {
             current.changed(true);
         }
+    }
+
+    /** Notes the broker whose follower fetches in this session. */
+    void ofFollower(int broker) {
+        follower = broker;
+    }
+
+    /** True if this is a session of that broker whose connection has ended. A follower never continues such a session. */
+    boolean abandonedBy(int broker) {
+        return follower == broker && !session.clock().connected();
     }
 
     /** True if a fetch is in progress. */

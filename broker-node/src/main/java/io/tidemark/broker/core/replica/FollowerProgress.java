@@ -49,8 +49,20 @@ final class FollowerProgress {
     /** Maximum number of other sessions to keep. */
     private static final int MOST_ELSEWHERE = 3;
 
+    /** The time between two looks at whether another session has been heard since. */
+    private static final long REVIEW_MS = 50;
+
+    /** When the session that counts was last heard, if it has left since. */
+    private long leftMs = Long.MAX_VALUE;
+
+    /** True if another session has raised {@link #end} since the last {@link #reviewed}. */
+    private boolean raised;
+
+    private long reviewedMs = NEVER;
+
     private static final Comparator<Said> LEAST_LIKELY_IN_USE = Comparator.comparing(
-                    (Said said) -> said.session.continued())
+                    (Said said) -> said.session.connected())
+            .thenComparing(said -> said.session.continued())
             .thenComparingLong(said -> said.session.lastFetchMs());
 
     /** The last position of this partition in one session. */
@@ -144,10 +156,10 @@ final class FollowerProgress {
 
     /** Keeps the position from the present session if the new one is of the same incarnation; otherwise drops all. */
     private void turnTo(SessionClock clock) {
+        elsewhere.removeIf(said -> said.session == clock);
         if (clock.brokerEpoch() != brokerEpoch) {
             elsewhere.clear();
         } else if (session != null) {
-            elsewhere.removeIf(said -> said.session == clock);
             if (elsewhere.size() == MOST_ELSEWHERE) {
                 elsewhere.remove(Collections.min(elsewhere, LEAST_LIKELY_IN_USE));
             }
@@ -157,13 +169,16 @@ final class FollowerProgress {
 
     /** Makes the session that fetched last the one that counts. */
     private void settle() {
-        if (elsewhere.isEmpty() || session == null) {
+        if (elsewhere.isEmpty()) {
             return;
         }
         Said last = Collections.max(elsewhere, Comparator.comparingLong(said -> said.session.lastFetchMs()));
-        if (last.session.lastFetchMs() > session.lastFetchMs()) {
+        if (last.session.lastFetchMs() > (session == null ? leftMs : session.lastFetchMs())) {
             elsewhere.remove(last);
-            elsewhere.add(new Said(session, end, logStart, settledTo, leaderEndAtLastFetch, lastFetchMs));
+            if (session != null) {
+                elsewhere.add(new Said(session, end, logStart, settledTo, leaderEndAtLastFetch, lastFetchMs));
+            }
+            raised |= last.end > end;
             end = last.end;
             logStart = last.logStart;
             settledTo = last.settledTo;
@@ -171,6 +186,26 @@ final class FollowerProgress {
             lastFetchMs = last.fetchMs;
             session = last.session;
         }
+    }
+
+    /**
+     * Returns when the leader must look at this follower again; {@link Long#MAX_VALUE} if it need not. A late fetch may hide
+     * a higher position of the session in use. That session's next fetch brings the position back, but does not name this
+     * partition, and so causes no event here.
+     */
+    long reviewDeadlineMs() {
+        boolean due = raised;
+        for (int i = 0; i < elsewhere.size(); i++) {
+            due |= elsewhere.get(i).end > end && elsewhere.get(i).session.connected();
+        }
+        return due ? Math.max(reviewedMs, lastFetchMs) + REVIEW_MS : Long.MAX_VALUE;
+    }
+
+    /** Called when the leader is about to compute the high watermark from the present position. */
+    void reviewed(long nowMs) {
+        settle();
+        raised = false;
+        reviewedMs = nowMs;
     }
 
     /**
@@ -195,6 +230,7 @@ final class FollowerProgress {
         elsewhere.removeIf(said -> said.session == clock);
         if (session == clock) {
             session = null;
+            leftMs = clock.lastFetchMs();
         }
     }
 

@@ -405,6 +405,7 @@ final class Leading extends Role {
     // ---- time ----
 
     void tick(long lateMs, long nowMs, Effects effects) {
+        leader.followers().values().forEach(follower -> follower.reviewed(nowMs));
         appends.expire(nowMs, effects);
         deletions.expire(nowMs, effects);
         leader.comparison().review(nowMs);
@@ -427,6 +428,9 @@ final class Leading extends Role {
     /** Earliest moment at which {@link #tick} has something to do; {@link Long#MAX_VALUE} if never. */
     long nextDeadlineMs(long nowMs) {
         long waiters = Math.min(appends.nextDeadlineMs(), deletions.nextDeadlineMs());
+        for (FollowerProgress follower : leader.followers().values()) {
+            waiters = Math.min(waiters, follower.reviewDeadlineMs());
+        }
         long slow = Math.min(watch.nextDeadlineMs(), Math.min(leader.slow().nextDeadlineMs(), leader.handOverEndsMs()));
         long changes =
                 Math.min(proposals.nextDeadlineMs(nowMs), leader.comparison().nextDeadlineMs());

@@ -26,7 +26,7 @@ public final class SessionClock {
         connected = false;
     }
 
-    boolean connected() {
+    public boolean connected() {
         return connected;
     }
 

@@ -66,7 +66,8 @@ record LeaderOffsets(
 
                     @Override
                     public void failed(Throwable cause) {
-                        partition.heard(new ReplicaEvent.FetchFailed(epoch));
+                        // The partition may have left this thread since the connection has ended.
+                        partition.hearLater(new ReplicaEvent.FetchFailed(epoch));
                     }
                 });
     }

@@ -64,6 +64,10 @@ final class Crew implements HostedLoop {
         settling = null;
     }
 
+    boolean settled() {
+        return settling == null;
+    }
+
     /** True if a task for that loop may run at once. Otherwise the caller must post it. */
     boolean runsAtOnce(PartitionLoop loop) {
         if (settling == null || settling == loop) {

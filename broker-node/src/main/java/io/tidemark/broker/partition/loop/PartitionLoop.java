@@ -577,9 +577,9 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
         crew = new Crew(List.of(this), crew.now);
     }
 
-    /** True if the other loop runs on this loop's thread. That does not change during a task of either. */
+    /** True if this loop may call the other one directly, on their common thread. That does not change during a task of either. */
     public boolean sharesThreadWith(PartitionLoop other) {
-        return other.crew == crew;
+        return other == this || other.crew == crew && crew.settled();
     }
 
     /** Runs a turn of this loop and of those that share its thread. */

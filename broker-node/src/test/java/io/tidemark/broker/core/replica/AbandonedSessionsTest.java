@@ -47,6 +47,7 @@ class AbandonedSessionsTest {
         world.fetch(3);
         abandon(late);
         goesOn(inUse);
+        world.passTicking(1, 50);
 
         assertThat(world.at(1).mark()).isEqualTo(1);
     }
