@@ -28,15 +28,18 @@ class NamedCommandsTest {
     private static final List<Pattern> MAY_NAME_A_COMMAND = Stream.of("tidemark[ \"]", "Command\\.of", "\\.sh\\b")
             .map(Pattern::compile)
             .toList();
-    /** Options of scripts/dist.sh, of Helm and of Kafka's tools that pages name without their command. */
+    /** Options of scripts/dist.sh, of the benchmark, of Helm and of Kafka's tools that pages name without their command. */
     private static final List<String> OF_OTHER_PROGRAMS = List.of(
+            "--against-loops",
             "--base",
             "--chart",
             "--deb",
             "--image",
             "--no-hooks",
+            "--java",
             "--jdk",
             "--junit",
+            "--loops",
             "--release",
             "--runtime",
             "--set-string",

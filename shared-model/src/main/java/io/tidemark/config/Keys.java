@@ -338,8 +338,8 @@ public final class Keys {
                         .says("Event loops, which share the partitions and the connections; by default half of the"
                                 + " cores, and at most one for each 32 MB of heap."),
                 integer("num.network.threads.min", 1, 1, 1_024)
-                        .says("Threads that run the event loops while the load is low. Their number grows with the"
-                                + " load, until each loop has its own."),
+                        .says("Threads that run the event loops while the load is low; more load starts more, until"
+                                + " each loop has its own."),
                 oneOf("ssl.engine", "auto", "native", "jdk")
                         .says("Library that encrypts the listeners: BoringSSL (native), the JDK's, or BoringSSL where"
                                 + " it loads (auto)."),

@@ -49,6 +49,8 @@ public final class FetchHandler implements ApiHandler {
     private static final class LoopSessions {
         private final FetchSessions sessions;
         private final Map<FetchSession, SessionReader> readers = new LinkedHashMap<>();
+        /** True if a follower's connection has ended, and its session may still be here. Read on any loop. */
+        private volatile boolean hasAbandoned;
 
         private LoopSessions(int slots, long budgetBytes, IntSupplier ids) {
             sessions = new FetchSessions(slots, budgetBytes, ids);
@@ -192,7 +194,10 @@ public final class FetchHandler implements ApiHandler {
         }
         if (session.isFollower()) {
             session.clock().fetched(now, request.replicaEpoch());
-            call.whenDisconnected(session.clock()::disconnected);
+            call.whenDisconnected(() -> {
+                session.clock().disconnected();
+                own.hasAbandoned = true;
+            });
             if (resolved.outcome() == FetchSessions.Outcome.OPENED) {
                 reader.ofFollower(request.replicaId());
                 closeAbandoned(request.replicaId());
@@ -218,15 +223,20 @@ public final class FetchHandler implements ApiHandler {
     private void closeAbandoned(int follower) {
         for (PartitionLoop loop : partitions.loops()) {
             LoopSessions own = loops.get(loop.index());
-            loop.execute(() -> own.readers.values().stream()
-                    .filter(reader -> reader.abandonedBy(follower))
-                    .map(SessionReader::session)
-                    .toList()
-                    .forEach(session -> {
-                        own.sessions.close(session);
-                        close(own, session);
-                    }));
+            if (own.hasAbandoned) {
+                loop.execute(() -> closeAbandoned(own, follower));
+            }
         }
+    }
+
+    private static void closeAbandoned(LoopSessions own, int follower) {
+        for (SessionReader reader : List.copyOf(own.readers.values())) {
+            if (reader.abandoned() && reader.follower() == follower) {
+                own.sessions.close(reader.session());
+                close(own, reader.session());
+            }
+        }
+        own.hasAbandoned = own.readers.values().stream().anyMatch(SessionReader::abandoned);
     }
 
     private static List<FetchSession.Row> rows(FetchRequest request, boolean byId) {

@@ -33,7 +33,7 @@ final class SessionReader implements Watcher {
     private final boolean byId;
     private final KafkaPrincipal owner;
     private final long token;
-    /** -1 for a consumer. */
+
     private int follower = -1;
 
     /** The version of the client's rights under which all partitions of the session were last checked. */
@@ -213,9 +213,14 @@ final class SessionReader implements Watcher {
         follower = broker;
     }
 
-    /** True if this is a session of that broker whose connection has ended. A follower never continues such a session. */
-    boolean abandonedBy(int broker) {
-        return follower == broker && !session.clock().connected();
+    /** Returns the broker that fetches in this session; -1 for a consumer. */
+    int follower() {
+        return follower;
+    }
+
+    /** True for a follower's session whose connection has ended. A follower never continues such a session. */
+    boolean abandoned() {
+        return follower >= 0 && !session.clock().connected();
     }
 
     /** True if a fetch is in progress. */

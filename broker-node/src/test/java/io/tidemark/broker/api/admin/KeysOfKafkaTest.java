@@ -49,6 +49,7 @@ class KeysOfKafkaTest {
             "log.scrub.interval.ms",
             "log.unsynced.max.ms",
             "mirror.sources.dir",
+            "num.network.threads.min",
             "replica.slow.time.min.ms",
             "request.slow.ms",
             "schema.registry.basic.auth.user.info",
