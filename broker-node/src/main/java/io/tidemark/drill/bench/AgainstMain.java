@@ -195,7 +195,8 @@ public final class AgainstMain implements Callable<Integer> {
                 List<Block> blocks = measure(work, own, other);
                 measured.computeIfAbsent(work, any -> new ArrayList<>()).add(blocks);
             }
-            return keptItsIsrs("own", own) & keptItsIsrs("other", other);
+            boolean ownCounts = keptItsIsrs("own", own);
+            return keptItsIsrs("other", other) && ownCounts;
         } finally {
             own.destroy(keep);
             other.destroy(keep);

@@ -1,6 +1,5 @@
 package io.tidemark.drill.bench;
 
-import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -64,7 +63,7 @@ enum SlicedWork {
                             ALONE,
                             IntStream.range(0, Everyday.PARTITIONS / 3)
                                     .boxed()
-                                    .collect(Collectors.toMap(n -> n, n -> Collections.singletonList(1))))
+                                    .collect(Collectors.toMap(n -> n, n -> List.of(1))))
                     .configs(Map.of("min.insync.replicas", "1")));
             topics.awaitInSync(ALONE);
         }

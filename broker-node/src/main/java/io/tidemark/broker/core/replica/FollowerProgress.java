@@ -46,19 +46,20 @@ final class FollowerProgress {
     /** Positions from other sessions of the same incarnation; mostly empty. */
     private final List<Said> elsewhere = new ArrayList<>(0);
 
-    /** Maximum number of other sessions to keep. */
-    private static final int MOST_ELSEWHERE = 3;
-
-    /** The time between two looks at whether another session has been heard since. */
-    private static final long REVIEW_MS = 50;
-
-    /** When the session that counts was last heard, if it has left since. */
+    /** The last fetch of the session that counted, if that has left. Only a session that is heard later takes its place. */
     private long leftMs = Long.MAX_VALUE;
 
     /** True if another session has raised {@link #end} since the last {@link #reviewed}. */
     private boolean raised;
 
+    /** The time of the last {@link #reviewed}. */
     private long reviewedMs = NEVER;
+
+    /** Maximum number of other sessions to keep. */
+    private static final int MOST_ELSEWHERE = 3;
+
+    /** The time between two looks at whether a session with a higher position has fetched again. */
+    private static final long REVIEW_MS = 50;
 
     private static final Comparator<Said> LEAST_LIKELY_IN_USE = Comparator.comparing(
                     (Said said) -> said.session.connected())
