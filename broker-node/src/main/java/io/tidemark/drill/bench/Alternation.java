@@ -57,7 +57,8 @@ final class Alternation {
     }
 
     private Done slice(Contender side) {
-        side.lap.get();
+        // What the cluster has spent during the other's slices does not count.
+        Effort unused = side.lap.get();
         long bytes = side.load.write(Math.round(sliceNanos * (1 + side.planted)));
         return new Done(bytes / 1e9 / (1 + side.planted), side.lap.get());
     }

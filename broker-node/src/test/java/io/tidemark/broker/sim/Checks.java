@@ -127,8 +127,12 @@ final class Checks implements Controllers.Observer {
                                 + ", its index has a snapshot of " + snapshot.offset())));
     }
 
-    void beforeTurn(PartitionLoop loop) {
+    void beforeTurn(List<PartitionLoop> loops) {
         before.clear();
+        loops.forEach(this::remember);
+    }
+
+    private void remember(PartitionLoop loop) {
         for (PartitionHost host : loop.hosts()) {
             before.put(host, ReplicaChecks.Before.of(host, !sim.brief()));
         }
@@ -138,17 +142,19 @@ final class Checks implements Controllers.Observer {
                 .forEach(host -> before.put(host, ReplicaChecks.Before.of(host, !sim.brief())));
     }
 
-    void afterTurn(Process process, PartitionLoop loop) {
+    void afterTurn(Process process, List<PartitionLoop> loops) {
         if (breach != null) {
             return;
         }
         try {
             List<PartitionHost> changed = new ArrayList<>(0);
-            for (PartitionHost host : loop.hosts()) {
-                ReplicaChecks.Before then = before.remove(host);
-                if (!sim.brief() || hasChanged(host)) {
-                    replicas.after(process, host, then);
-                    changed.add(host);
+            for (PartitionLoop loop : loops) {
+                for (PartitionHost host : loop.hosts()) {
+                    ReplicaChecks.Before then = before.remove(host);
+                    if (!sim.brief() || hasChanged(host)) {
+                        replicas.after(process, host, then);
+                        changed.add(host);
+                    }
                 }
             }
             // What is left belongs to partitions that this turn removed.

@@ -60,7 +60,7 @@ final class Leftovers {
             }
         }
         for (PartitionLoop loop : machine.process().loops()) {
-            String found = found(loop, ids);
+            String found = found(loop, machine.process().loops(), ids);
             if (found != null) {
                 return found;
             }
@@ -89,17 +89,22 @@ final class Leftovers {
         return null;
     }
 
-    private static String found(PartitionLoop loop, Set<PartitionId> ids) {
-        Set<Integer> leaders = new HashSet<>();
+    private static String found(PartitionLoop loop, List<PartitionLoop> all, Set<PartitionId> ids) {
         for (PartitionHost host : loop.hosts()) {
             if (!ids.contains(host.id())) {
                 return "partition " + host.name();
             }
-            leaders.add(host.state().leader());
         }
         if (!loop.leaving().isEmpty()) {
             return "the log of " + loop.leaving().get(0).name();
         }
+        // The first loop of a thread fetches for all of them.
+        Set<Integer> leaders = all.stream()
+                .filter(loop::sharesThreadWith)
+                .flatMap(sharing -> sharing.hosts().stream())
+                .filter(host -> ids.contains(host.id()))
+                .map(host -> host.state().leader())
+                .collect(Collectors.toSet());
         for (FetchedFrom from : loop.fetchedFrom()) {
             if (!leaders.contains(from.leader())) {
                 return "fetches from broker " + from.leader();

@@ -113,10 +113,11 @@ final class SimLoop implements HostedLoop.Waker {
         if (loop == null) {
             return;
         }
-        sharing.forEach(driver -> sim.checks().beforeTurn(driver.loop));
+        List<PartitionLoop> loops = sharing.stream().map(SimLoop::loop).toList();
+        sim.checks().beforeTurn(loops);
         inside(() -> loop.runOnce(sim.queue().mono()));
         arm();
-        sharing.forEach(driver -> sim.checks().afterTurn(process, driver.loop));
+        sim.checks().afterTurn(process, loops);
         sharing.forEach(SimLoop::sendAnswers);
     }
 
