@@ -82,8 +82,8 @@
 #   --seconds N    length of a measurement at a fixed rate (default 30)
 #   --warm-up N    GB that throughput writes to a new cluster before it measures; other works write a share (default 10)
 #   --loops N      event loops of each broker of Tidemark (default 4, as on a server with eight cores)
-#   --java DIR     the Java of both sides' servers and of the client (default: the newest JDK of this machine, which a
-#                  package would get)
+#   --java DIR     the Java of both sides' servers and of the client (default: JAVA_HOME, or else the newest JDK of this
+#                  machine, which a package would get)
 #   --json FILE    default target/bench.json
 #   --data DIR     where the clusters keep their data during the run (default: a temporary directory); throughput writes
 #                  50 GB
@@ -96,7 +96,7 @@ source "$(dirname "$(readlink -f "$0")")/../lib.sh"
 if [[ " $*" == *" --against"* ]]; then
   require_java
   require_class_path
-  exec "$(newest_jdk)/bin/java" -Xmx512m -XX:+UseG1GC -XX:MaxGCPauseMillis=20 --enable-native-access=ALL-UNNAMED \
+  exec "${JAVA_HOME:-$(newest_jdk)}/bin/java" -Xmx512m -XX:+UseG1GC -XX:MaxGCPauseMillis=20 --enable-native-access=ALL-UNNAMED \
     "-Dtidemark.scripts=$ROOT/scripts" -Dslf4j.internal.verbosity=WARN \
     -Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider -cp "$CLASS_PATH" io.tidemark.drill.bench.AgainstMain "$@"
 fi
@@ -203,10 +203,12 @@ export TIDEMARK_CONTROLLER_HEAP_OPTS=-Xmx512m TIDEMARK_BROKER_HEAP_OPTS=-Xmx1g
 export KAFKA_CONTROLLER_HEAP_OPTS='-Xmx512m -Xms512m' KAFKA_BROKER_HEAP_OPTS='-Xmx1g -Xms1g'
 # The cluster's scripts must not build anything during a measurement.
 export TIDEMARK_BUILT=yes
-JAVA_HOME=${java_home:-$(newest_jdk)}
-export JAVA_HOME
-require_java
-[[ -z ${CLASS_ARCHIVES:-} ]] || "$ROOT/scripts/class-archives.sh" --missing broker controller
+if [[ -n $java_home || -z ${JAVA_HOME:-} ]]; then
+  JAVA_HOME=${java_home:-$(newest_jdk)}
+  export JAVA_HOME
+  require_java
+  [[ -z ${CLASS_ARCHIVES:-} ]] || "$ROOT/scripts/class-archives.sh" --missing broker controller
+fi
 CLIENT_OPTIONS=(-Xmx512m -XX:+UseG1GC -XX:MaxGCPauseMillis=20)
 
 mkdir -p "$parent"

@@ -61,7 +61,7 @@ public final class AgainstMain implements Callable<Integer> {
     @Option(names = "--loops", paramLabel = "N", description = "event loops of a broker (${DEFAULT-VALUE})")
     private int loops = 4;
 
-    @Option(names = "--java", paramLabel = "DIR", description = "the servers' Java (the one that a package would get)")
+    @Option(names = "--java", paramLabel = "DIR", description = "the servers' Java (JAVA_HOME, or the newest JDK)")
     private Path java = Path.of(System.getProperty("java.home"));
 
     @Option(names = "--set", paramLabel = "KEY=VALUE", description = "a setting of all brokers")
