@@ -14,12 +14,12 @@ final class Alternation {
     /**
      * One of the two clusters.
      *
-     * @param lap returns what the cluster has spent since the last call
+     * @param lap returns the effort of the cluster since the last call
      * @param planted the share of additional load that is not counted as work; 0 except in a test of the method
      */
     record Contender(SlicedLoad load, Supplier<Effort> lap, double planted) {}
 
-    /** The work of some slices, and what it has cost. */
+    /** The work of some slices, and its effort. */
     record Done(double gb, Effort effort) {
         static final Done NOTHING = new Done(0, Effort.NONE);
 
@@ -57,7 +57,7 @@ final class Alternation {
     }
 
     private Done slice(Contender side) {
-        // What the cluster has spent during the other's slices does not count.
+        // This lap drops the CPU time that the cluster has used during the other cluster's slices.
         Effort unused = side.lap.get();
         long bytes = side.load.write(Math.round(sliceNanos * (1 + side.planted)));
         return new Done(bytes / 1e9 / (1 + side.planted), side.lap.get());

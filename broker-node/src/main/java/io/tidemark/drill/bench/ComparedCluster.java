@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
 /** One of the two clusters that {@link AgainstMain} compares: three controllers and three brokers on this machine. */
 final class ComparedCluster {
     /**
-     * What a cluster runs with.
+     * Describes the jars, the Java and the settings of a cluster.
      *
      * @param settings KEY=VALUE for all brokers
      */

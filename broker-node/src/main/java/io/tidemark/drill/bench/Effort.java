@@ -1,8 +1,8 @@
 package io.tidemark.drill.bench;
 
 /**
- * What a cluster has spent: seconds of CPU by the kind of thread, the number of times that an event loop was given a
- * processor, and seconds of the clock.
+ * Holds the cost of a cluster's work: seconds of CPU by the kind of thread, the number of times that an event loop was
+ * given a processor, and seconds of the clock.
  */
 record Effort(double loops, double compilers, double others, double switches, double seconds) {
     static final Effort NONE = new Effort(0, 0, 0, 0, 0);

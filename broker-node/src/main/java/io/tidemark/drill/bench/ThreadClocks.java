@@ -23,7 +23,7 @@ final class ThreadClocks {
         this.pids = pids;
     }
 
-    /** Returns what the threads have spent since the last call. A thread that has ended meanwhile is left out. */
+    /** Returns the effort of the threads since the last call. A thread that has ended meanwhile is left out. */
     Effort lap() {
         double seconds = (System.nanoTime() - lastNanos) / 1e9;
         Map<File, Reading> now = new HashMap<>();

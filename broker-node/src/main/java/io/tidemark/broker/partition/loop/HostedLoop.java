@@ -16,8 +16,8 @@ public interface HostedLoop {
     MonoTime nextDeadline();
 
     /**
-     * Returns what runs these loops in common turns, on the calling thread. This loop is the first of them, and all are
-     * of its class.
+     * Returns one loop that runs all of these in common turns, on the calling thread. This loop is the first of them,
+     * and all are of its class.
      */
     default HostedLoop together(List<HostedLoop> all) {
         if (all.size() > 1) {
