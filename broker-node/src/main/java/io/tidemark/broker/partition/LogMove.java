@@ -98,6 +98,11 @@ public final class LogMove {
 
     void start(String name) {
         partition.moving = true;
+        // A new log gets its files first, which counts as a swap.
+        work.betweenSwaps(() -> begin(name), this::cancel);
+    }
+
+    private void begin(String name) {
         inTurn(() -> {
             transfer = new LogTransfer(source, partition.claim(), partition.name(), partition.log(), target, name);
             busy = target;

@@ -14,7 +14,7 @@ import java.util.function.Supplier;
 
 /**
  * A partition gets its time, timers and counters from the loop that drives it. Only that loop calls these methods, but
- * any thread may call {@link #post} and {@link #postTimed}.
+ * any thread may call {@link #post}, {@link #postOpening} and {@link #postTimed}.
  */
 public interface LoopServices {
     /** A task that runs at a set time. */
@@ -31,6 +31,9 @@ public interface LoopServices {
 
     /** Runs {@code task} on this loop, in the order of the calls. May be called on any thread. */
     void post(Runnable task);
+
+    /** Like {@link #post}, for the first work of a new partition. Other work may overtake it. */
+    void postOpening(Runnable opening);
 
     /** Like {@link #post}, and tells the task for how many milliseconds it has waited for the loop. */
     void postTimed(LongConsumer task);

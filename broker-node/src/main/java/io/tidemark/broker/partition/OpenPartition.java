@@ -46,6 +46,8 @@ final class OpenPartition {
     private volatile Claim claim;
     /** True while the log is copied to another directory. */
     boolean moving;
+    /** False while a new log has no files, and if their creation has failed. */
+    boolean hasFolder = true;
     /** As in the metadata; the folder follows. */
     private volatile LogName name;
 

@@ -173,13 +173,15 @@ final class PartitionEnd {
     }
 
     private WorkOrder.Shared removalOfLog(Removal removal) {
-        SegmentLog log = partition.log();
-        if (removal == Removal.DELETE && log != null) {
-            return (threads, done) -> new LeavingLog(
-                            partition.directory(), partition.name(), partition.claim(), log, threads, done)
-                    .delete(loop.fetchers(), partition.replica().departure());
-        }
-        return (threads, done) -> partition.directory().logs().remove(partition.claim(), log, removal, threads, done);
+        return (threads, done) -> {
+            SegmentLog log = partition.hasFolder ? partition.log() : null;
+            if (removal == Removal.DELETE && log != null) {
+                new LeavingLog(partition.directory(), partition.name(), partition.claim(), log, threads, done)
+                        .delete(loop.fetchers(), partition.replica().departure());
+            } else {
+                partition.directory().logs().remove(partition.claim(), log, removal, threads, done);
+            }
+        };
     }
 
     /** Removes the log of a partition that is out of service. Otherwise its name would stay taken. */

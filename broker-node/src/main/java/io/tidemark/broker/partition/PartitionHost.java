@@ -9,6 +9,7 @@ import io.tidemark.broker.partition.work.WorkOrder;
 import io.tidemark.broker.storage.directory.Claim;
 import io.tidemark.broker.storage.directory.LogDirectory;
 import io.tidemark.broker.storage.directory.LogStore;
+import io.tidemark.broker.storage.directory.NewLog;
 import io.tidemark.broker.storage.directory.Removal;
 import io.tidemark.broker.storage.log.LogBase;
 import io.tidemark.broker.storage.log.LogName;
@@ -42,7 +43,7 @@ import java.util.function.BiConsumer;
  * in order, and the log belongs to that thread. Only syncs and the swaps of compaction run beside further appends.
  *
  * <pre>
- *   Opening  --log created or recovered-----------&gt; Running
+ *   Opening  --log is new or recovered------------&gt; Running
  *   Running  --blocking work----------------------&gt; Paused   --done--&gt; Running
  *   any      --I/O error, broken rule-------------&gt; Failed   (refuses all work until the broker restarts)
  *   Running  --deleted, moved away or closed------&gt; Gone
@@ -118,7 +119,7 @@ public final class PartitionHost {
         return host;
     }
 
-    /** Hosts a partition that is new on this broker. All work waits until its log has been created. */
+    /** Hosts a partition that is new on this broker. All work waits until the name of its folder is free. */
     public static PartitionHost create(
             PartitionId id,
             LogName name,
@@ -129,23 +130,32 @@ public final class PartitionHost {
         OpenPartition partition =
                 new OpenPartition(id, name, new Claim(name, id), loop, directory, settings, replicaSettings);
         PartitionHost host = new PartitionHost(partition);
-        LogStore logs = directory.logs();
-        OpenedLog[] opened = new OpenedLog[1];
         host.work.hold();
-        LogCreations creations = loop.creations(directory);
-        WorkOrder.Blocking create = () -> {
-            try {
-                opened[0] = logs.create(partition.claim(), settings.log());
-            } finally {
-                loop.postTimed(creations::ended);
-            }
-        };
-        Runnable begin = host.work.elsewhere(create, () -> {
-            partition.opened(opened[0]);
-            return null;
-        });
-        logs.whenFree(partition.claim(), () -> loop.post(() -> creations.add(begin)));
+        directory.logs().whenFree(partition.claim(), () -> loop.postOpening(host::openNewLog));
         return host;
+    }
+
+    /** R5.26: serves from an empty log in memory. Its files follow in the background, or when work waits for them. */
+    private void openNewLog() {
+        LogStore logs = directory().logs();
+        Claim claim = partition.claim();
+        NewLog log = logs.newLog(claim, partition.settings().log());
+        LogCreations.Creation creation = partition
+                .loop()
+                .creations(directory())
+                .add(() -> logs.create(claim, log), problem -> {
+                    partition.hasFolder = problem == null;
+                    work.filesCreated(problem);
+                });
+        partition.hasFolder = false;
+        partition.opened(log.opened());
+        work.awaitFiles(() -> creation.hurry(replica().takesWrites()));
+        if (writer.synced()) {
+            // Only the creation ends what the directory vouches for an earlier log of this name (B16).
+            work.onceFlushed(work::release);
+        } else {
+            work.release();
+        }
     }
 
     /** R6.40: creates the successor of this partition, which starts with an empty log and the same metadata. */
@@ -229,9 +239,10 @@ public final class PartitionHost {
         return partition.log();
     }
 
-    /** True if the log is still to be created among many, which can take seconds. */
+    /** True if all work waits for the creation of the log among many others, which can take seconds. */
     public boolean opensLate() {
-        return log() == null
+        return paused()
+                && (log() == null || work.awaitsFiles())
                 && !failed()
                 && partition.loop().creations(directory()).crowded();
     }

@@ -1,6 +1,7 @@
 package io.tidemark.broker.bench;
 
 import io.tidemark.broker.storage.directory.DataDirectory;
+import io.tidemark.broker.storage.directory.NewLog;
 import io.tidemark.broker.storage.disk.RealDisk;
 import io.tidemark.broker.storage.disk.RocksDbIndex;
 import io.tidemark.broker.storage.log.LogName;
@@ -56,7 +57,8 @@ public class RollBenchmark {
                 disk, root.resolve("data"), RocksDbIndex.open(disk, root.resolve("index")), "boot", "run");
         data.startLoading();
         data.allLogsOpened();
-        log = data.createLog(new LogName("bench", 0), new PartitionId(new TopicId(1, 2), 0), LogSettings.DEFAULTS)
+        log = new NewLog(data, new LogName("bench", 0), new PartitionId(new TopicId(1, 2), 0), LogSettings.DEFAULTS)
+                .create()
                 .log();
         log.persistEpochs(log.epochs().assign(EPOCH, 0));
         for (int i = 0; i < segments; i++) {

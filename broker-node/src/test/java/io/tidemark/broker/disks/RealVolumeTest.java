@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import io.tidemark.broker.app.BrokerCluster;
 import io.tidemark.broker.app.GroupClients;
 import io.tidemark.broker.storage.directory.DataDirectory;
+import io.tidemark.broker.storage.directory.NewLog;
 import io.tidemark.broker.storage.disk.BootEvidence;
 import io.tidemark.broker.storage.disk.RealDisk;
 import io.tidemark.broker.storage.disk.RocksDbIndex;
@@ -81,7 +82,9 @@ class RealVolumeTest {
                 disk, data, RocksDbIndex.open(disk, data.resolve("index")), BootEvidence.of(data), "run");
         directory.startLoading();
         log = directory.logs().isEmpty()
-                ? directory.createLog(new LogName("t", 0), LogRig.ID, SYNCED).log()
+                ? new NewLog(directory, new LogName("t", 0), LogRig.ID, SYNCED)
+                        .create()
+                        .log()
                 : directory.openLog(directory.logs().get(0), SYNCED).log();
         directory.allLogsOpened(true);
     }

@@ -1,10 +1,13 @@
 package io.tidemark.broker.partition;
 
+import static io.tidemark.broker.partition.LogCreations.GROUP;
+import static io.tidemark.broker.partition.LogCreations.MANY;
+import static io.tidemark.broker.partition.LogCreations.MOST;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -12,34 +15,41 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Checks how many logs an event loop begins to create in each turn, so that a large topic does not starve it. */
+/** Checks in which order an event loop has logs created, and on how many threads, so that a large topic does not starve it. */
 @Tag("core")
 class LogCreationsTest {
-    private final LogCreations creations = new LogCreations(1);
+    private final List<Runnable> threads = new ArrayList<>();
+    private final List<Integer> created = new ArrayList<>();
+    private IntPredicate late = log -> false;
+    private int groups;
 
-    private List<Integer> turns(int logs) {
-        return turns(logs, log -> false);
+    private final LogCreations creations = new LogCreations(
+            1, threads::add, task -> task.accept(LogCreations.LATE_MS + (late.test(groups++) ? 1 : 0)));
+
+    private List<LogCreations.Creation> add(int logs) {
+        return IntStream.range(0, logs)
+                .mapToObj(log -> creations.add(() -> {}, problem -> created.add(log)))
+                .toList();
     }
 
-    /**
-     * Creates so many logs, each within a turn, and returns how many have begun in each turn.
-     *
-     * @param late selects the logs whose end the loop notices late
-     */
-    private List<Integer> turns(int logs, IntPredicate late) {
-        List<Integer> begun = new ArrayList<>();
-        List<Integer> all = IntStream.range(0, logs).boxed().toList();
-        all.forEach(log -> creations.add(() -> begun.add(log)));
+    /** Runs one turn, in which all creations end. Returns how many threads it has used. */
+    private int turn() {
+        creations.beginDue();
+        int used = threads.size();
+        threads.forEach(Runnable::run);
+        threads.clear();
+        return used;
+    }
+
+    /** Creates so many logs, and returns how many threads have worked in each turn. */
+    private List<Integer> turns(int logs) {
+        created.clear();
+        add(logs);
         List<Integer> turns = new ArrayList<>();
-        while (begun.size() < logs) {
-            int before = begun.size();
-            creations.beginDue();
-            assertThat(begun).hasSizeGreaterThan(before);
-            turns.add(begun.size() - before);
-            IntStream.range(before, begun.size())
-                    .forEach(log -> creations.ended(LogCreations.LATE_MS + (late.test(log) ? 1 : 0)));
+        for (int used = turn(); used > 0; used = turn()) {
+            turns.add(used);
         }
-        assertThat(begun).isEqualTo(all);
+        assertThat(created).isEqualTo(IntStream.range(0, logs).boxed().toList());
         return turns;
     }
 
@@ -50,41 +60,81 @@ class LogCreationsTest {
 
     @Test
     void everyLargeTopicStartsSlowly() {
-        List<Integer> first = turns(1_000);
+        List<Integer> first = turns(10_000);
 
-        assertThat(first.subList(0, first.size() - 1)).startsWith(1).isSorted().endsWith(LogCreations.MOST);
-        assertThat(turns(1_000)).isEqualTo(first);
+        assertThat(first.subList(0, first.size() - 1)).startsWith(1).isSorted().endsWith(MOST);
+        assertThat(turns(10_000)).isEqualTo(first);
+    }
+
+    @Test
+    void logsOfALargeTopicShareAThread() {
+        add(MANY + 1);
+
+        assertThat(turn()).isOne();
+        assertThat(created).hasSize(GROUP);
     }
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 8})
-    void loopThatIsOftenLateCreatesTwoLogsAtATime(int everyNth) {
-        List<Integer> turns = turns(1_000, log -> log % everyNth == 0);
+    void loopThatIsOftenLateUsesTwoThreads(int everyNth) {
+        late = group -> group % everyNth == 0;
 
-        assertThat(turns.subList(LogCreations.STEP, 400)).containsOnly(2);
+        assertThat(turns(16_000).subList(LogCreations.STEP, 400)).containsOnly(2);
     }
 
     @Test
     void largeTopicSlowsDownWhileTheLoopIsLate() {
-        List<Integer> turns = turns(2_000, log -> log >= 500 && log < 1_000);
+        late = group -> group >= 500 && group < 1_000;
 
-        int most = LogCreations.MOST;
-        assertThat(turns).containsSequence(most, 2, 2).containsSubsequence(most, 2, 3, 8, most - 1, most);
+        assertThat(turns(32_000)).containsSequence(MOST, 2, 2).containsSubsequence(MOST, 2, 3, 8, MOST - 1, MOST);
     }
 
     @Test
     void smallTopicDoesNotWaitForALateLoop() {
-        assertThat(turns(50, log -> true)).containsExactly(16, 16, 16, 2);
+        late = group -> true;
+
+        assertThat(turns(50)).containsExactly(16, 16, 16, 2);
     }
 
     @Test
     void runningCreationsHoldFurtherOnesBack() {
-        AtomicInteger begun = new AtomicInteger();
-        IntStream.range(0, 50).forEach(log -> creations.add(begun::incrementAndGet));
+        add(50);
         creations.beginDue();
-        creations.ended(0);
+        threads.get(0).run();
         creations.beginDue();
 
-        assertThat(begun).hasValue(LogCreations.MOST + 1);
+        assertThat(threads).hasSize(MOST + 1);
+    }
+
+    @Test
+    void followersComeFirstThenLeadersAndEachLogOnce() {
+        List<LogCreations.Creation> all = add(1_000);
+        all.get(900).hurry(true);
+        all.get(800).hurry(false);
+        all.get(900).hurry(true);
+        all.get(1).hurry(false);
+
+        while (turn() > 0) {
+            all.get(800).hurry(false);
+        }
+
+        assertThat(created).startsWith(800, 1, 900, 0, 2).hasSize(1_000).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void failureConcernsOnlyItsOwnLog() {
+        IOException failure = new IOException("no room");
+        List<Throwable> problems = new ArrayList<>();
+        creations.add(
+                () -> {
+                    throw failure;
+                },
+                problems::add);
+        creations.add(() -> {}, problems::add);
+        add(MANY);
+
+        turn();
+
+        assertThat(problems).containsExactly(failure, null);
     }
 }

@@ -6,6 +6,7 @@ import io.tidemark.broker.core.replica.ReplicaEvent;
 import io.tidemark.broker.core.replica.ReplicaSettings;
 import io.tidemark.broker.core.replica.SessionClock;
 import io.tidemark.broker.storage.directory.DataDirectory;
+import io.tidemark.broker.storage.directory.NewLog;
 import io.tidemark.broker.storage.log.LogName;
 import io.tidemark.broker.storage.log.LogSettings;
 import io.tidemark.broker.storage.log.OpenedLog;
@@ -194,7 +195,8 @@ final class BrokerProcess {
         int partition = state.id().partition();
         if (!copies.containsKey(partition)) {
             LogName name = Cluster.nameOf(partition);
-            OpenedLog created = directory.createLog(name, state.id(), LogSettings.DEFAULTS.withSynced(cluster.synced));
+            OpenedLog created =
+                    new NewLog(directory, name, state.id(), LogSettings.DEFAULTS.withSynced(cluster.synced)).create();
             copies.put(partition, new Copy(cluster, this, state.id(), created));
         }
         if (cluster.synced && copy(partition).replica().beginsEpoch(state)) {

@@ -2,6 +2,7 @@ package io.tidemark.broker.partition.loop;
 
 import io.tidemark.broker.partition.BackgroundSyncs;
 import io.tidemark.broker.partition.LogCreations;
+import io.tidemark.broker.partition.LoopServices;
 import io.tidemark.broker.storage.directory.LogDirectory;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -25,11 +26,13 @@ final class DueWork {
 
     private final List<Of> all = new ArrayList<>();
     private final int loops;
+    private final LoopServices loop;
     /** Null if unsynced writes may be of any age. */
     private BackgroundSyncs.Settings bound;
 
     /** @param loops the number of loops that the broker has */
-    DueWork(int loops) {
+    DueWork(LoopServices loop, int loops) {
+        this.loop = loop;
         this.loops = loops;
     }
 
@@ -44,7 +47,8 @@ final class DueWork {
             }
         }
         BackgroundSyncs background = bound == null ? null : new BackgroundSyncs(bound);
-        all.add(new Of(directory, new ArrayDeque<>(), new LogCreations(loops), background));
+        LogCreations creations = new LogCreations(loops, directory.workers().blocking(), loop::postTimed);
+        all.add(new Of(directory, new ArrayDeque<>(), creations, background));
         return all.get(all.size() - 1);
     }
 

@@ -151,6 +151,8 @@ public final class MetadataPublisher implements MetadataWaiter {
             tasks.computeIfAbsent(loop, first -> new ArrayList<>())
                     .add(() -> apply(loop, name, settings, pointer, event, disks));
         }
+        tasks.forEach((loop, own) ->
+                own.add(() -> loop.openings().changed(changes.changed().size())));
         // Together, because the work that they begin would slow this thread down.
         tasks.forEach(PartitionLoop::postAll);
     }

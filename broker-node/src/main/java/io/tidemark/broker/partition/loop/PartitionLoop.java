@@ -117,6 +117,7 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
     private final Map<Long, Watcher> watchers = new HashMap<>();
     private final Set<Turn> awaitingFeed = new LinkedHashSet<>();
     private final Slices slices = new Slices(this);
+    private final LogOpenings openings = new LogOpenings(this);
 
     private final Tally tally = new Tally();
     /** What was counted for each topic that has, or lately had, a partition on this loop. */
@@ -150,7 +151,7 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
     public PartitionLoop(int index, int loops, MonoClock clock, PartitionPorts ports) {
         this.index = index;
         this.loops = loops;
-        this.due = new DueWork(loops);
+        this.due = new DueWork(this, loops);
         this.clock = clock;
         this.ports = ports;
         this.crew = new Crew(List.of(this), clock.now());
@@ -240,6 +241,15 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
     public void post(Runnable task) {
         posted.add(task);
         waker.wake();
+    }
+
+    @Override
+    public void postOpening(Runnable opening) {
+        post(() -> openings.add(opening));
+    }
+
+    LogOpenings openings() {
+        return openings;
     }
 
     @Override
@@ -421,7 +431,7 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
         add(PartitionHost.recovered(id, name, this, ports.directories().only(), settings, replicaSettings, opened));
     }
 
-    /** Hosts a partition that is new in the broker's only directory. All its work waits until its log has been created. */
+    /** Hosts a partition that is new in the broker's only directory. */
     public PartitionHost create(PartitionId id, LogName name, TopicSettings settings, ReplicaSettings replicaSettings) {
         return add(PartitionHost.create(id, name, this, ports.directories().only(), settings, replicaSettings));
     }

@@ -88,6 +88,8 @@ public final class WorkOrder {
     private final ArrayDeque<Runnable> afterSwap = new ArrayDeque<>(0);
     /** Starts the blocking work that waits for the flush in progress; null if none waits. */
     private Runnable afterFlush;
+    /** Speeds up the creation of the log's files; null unless that is pending. */
+    private Runnable hurryCreation;
     /** True while blocking work runs beside a flush or a swap. The log belongs to its thread then. */
     private boolean overtaking;
     /** Ends the flush and the swap that were done during such work. */
@@ -337,6 +339,9 @@ public final class WorkOrder {
     public void onceFlushed(Runnable start) {
         if (flushing || swapping) {
             afterFlush = start;
+            if (hurryCreation != null) {
+                hurryCreation.run();
+            }
         } else {
             start.run();
         }
@@ -383,11 +388,38 @@ public final class WorkOrder {
      */
     public void swap(Blocking swap, Consumer<Throwable> then) {
         swapping = true;
-        behind(blocking, swap, problem -> {
-            swapping = false;
-            endedBeside(problem, then);
-            while (!swapping && !afterSwap.isEmpty()) {
-                afterSwap.remove().run();
+        behind(blocking, swap, problem -> swapped(problem, then));
+    }
+
+    private void swapped(Throwable problem, Consumer<Throwable> then) {
+        swapping = false;
+        endedBeside(problem, then);
+        while (!swapping && !afterSwap.isEmpty()) {
+            afterSwap.remove().run();
+        }
+    }
+
+    /**
+     * Notes that the log has no files yet. That counts as a swap until {@link #filesCreated}: the partition serves, and blocking
+     * work waits.
+     *
+     * @param hurry runs when blocking work begins to wait
+     */
+    public void awaitFiles(Runnable hurry) {
+        swapping = true;
+        hurryCreation = hurry;
+    }
+
+    public boolean awaitsFiles() {
+        return hurryCreation != null;
+    }
+
+    /** @param problem what the creation has thrown, or null */
+    public void filesCreated(Throwable problem) {
+        hurryCreation = null;
+        swapped(problem, failure -> {
+            if (failure != null) {
+                fail(failure);
             }
         });
     }

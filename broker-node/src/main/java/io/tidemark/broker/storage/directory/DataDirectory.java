@@ -9,7 +9,6 @@ import io.tidemark.broker.storage.log.LogName;
 import io.tidemark.broker.storage.log.LogRecovery;
 import io.tidemark.broker.storage.log.LogSettings;
 import io.tidemark.broker.storage.log.OpenedLog;
-import io.tidemark.broker.storage.log.PartitionMetadata;
 import io.tidemark.broker.storage.log.SegmentLog;
 import io.tidemark.broker.storage.log.SetAsideRecords;
 import io.tidemark.model.Check;
@@ -33,7 +32,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One data directory: opens, creates and removes its logs, and keeps its {@link PartitionFolders}, its
+ * One data directory: opens and removes its logs, and keeps its {@link PartitionFolders}, its
  * {@link Checkpoints} and its {@link LossEvidence} in step under one lock. All methods may block; they may be called on
  * any thread but an event loop. A run is one use of the directory, from its opening until it is closed or the broker
  * ends.
@@ -248,20 +247,6 @@ public final class DataDirectory implements AutoCloseable {
         return recover(log, settings.withSynced(synced), known);
     }
 
-    /**
-     * Creates the directory of a new partition and its empty log. Not synchronized, so that the partitions of a topic
-     * can be created at the same time. Both become durable with the first flush of the log; before that they have
-     * nothing to lose.
-     */
-    public OpenedLog createLog(LogName name, PartitionId id, LogSettings settings) throws IOException {
-        Path directory = LogFileNames.directory(root, name);
-        makeWayFor(name, id);
-        disk.addDirectory(directory);
-        PartitionMetadata.write(disk, directory, id.topicId());
-        LogFileNames.keepTopic(disk, directory, name);
-        return recover(new FoundLog(name, id, directory), settings, LogRecovery.Known.NEW);
-    }
-
     void makeWayFor(LogName name, PartitionId id) throws IOException {
         Path directory = LogFileNames.directory(root, name);
         synchronized (this) {
@@ -275,9 +260,15 @@ public final class DataDirectory implements AutoCloseable {
         index.deleteLog(id);
     }
 
-    private OpenedLog recover(FoundLog log, LogSettings settings, LogRecovery.Known known) throws IOException {
-        LogMount mount = new LogMount(new MovableFolder(disk, log.directory(), log.name()));
+    /** Does not block. */
+    LogMount mountAt(Path folder, LogName name) {
+        LogMount mount = new LogMount(new MovableFolder(disk, folder, name));
         mount.tie(index, guardOf(mount.folder));
+        return mount;
+    }
+
+    private OpenedLog recover(FoundLog log, LogSettings settings, LogRecovery.Known known) throws IOException {
+        LogMount mount = mountAt(log.directory(), log.name());
         OpenedLog opened =
                 LogRecovery.open(mount.folder, mount.index(), log.id(), log.directory(), settings, known, mount);
         if (!opened.log().damage().lost().isEmpty()) {
@@ -392,7 +383,7 @@ public final class DataDirectory implements AutoCloseable {
         checkpoints.expect(name, logStart, highWatermark, recoveryPoint, firstDirty);
     }
 
-    /** Takes over an open log whose folder has arrived (D9). */
+    /** Takes over an open log whose folder is new, or has arrived from another directory (D9). */
     synchronized void adopt(SegmentLog log, LogMount mount) {
         mount.tie(index, guardOf(mount.folder));
         open.put(mount.folder.name(), log);
@@ -620,7 +611,7 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    /** Deletes the remains of a {@link #createLog} that failed, so that the name can be used again in this run. */
+    /** Deletes the remains of a {@link NewLog#create} that failed, so that the name can be used again in this run. */
     public synchronized void discardUnfinished(LogName name) throws IOException {
         Check.that(!open.containsKey(name), "only what was never a log is discarded: %s", name);
         Path directory = LogFileNames.directory(root, name);

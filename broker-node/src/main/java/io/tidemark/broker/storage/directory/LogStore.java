@@ -106,7 +106,7 @@ public final class LogStore {
     }
 
     /**
-     * Runs {@code granted} when {@link #create} may be called: at once, or on the thread that removes the last log with
+     * Runs {@code granted} when {@link #newLog} may be called: at once, or on the thread that removes the last log with
      * that name. {@code granted} must not block.
      */
     public void whenFree(Claim claim, Runnable granted) {
@@ -118,9 +118,14 @@ public final class LogStore {
         return claims.found(name, id);
     }
 
-    /** Blocking: creates an empty log. Call this after {@link #whenFree}. */
-    public OpenedLog create(Claim claim, LogSettings settings) throws IOException {
-        OpenedLog opened = directory.createLog(claim.held, claim.id, settings);
+    /** Returns an empty log that has no files yet. Call this after {@link #whenFree}. */
+    public NewLog newLog(Claim claim, LogSettings settings) {
+        return new NewLog(directory, claim.held, claim.id, settings);
+    }
+
+    /** Blocking: creates the files of that log. */
+    public OpenedLog create(Claim claim, NewLog log) throws IOException {
+        OpenedLog opened = log.create();
         claims.created(claim);
         renameDue(Runnable::run);
         return opened;

@@ -37,6 +37,11 @@ final class Completeness {
     final NotedCheckpoint file;
     private volatile Offsets offsets = Offsets.NONE;
 
+    /** For a new log. */
+    Completeness(Disk disk, Path directory) {
+        this.file = new NotedCheckpoint(disk, directory, List.of(), KIND);
+    }
+
     /**
      * @param names the content of the directory
      * @param highWatermark takes the place of offsets that are lost: nothing above it is compacted

@@ -62,9 +62,6 @@ public final class LogRecovery {
         private Known withLostWrites() {
             return new Known(clean, false, highWatermark, logStart, recoveryPoint, own, newCache);
         }
-
-        /** For a new log. */
-        public static final Known NEW = new Known(true, true, 0, 0, 0);
     }
 
     private final Disk disk;

@@ -79,10 +79,20 @@ public final class Segment {
 
     /** Creates an empty segment and replaces the file if there is one. */
     static Segment create(Disk disk, Path directory, long base) throws IOException {
+        Segment segment = withoutFile(disk, directory, base);
+        segment.createFile();
+        return segment;
+    }
+
+    /** Returns an empty segment, which needs {@link #createFile} before its first write. */
+    static Segment withoutFile(Disk disk, Path directory, long base) {
         Segment segment = new Segment(disk, directory, base, 0);
         segment.index = new MemoryIndex();
-        segment.file.create();
         return segment;
+    }
+
+    void createFile() throws IOException {
+        file.create();
     }
 
     public static String fileName(long base) {

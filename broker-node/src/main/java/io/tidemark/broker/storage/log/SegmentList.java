@@ -156,7 +156,6 @@ final class SegmentList {
         return active;
     }
 
-    /** Takes a segment whose file exists. */
     void add(Segment segment) {
         byBase.put(segment.base(), segment);
         findActive();

@@ -30,6 +30,11 @@ final class SettlementFile {
     private volatile Settlement settlement = Settlement.NONE;
     private volatile Removables removables = Removables.NONE;
 
+    /** For a new log. */
+    SettlementFile(Disk disk, Path directory) {
+        this.file = new NotedCheckpoint(disk, directory, List.of(), KIND);
+    }
+
     /**
      * @param names the content of the directory
      * @param completeFrom takes the place of offsets that are lost: nothing above it was removed

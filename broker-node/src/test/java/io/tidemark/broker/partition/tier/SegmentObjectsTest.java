@@ -6,6 +6,7 @@ import io.tidemark.broker.core.tier.LeaderView;
 import io.tidemark.broker.partition.LogTier;
 import io.tidemark.broker.storage.log.Batches;
 import io.tidemark.broker.storage.log.LogRecovery;
+import io.tidemark.broker.storage.log.LogRig;
 import io.tidemark.broker.storage.log.LogSettings;
 import io.tidemark.broker.storage.log.MemoryOffsetIndex;
 import io.tidemark.broker.storage.log.SealedLog;
@@ -48,7 +49,7 @@ class SegmentObjectsTest {
                         new PartitionId(new TopicId(1, 2), 0),
                         folder,
                         LogSettings.DEFAULTS,
-                        LogRecovery.Known.NEW,
+                        LogRig.NEW,
                         (synced, end) -> {})
                 .log();
         log.persistEpochs(EpochHistory.of(List.of(new EpochAndOffset(0, 0))));

@@ -66,7 +66,7 @@ class DataDirectoryTest {
     private SegmentLog create(String boot) throws IOException {
         open(boot);
         directory.startLoading();
-        SegmentLog log = directory.createLog(NAME, ID, SETTINGS).log();
+        SegmentLog log = new NewLog(directory, NAME, ID, SETTINGS).create().log();
         directory.allLogsOpened();
         return log;
     }
@@ -243,8 +243,8 @@ class DataDirectoryTest {
         Map<PartitionId, Long> marks = new HashMap<>();
         List<SegmentLog> logs = new ArrayList<>();
         for (PartitionId id : List.of(ID, whole, gone, unnamed)) {
-            SegmentLog log = directory
-                    .createLog(new LogName(NAME.topic(), id.partition()), id, SETTINGS)
+            SegmentLog log = new NewLog(directory, new LogName(NAME.topic(), id.partition()), id, SETTINGS)
+                    .create()
                     .log();
             append(log, 3);
             marks.put(id, 30L);
@@ -375,7 +375,7 @@ class DataDirectoryTest {
         LogSettings synced = SETTINGS.withSynced(true);
         open("boot 1");
         directory.startLoading();
-        SegmentLog log = directory.createLog(NAME, ID, synced).log();
+        SegmentLog log = new NewLog(directory, NAME, ID, synced).create().log();
         directory.allLogsOpened(true);
         append(log, 2);
         FlushTask task = log.flushTask();
@@ -466,7 +466,7 @@ class DataDirectoryTest {
         assertThat(root.resolve(NAME.toString())).doesNotExist();
         assertThat(renamed.getFileName().toString()).endsWith("-delete");
         PartitionId again = new PartitionId(new TopicId(8, 8), 1);
-        OpenedLog created = directory.createLog(NAME, again, SETTINGS);
+        OpenedLog created = new NewLog(directory, NAME, again, SETTINGS).create();
         assertThat(created.log().logEndOffset()).isZero();
         assertThat(file("replication-offset-checkpoint")).isEqualTo("0\n0\n");
         created.log().abandon();
@@ -616,8 +616,8 @@ class DataDirectoryTest {
                 .mapToObj(i -> {
                     try {
                         PartitionId id = new PartitionId(new TopicId(1, 1), i);
-                        return directory
-                                .createLog(new LogName("t", i), id, SETTINGS)
+                        return new NewLog(directory, new LogName("t", i), id, SETTINGS)
+                                .create()
                                 .log();
                     } catch (IOException e) {
                         throw new AssertionError(e);

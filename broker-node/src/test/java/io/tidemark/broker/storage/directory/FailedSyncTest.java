@@ -57,7 +57,7 @@ class FailedSyncTest {
         directory = DataDirectory.open(view, ROOT, index, boot, "run", new BrokenMoves(List.of(), alone));
         directory.startLoading();
         log = directory.logs().isEmpty()
-                ? directory.createLog(NAME, LogRig.ID, settings).log()
+                ? new NewLog(directory, NAME, LogRig.ID, settings).create().log()
                 : directory.openLog(directory.logs().get(0), settings).log();
         directory.allLogsOpened(settings.disk().synced());
     }

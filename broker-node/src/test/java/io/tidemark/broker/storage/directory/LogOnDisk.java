@@ -6,6 +6,7 @@ import io.tidemark.broker.storage.log.BatchHeader;
 import io.tidemark.broker.storage.log.EpochCheckpoint;
 import io.tidemark.broker.storage.log.LogName;
 import io.tidemark.broker.storage.log.LogRecovery;
+import io.tidemark.broker.storage.log.LogRig;
 import io.tidemark.broker.storage.log.LogSettings;
 import io.tidemark.broker.storage.log.PartitionMetadata;
 import io.tidemark.broker.storage.log.Segment;
@@ -40,7 +41,7 @@ public final class LogOnDisk {
         disk.syncDirectory(root);
         PartitionMetadata.write(disk, directory, id.topicId());
         SegmentLog log = LogRecovery.open(
-                        disk, index, id, directory, LogSettings.DEFAULTS, LogRecovery.Known.NEW, (point, end) -> {})
+                        disk, index, id, directory, LogSettings.DEFAULTS, LogRig.NEW, (point, end) -> {})
                 .log();
         long start = batches.isEmpty() ? 0 : BatchHeader.read(batches.get(0), 0).baseOffset();
         if (start > 0) {

@@ -62,12 +62,15 @@ class LogStoreTest {
                 throw new IOException("no space left on device");
             }
         });
-        assertThatThrownBy(() -> store.create(first, LogSettings.DEFAULTS)).isInstanceOf(IOException.class);
+        assertThatThrownBy(() -> store.create(first, store.newLog(first, LogSettings.DEFAULTS)))
+                .isInstanceOf(IOException.class);
         disk.faults((operation, path, bytes) -> {});
         store.whenFree(second, () -> granted.add(second));
         store.remove(first, null, Removal.DELETE, Runnable::run, Assertions::assertNull);
         assertThat(granted).containsExactly(first, second);
-        assertThat(store.create(second, LogSettings.DEFAULTS).log().logEndOffset())
+        assertThat(store.create(second, store.newLog(second, LogSettings.DEFAULTS))
+                        .log()
+                        .logEndOffset())
                 .isZero();
     }
 

@@ -64,7 +64,8 @@ class LongNamesTest {
     private FoundLog stored(LogName name) throws IOException {
         restart();
         PartitionId id = new PartitionId(TOPIC_ID, name.partition());
-        SegmentLog log = directory.createLog(name, id, LogSettings.DEFAULTS).log();
+        SegmentLog log =
+                new NewLog(directory, name, id, LogSettings.DEFAULTS).create().log();
         log.persistEpochs(log.epochs().assign(0, 0));
         log.stage(Batches.batch(0, 0, 10, 0), 0);
         log.write();
@@ -109,7 +110,10 @@ class LongNamesTest {
     void removalOfATopicThatBeginsAlikeHidesNoMissingLog() throws IOException {
         FoundLog lost = stored(new LogName("t".repeat(248) + "a", 0));
         LogName other = new LogName("t".repeat(248) + "b", 0);
-        directory.createLog(other, lost.id(), LogSettings.DEFAULTS).log().close();
+        new NewLog(directory, other, lost.id(), LogSettings.DEFAULTS)
+                .create()
+                .log()
+                .close();
         directory.removeLog(new FoundLog(other, lost.id(), root.resolve(other.toString())));
         disk.delete(lost.directory());
         restart();

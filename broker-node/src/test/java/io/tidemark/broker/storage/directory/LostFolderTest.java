@@ -58,8 +58,8 @@ class LostFolderTest {
 
     private SegmentLog create(int partition) throws IOException {
         PartitionId id = new PartitionId(new TopicId(7, 1), partition);
-        return directory
-                .createLog(new LogName("t", partition), id, LogSettings.DEFAULTS)
+        return new NewLog(directory, new LogName("t", partition), id, LogSettings.DEFAULTS)
+                .create()
                 .log();
     }
 

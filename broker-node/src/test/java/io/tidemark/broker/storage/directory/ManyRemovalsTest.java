@@ -88,7 +88,8 @@ class ManyRemovalsTest {
         for (int n = 0; n < partitions; n++) {
             Claim claim = new Claim(new LogName("t", n), new PartitionId(TOPIC, n));
             store.whenFree(claim, () -> {});
-            SegmentLog log = store.create(claim, LogSettings.DEFAULTS).log();
+            SegmentLog log = store.create(claim, store.newLog(claim, LogSettings.DEFAULTS))
+                    .log();
             log.persistEpochs(log.epochs().assign(0, 0));
             log.stage(Batches.batch(0, 0, 10, 0), 0);
             log.write();
@@ -213,7 +214,7 @@ class ManyRemovalsTest {
 
         Claim next = new Claim(new LogName("t", 0), new PartitionId(new TopicId(8, 8), 0));
         store.whenFree(next, () -> {});
-        OpenedLog created = store.create(next, LogSettings.DEFAULTS);
+        OpenedLog created = store.create(next, store.newLog(next, LogSettings.DEFAULTS));
 
         assertThat(checkpoint()).isEqualTo("{t-1=10}");
         assertThat(store.synced(next)).isFalse();
@@ -228,7 +229,7 @@ class ManyRemovalsTest {
         remove(0);
         Claim other = new Claim(new LogName("u", 0), new PartitionId(new TopicId(8, 8), 0));
         store.whenFree(other, () -> {});
-        store.create(other, LogSettings.DEFAULTS);
+        store.create(other, store.newLog(other, LogSettings.DEFAULTS));
 
         store.rename(other, new LogName("t", 0), Runnable::run);
 

@@ -84,7 +84,8 @@ class MoveCrashTest {
     /** Creates a log with records, which the checkpoints and the evidence of the source list. */
     private SegmentLog neighbour(Claim claim) throws IOException {
         source.logs().whenFree(claim, () -> {});
-        SegmentLog other = source.logs().create(claim, SYNCED).log();
+        SegmentLog other =
+                source.logs().create(claim, source.logs().newLog(claim, SYNCED)).log();
         source.logs().synced(claim, true);
         other.persistEpochs(other.epochs().assign(0, 0));
         other.stage(Batches.batch(0, 0, 10, 0), 0);
@@ -113,7 +114,7 @@ class MoveCrashTest {
         target = open(1, "boot", BrokenMoves.NONE);
         Claim claim = new Claim(NAME, ID);
         source.logs().whenFree(claim, () -> {});
-        log = source.logs().create(claim, SYNCED).log();
+        log = source.logs().create(claim, source.logs().newLog(claim, SYNCED)).log();
         source.logs().synced(claim, true);
         deletedTo = 0;
         hasLeft = false;
@@ -164,7 +165,9 @@ class MoveCrashTest {
         prepare(0);
         Claim claim = claimOf(1);
         source.logs().whenFree(claim, () -> {});
-        log = source.logs().create(claim, LogSettings.DEFAULTS).log();
+        log = source.logs()
+                .create(claim, source.logs().newLog(claim, LogSettings.DEFAULTS))
+                .log();
         LogTransfer transfer = new LogTransfer(source, claim, claim.held, log, target, "1");
         target.logs().whenFree(transfer.claim(), () -> {});
         transfer.begin();

@@ -70,8 +70,8 @@ class RenameCrashTest {
         disk.createDirectory(ROOT);
         start("boot");
         for (int n = 0; n < 3; n++) {
-            SegmentLog log = directory
-                    .createLog(FIRST.get(n), IDS.get(n), LogSettings.DEFAULTS)
+            SegmentLog log = new NewLog(directory, FIRST.get(n), IDS.get(n), LogSettings.DEFAULTS)
+                    .create()
                     .log();
             log.persistEpochs(log.epochs().assign(0, 0));
             log.stage(Batches.batch(0, 0, 10 + n, 0), 0);
@@ -167,7 +167,7 @@ class RenameCrashTest {
         assertThat(granted).hasValue(0);
         rename();
         assertThat(granted).hasValue(1);
-        store.create(newcomer, LogSettings.DEFAULTS);
+        store.create(newcomer, store.newLog(newcomer, LogSettings.DEFAULTS));
         assertThat(store.synced(newcomer)).isFalse();
         start("boot");
         assertThat(logs.get(newcomer.id).log().logStartOffset()).isZero();

@@ -57,7 +57,9 @@ class SyncedLogsTest {
     private void createLogs() throws IOException {
         for (LogName name : List.of(SYNCED, OTHER)) {
             PartitionId id = new PartitionId(new TopicId(1, name.topic().length()), name.partition());
-            SegmentLog log = directory.createLog(name, id, LogSettings.DEFAULTS).log();
+            SegmentLog log = new NewLog(directory, name, id, LogSettings.DEFAULTS)
+                    .create()
+                    .log();
             log.persistEpochs(log.epochs().assign(0, 0));
             log.stage(Batches.batch(0, 0, 10, 0), 0);
             log.write();
@@ -158,7 +160,7 @@ class SyncedLogsTest {
         DataDirectory.FoundLog removed = new DataDirectory.FoundLog(
                 SYNCED, new PartitionId(new TopicId(1, 6), 0), ROOT.resolve(SYNCED.toString()));
         directory.removeLog(removed);
-        directory.createLog(SYNCED, new PartitionId(new TopicId(2, 6), 0), LogSettings.DEFAULTS);
+        new NewLog(directory, SYNCED, new PartitionId(new TopicId(2, 6), 0), LogSettings.DEFAULTS).create();
         assertThat(directory.synced(SYNCED)).isFalse();
         disk.losePower();
         start("boot 2", false);

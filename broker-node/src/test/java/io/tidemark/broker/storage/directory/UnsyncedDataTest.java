@@ -61,7 +61,9 @@ class UnsyncedDataTest {
         disk.createDirectory(ROOT);
         DataDirectory directory = open(BOOT);
         directory.startLoading();
-        log = directory.createLog(NAME, LogRig.ID, LogSettings.DEFAULTS).log();
+        log = new NewLog(directory, NAME, LogRig.ID, LogSettings.DEFAULTS)
+                .create()
+                .log();
         directory.allLogsOpened();
         append();
         append();

@@ -50,7 +50,8 @@ class UnwrittenLogTest {
         disk = new SimDisk(new Random(seed));
         disk.createDirectory(ROOT);
         start("first");
-        SegmentLog log = directory.createLog(NAME, ID, LogSettings.DEFAULTS).log();
+        SegmentLog log =
+                new NewLog(directory, NAME, ID, LogSettings.DEFAULTS).create().log();
         disk.syncDirectory(FOLDER);
         disk.syncDirectory(ROOT);
         return log;

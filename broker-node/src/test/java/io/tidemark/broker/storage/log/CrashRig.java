@@ -3,6 +3,7 @@ package io.tidemark.broker.storage.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.broker.storage.directory.DataDirectory;
+import io.tidemark.broker.storage.directory.NewLog;
 import io.tidemark.broker.storage.io.OffsetIndex;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
@@ -122,7 +123,7 @@ final class CrashRig {
 
     LogCourse create(LogName name, PartitionId id) throws IOException {
         LogCourse course = known.computeIfAbsent(id, LogCourse::new);
-        course.opened(directory.createLog(name, id, settings));
+        course.opened(new NewLog(directory, name, id, settings).create());
         logs.put(name, course);
         return course;
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.broker.net.LogLines;
 import io.tidemark.broker.storage.directory.DataDirectory;
+import io.tidemark.broker.storage.directory.NewLog;
 import io.tidemark.broker.storage.disk.RealDisk;
 import io.tidemark.broker.storage.disk.RocksDbIndex;
 import io.tidemark.broker.storage.io.Disk;
@@ -83,7 +84,8 @@ class DamagedFilesTest {
     void fill() throws IOException {
         open(BOOT);
         directory.startLoading();
-        SegmentLog log = directory.createLog(NAME, ID, LogSettings.DEFAULTS).log();
+        SegmentLog log =
+                new NewLog(directory, NAME, ID, LogSettings.DEFAULTS).create().log();
         directory.allLogsOpened();
         for (int batch = 0; batch < 4; batch++) {
             int epoch = batch < 2 ? 0 : 3;

@@ -17,6 +17,9 @@ import java.util.concurrent.Executor;
 
 /** One log on a real disk with a real index, and the ways in which its process can end. */
 public final class LogRig implements AutoCloseable {
+    /** What a data directory knows about an empty folder. */
+    public static final LogRecovery.Known NEW = new LogRecovery.Known(true, true, 0, 0, 0);
+
     public static final PartitionId ID = new PartitionId(new TopicId(7, 9), 3);
 
     /** Has no threads, so files are closed only when another one is opened, or by the test. */
@@ -43,7 +46,7 @@ public final class LogRig implements AutoCloseable {
     static LogRig created(Path root, LogSettings settings) throws IOException {
         LogRig rig = new LogRig(root);
         rig.settings = settings;
-        rig.open(LogRecovery.Known.NEW);
+        rig.open(NEW);
         return rig;
     }
 

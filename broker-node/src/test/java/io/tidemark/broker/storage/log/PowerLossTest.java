@@ -3,6 +3,7 @@ package io.tidemark.broker.storage.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.broker.storage.directory.DataDirectory;
+import io.tidemark.broker.storage.directory.NewLog;
 import io.tidemark.model.EpochHistory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -40,7 +41,7 @@ class PowerLossTest {
             random = new Random(seed);
             disk = new SimDisk(random);
             disk.createDirectory(DIRECTORY);
-            open(LogRecovery.Known.NEW);
+            open(LogRig.NEW);
         }
 
         OpenedLog open(LogRecovery.Known known) throws IOException {
@@ -245,7 +246,7 @@ class PowerLossTest {
             SegmentLog log;
             if (directory.logs().isEmpty()) {
                 assertThat(flushed).isNegative();
-                log = directory.createLog(name, LogRig.ID, SETTINGS).log();
+                log = new NewLog(directory, name, LogRig.ID, SETTINGS).create().log();
             } else {
                 log = directory.openLog(directory.logs().get(0), SETTINGS).log();
             }

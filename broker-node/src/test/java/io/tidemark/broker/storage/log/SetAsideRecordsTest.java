@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.broker.health.SetAsideReport;
 import io.tidemark.broker.storage.directory.DataDirectory;
+import io.tidemark.broker.storage.directory.NewLog;
 import io.tidemark.broker.storage.disk.RealDisk;
 import io.tidemark.broker.storage.io.Disk;
 import io.tidemark.model.OffsetRange;
@@ -38,7 +39,7 @@ class SetAsideRecordsTest {
         disk.createDirectory(root);
         directory = DataDirectory.open(disk, root, new MemoryOffsetIndex(), "boot", "run");
         directory.startLoading();
-        log = directory.createLog(NAME, ID, LogSettings.DEFAULTS).log();
+        log = new NewLog(directory, NAME, ID, LogSettings.DEFAULTS).create().log();
         log.persistEpochs(log.epochs().assign(0, 0));
         for (long base = 0; base < 30; base += 5) {
             if (base % 10 == 0) {

@@ -31,7 +31,7 @@ final class TransactionalLog {
     TransactionalLog(long seed) throws IOException {
         disk = new SimDisk(new Random(seed));
         disk.createDirectory(DIRECTORY);
-        open(LogRecovery.Known.NEW);
+        open(LogRig.NEW);
     }
 
     void open(LogRecovery.Known known) throws IOException {
