@@ -50,7 +50,7 @@ final class LoopWiring implements Part {
      * The newest writes that a thread keeps for readers. They are read within milliseconds, so a ring that stays in the
      * processor's cache is enough. All rings together take a 64th of the heap at most.
      */
-    private static final int RECENT_BYTES = 512 << 10;
+    private static final int RECENT_BYTES = 1 << 20;
 
     private final BrokerContext broker;
     private final Storage storage;

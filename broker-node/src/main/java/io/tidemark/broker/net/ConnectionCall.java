@@ -16,6 +16,7 @@ import java.util.function.Consumer;
 import org.apache.kafka.common.network.ClientInformation;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.requests.ResponseHeader;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
@@ -262,9 +263,18 @@ final class ConnectionCall implements Call {
                 responseHeader.headerVersion(),
                 response.data(),
                 body.version(),
-                workers == null && connection.responses().hasOnlyOne());
+                copies());
         allowance.workEnds(began);
         return parts;
+    }
+
+    private MessageEncoder.Copies copies() {
+        if (workers != null || !connection.responses().hasOnlyOne()) {
+            return MessageEncoder.Copies.NONE;
+        }
+        return body instanceof FetchRequest fetch && fetch.isFromFollower()
+                ? MessageEncoder.Copies.FOR_FOLLOWER
+                : MessageEncoder.Copies.FOR_CLIENT;
     }
 
     void answer(List<Object> parts) {

@@ -22,11 +22,25 @@ import org.apache.kafka.common.utils.internals.ByteUtils;
  * inserted. Only small file regions are copied into that buffer: one read costs less than a sendfile and a further write.
  */
 public final class MessageEncoder {
-    /** The most bytes of one partition that are copied. */
-    static final int SMALL_BYTES = 8 << 10;
+    /** The limits for copying records into the buffer. */
+    enum Copies {
+        NONE(0, 0),
+        /** There may be thousands of clients, and each one that does not read holds its buffer. */
+        FOR_CLIENT(8 << 10, 64 << 10),
+        /** Has room for the batches of a default producer in a dozen partitions. */
+        FOR_FOLLOWER(32 << 10, 256 << 10);
 
-    /** Records are copied until the buffer has this size. */
-    static final int FULL_BYTES = 64 << 10;
+        /** The most bytes of one partition. */
+        final int rowBytes;
+
+        /** Records are copied until the buffer has this size. */
+        final int fullBytes;
+
+        Copies(int rowBytes, int fullBytes) {
+            this.rowBytes = rowBytes;
+            this.fullBytes = fullBytes;
+        }
+    }
 
     private MessageEncoder() {}
 
@@ -37,23 +51,22 @@ public final class MessageEncoder {
      */
     public static List<Object> encode(
             ByteBufAllocator allocator, Message header, short headerVersion, Message body, short bodyVersion) {
-        return encode(allocator, header, headerVersion, body, bodyVersion, false);
+        return encode(allocator, header, headerVersion, body, bodyVersion, Copies.NONE);
     }
 
-    /** @param copies true if small file regions may be copied */
     static List<Object> encode(
             ByteBufAllocator allocator,
             Message header,
             short headerVersion,
             Message body,
             short bodyVersion,
-            boolean copies) {
+            Copies copies) {
         ObjectSerializationCache cache = new ObjectSerializationCache();
         MessageSizeAccumulator size = new MessageSizeAccumulator();
         header.addSize(size, cache, headerVersion);
         body.addSize(size, cache, bodyVersion);
         // A buffer that grows gets new memory, which must be cleared first.
-        int mostBytes = Math.min(size.totalSize(), size.sizeExcludingZeroCopy() + (copies ? FULL_BYTES : 0));
+        int mostBytes = Math.min(size.totalSize(), size.sizeExcludingZeroCopy() + copies.fullBytes);
         Output output = new Output(allocator.directBuffer(4 + mostBytes), copies);
         try {
             output.writeInt(size.totalSize());
@@ -82,7 +95,7 @@ public final class MessageEncoder {
 
     private static final class Output implements Writable {
         private final ByteBuf fields;
-        private final boolean copies;
+        private final Copies copies;
         private final List<BaseRecords> records = new ArrayList<>();
         /** The number of field bytes before each of {@link #records}. */
         private final List<Integer> positions = new ArrayList<>();
@@ -90,7 +103,7 @@ public final class MessageEncoder {
         /** These are released last, because the message keeps all its records if the encoding fails. */
         private final List<RegionRecords> copied = new ArrayList<>();
 
-        Output(ByteBuf fields, boolean copies) {
+        Output(ByteBuf fields, Copies copies) {
             this.copies = copies;
             this.fields = fields;
         }
@@ -125,9 +138,8 @@ public final class MessageEncoder {
             if (!(value instanceof RegionRecords) && !(value instanceof MemoryRecords)) {
                 throw new IllegalArgumentException("records of this kind cannot be sent: " + value.getClass());
             }
-            if (copies
-                    && value instanceof RegionRecords regions
-                    && value.sizeInBytes() <= Math.min(SMALL_BYTES, FULL_BYTES - fields.writerIndex())
+            if (value instanceof RegionRecords regions
+                    && value.sizeInBytes() <= Math.min(copies.rowBytes, copies.fullBytes - fields.writerIndex())
                     && regions.copyTo(fields)) {
                 copied.add(regions);
             } else if (value.sizeInBytes() > 0) {

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("core")
 class SmallRegionsTest {
     private static final short VERSION = 12;
-    private static final int FILE_BYTES = 100_000;
+    private static final int FILE_BYTES = 300_000;
 
     private record Region(FileChannel channel, long position, int length, AtomicInteger releases)
             implements RegionSource {
@@ -42,20 +42,35 @@ class SmallRegionsTest {
 
     /** The last row reaches beyond the end of the file, as after a truncation. */
     @ParameterizedTest
-    @CsvSource({"1, 400, 0, 1", "48, 400, 0, 1", "1, 8192, 3, 1", "1, 8193, 3, 3", "9, 8000, 0, 3", "2, 400, 99500, 3"})
+    @CsvSource({
+        "NONE, 1, 400, 0, 3",
+        "FOR_CLIENT, 1, 400, 0, 1",
+        "FOR_CLIENT, 48, 400, 0, 1",
+        "FOR_CLIENT, 1, 8192, 3, 1",
+        "FOR_CLIENT, 1, 8193, 3, 3",
+        "FOR_CLIENT, 9, 8000, 0, 3",
+        "FOR_FOLLOWER, 15, 16384, 0, 1",
+        "FOR_FOLLOWER, 16, 16384, 0, 3",
+        "FOR_FOLLOWER, 1, 32769, 0, 3",
+        "FOR_CLIENT, 2, 400, 299500, 3"
+    })
     void responseHasSoManyPartsAndReleasesEachRegionOnce(
-            int partitions, int bytes, int from, int expected, @TempDir Path folder) throws IOException {
+            MessageEncoder.Copies copies, int partitions, int bytes, int from, int expected, @TempDir Path folder)
+            throws IOException {
         byte[] log = new byte[2 * FILE_BYTES];
         new Random(1).nextBytes(log);
         AtomicInteger releases = new AtomicInteger();
         try (FileChannel file = FileChannel.open(Files.write(folder.resolve("log"), Arrays.copyOf(log, FILE_BYTES)))) {
             List<Object> parts = encode(
-                    partitions, i -> RegionRecords.of(new Region(file, from + (long) i * bytes, bytes, releases)));
+                    copies,
+                    partitions,
+                    i -> RegionRecords.of(new Region(file, from + (long) i * bytes, bytes, releases)));
 
             assertThat(parts).hasSize(expected);
             assertThat(sent(parts, log))
                     .isEqualTo(sent(
                             encode(
+                                    copies,
                                     partitions,
                                     i -> MemoryRecords.readableRecords(
                                             ByteBuffer.wrap(log).slice(from + i * bytes, bytes))),
@@ -64,7 +79,7 @@ class SmallRegionsTest {
         }
     }
 
-    private static List<Object> encode(int partitions, IntFunction<BaseRecords> records) {
+    private static List<Object> encode(MessageEncoder.Copies copies, int partitions, IntFunction<BaseRecords> records) {
         FetchResponseData.FetchableTopicResponse topic =
                 new FetchResponseData.FetchableTopicResponse().setTopic("orders");
         IntStream.range(0, partitions)
@@ -78,7 +93,7 @@ class SmallRegionsTest {
                 (short) 1,
                 new FetchResponseData().setResponses(List.of(topic)),
                 VERSION,
-                true);
+                copies);
     }
 
     private static byte[] sent(List<Object> parts, byte[] log) {
