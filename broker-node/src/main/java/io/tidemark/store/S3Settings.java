@@ -155,6 +155,7 @@ final class S3Settings {
         return S3Client.builder()
                 .httpClientBuilder(http)
                 .credentialsProvider(credentials)
+                .putAuthScheme(new S3Signing())
                 .region(Region.of(variable("AWS_REGION", "AWS_DEFAULT_REGION")
                         .or(() -> property("region"))
                         .orElse("us-east-1")))

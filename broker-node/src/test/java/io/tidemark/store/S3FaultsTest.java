@@ -105,7 +105,7 @@ class S3FaultsTest {
     }
 
     @Test
-    void putIsRepeatedWholeAndWithItsMd5() throws Exception {
+    void putIsRepeatedWholeAndItsOnlyHashIsASignedMd5() throws Exception {
         try (Store store = open(StoreRetry.USUAL)) {
             answers.addAll(
                     List.of(error(503, "SlowDown"), HttpExchange::close, error(400, "BadDigest"), answer(200, "")));
@@ -113,6 +113,8 @@ class S3FaultsTest {
         }
         assertThat(bodies).containsExactly("", "abc", "abc", "abc");
         assertThat(lastHeaders.getFirst("Content-MD5")).isEqualTo("kAFQmDzST7DWlj99KOF/cg==");
+        assertThat(lastHeaders.getFirst("Authorization")).contains("content-md5;");
+        assertThat(lastHeaders.getFirst("x-amz-content-sha256")).isEqualTo("UNSIGNED-PAYLOAD");
     }
 
     private HttpHandler version(String id) {
