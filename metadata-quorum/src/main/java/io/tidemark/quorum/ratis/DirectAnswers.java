@@ -1,7 +1,6 @@
 package io.tidemark.quorum.ratis;
 
 import io.tidemark.model.codec.QueryCodec;
-import io.tidemark.model.codec.QueryFrame;
 import io.tidemark.model.metadata.QuorumQuery;
 import org.apache.ratis.proto.RaftProtos.ClientMessageEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftClientReplyProto;
@@ -34,6 +33,9 @@ import org.apache.ratis.util.LifeCycle;
  */
 final class DirectAnswers implements ServerInterceptor {
     private static final ByteString WHICH_CLUSTER = ByteString.copyFrom(QueryCodec.encode(new QuorumQuery.ClusterId()));
+
+    /** A longer query is no heartbeat, and is not decoded here. */
+    private static final int MOST_HEARTBEAT_BYTES = 128;
 
     private final QueryAnswers answers;
 
@@ -80,7 +82,7 @@ final class DirectAnswers implements ServerInterceptor {
         }
         if (!request.getRead().getPreferNonLinearizable()
                 || request.getRead().getDummy()
-                || query.size() > QueryFrame.MOST_BYTES
+                || query.size() > MOST_HEARTBEAT_BYTES
                 || !leads(header.getRaftGroupId().getId())) {
             return null;
         }

@@ -17,15 +17,9 @@ import org.apache.ratis.thirdparty.io.netty.util.AsciiString;
 final class FirstBytes implements InternalProtocolNegotiator.ProtocolNegotiator {
     private final InternalProtocolNegotiator.ProtocolNegotiator plain = InternalProtocolNegotiators.serverPlaintext();
     private final ConnectionLimit connections = new ConnectionLimit();
-    private final FramedQueries frames;
-
-    FirstBytes(FramedQueries frames) {
-        this.frames = frames;
-    }
 
     @Override
     public ChannelHandler newHandler(GrpcHttp2ConnectionHandler grpc) {
-        frames.accept(grpc);
         return new ChannelInboundHandlerAdapter() {
             private Object start;
 

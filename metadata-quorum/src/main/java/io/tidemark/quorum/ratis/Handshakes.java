@@ -35,10 +35,8 @@ final class Handshakes implements InternalProtocolNegotiator.ProtocolNegotiator 
     private final InternalProtocolNegotiator.ProtocolNegotiator tls;
     private final Complaints complaints = new Complaints();
     private final ConnectionLimit connections = new ConnectionLimit();
-    private final FramedQueries frames;
 
-    Handshakes(NodeIdentity identity, FramedQueries frames) {
-        this.frames = frames;
+    Handshakes(NodeIdentity identity) {
         ThreadPoolExecutor threads = new ThreadPoolExecutor(
                 THREADS, THREADS, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), Threads.daemon("handshakes"));
         // Idle threads end by themselves, so nothing has to shut the pool down.
@@ -50,7 +48,6 @@ final class Handshakes implements InternalProtocolNegotiator.ProtocolNegotiator 
 
     @Override
     public ChannelHandler newHandler(GrpcHttp2ConnectionHandler grpc) {
-        frames.accept(grpc);
         ChannelHandler negotiation = tls.newHandler(grpc);
         return new ChannelInboundHandlerAdapter() {
             @Override

@@ -81,10 +81,8 @@ final class PortGuard implements ServerInterceptor {
         SyncedNetty.configure(parameters, syncs);
         PortGuard guard = new PortGuard(identity.isPresent());
         CommitBound bound = new CommitBound();
-        FramedQueries frames = new FramedQueries();
         GrpcConfigKeys.Server.setServicesCustomizer(parameters, (builder, services) -> {
-            builder.protocolNegotiator(
-                    identity.isPresent() ? new Handshakes(identity.get(), frames) : new FirstBytes(frames));
+            builder.protocolNegotiator(identity.isPresent() ? new Handshakes(identity.get()) : new FirstBytes());
             // The first interceptor is called last, so it sees only what the guard allows.
             return builder.intercept(direct)
                     .intercept(gate)
@@ -92,7 +90,6 @@ final class PortGuard implements ServerInterceptor {
                     .intercept(guard)
                     .intercept(bound)
                     .intercept(syncs.beforeAnswers())
-                    .intercept(frames)
                     .maxInboundMessageSize(MAX_REQUEST_BYTES)
                     .maxConcurrentCallsPerConnection(MAX_CALLS)
                     .maxRstFramesPerWindow(MAX_RESETS, RESET_WINDOW_S);

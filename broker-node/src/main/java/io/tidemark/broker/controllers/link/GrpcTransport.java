@@ -5,7 +5,6 @@ import io.tidemark.tls.FullHandshakes;
 import io.tidemark.tls.NodeIdentity;
 import io.tidemark.tls.TlsPolicy;
 import java.io.EOFException;
-import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -25,6 +24,7 @@ import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 import org.apache.ratis.thirdparty.io.netty.channel.EventLoop;
+import org.apache.ratis.thirdparty.io.netty.channel.socket.nio.NioSocketChannel;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
 
@@ -78,12 +78,11 @@ final class GrpcTransport implements Transport {
 
     @Override
     public Wire connect(QuorumVoter to, Listener listener) {
-        FrameShortcut frames = new FrameShortcut(listener);
         NettyChannelBuilder builder = NettyChannelBuilder.forTarget(to.address())
                 // A proxy for HTTPS that the JVM is given is not meant for the controllers.
                 .proxyDetector(address -> null)
                 .eventLoopGroup(sockets)
-                .channelFactory(frames::newSocket, InetSocketAddress.class)
+                .channelType(NioSocketChannel.class)
                 .executor(thread)
                 .disableRetry()
                 .flowControlWindow(WINDOW_BYTES)
@@ -93,18 +92,13 @@ final class GrpcTransport implements Transport {
         channels.removeIf(ManagedChannel::isTerminated);
         channels.add(channel);
         return new Stream(
-                channel,
-                RaftClientProtocolServiceGrpc.newStub(channel).unordered(new Answers(listener, frames)),
-                frames);
+                channel, RaftClientProtocolServiceGrpc.newStub(channel).unordered(new Answers(listener)));
     }
 
-    private record Stream(ManagedChannel channel, StreamObserver<RaftClientRequestProto> requests, FrameShortcut frames)
-            implements Wire {
+    private record Stream(ManagedChannel channel, StreamObserver<RaftClientRequestProto> requests) implements Wire {
         @Override
         public void send(RaftClientRequest request) {
-            if (!frames.send(request)) {
-                requests.onNext(ClientProtoUtils.toRaftClientRequestProto(request));
-            }
+            requests.onNext(ClientProtoUtils.toRaftClientRequestProto(request));
         }
 
         @Override
@@ -116,10 +110,9 @@ final class GrpcTransport implements Transport {
         }
     }
 
-    private record Answers(Listener listener, FrameShortcut frames) implements StreamObserver<RaftClientReplyProto> {
+    private record Answers(Listener listener) implements StreamObserver<RaftClientReplyProto> {
         @Override
         public void onNext(RaftClientReplyProto reply) {
-            frames.answered(reply.getRpcReply().getCallId());
             listener.answered(ClientProtoUtils.toRaftClientReply(reply));
         }
 

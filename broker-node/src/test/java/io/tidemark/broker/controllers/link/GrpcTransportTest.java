@@ -23,7 +23,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientReply;
@@ -39,29 +38,22 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Heartbeats and polls bypass gRPC, and are still refused whenever a message would be (B5). */
+/** A controller answers heartbeats without Ratis, and still refuses them whenever Ratis would (B5). */
 @Tag("cluster")
-class FrameShortcutTest {
-    private static final int BEATS = 100;
-
+class GrpcTransportTest {
     @TempDir
     private Path folder;
 
-    /** One connection to a controller, which counts the events that pass through gRPC. */
+    /** One connection to a controller. */
     private static final class Line implements Transport.Listener, AutoCloseable {
         private final EventLoop thread = new NioEventLoopGroup(1).next();
-        private final AtomicInteger events = new AtomicInteger();
         private final RaftClientRequest.Builder requests;
         private final Transport.Wire wire;
         private volatile CompletableFuture<RaftClientReply> answer = new CompletableFuture<>();
 
         Line(QuorumVoter to, String clusterId, Optional<NodeIdentity> identity) {
             LinkSettings settings = new LinkSettings("broker-1", List.of(to), clusterId, QuorumRpc.GRPC, 250, identity);
-            wire = new GrpcTransport(settings, thread, event -> {
-                        events.incrementAndGet();
-                        thread.execute(event);
-                    })
-                    .connect(to, this);
+            wire = new GrpcTransport(settings, thread, thread).connect(to, this);
             requests = RaftClientRequest.newBuilder()
                     .setClientId(ClientId.randomId())
                     .setServerId(QuorumCaller.peerId(to))
@@ -93,22 +85,10 @@ class FrameShortcutTest {
             return reply;
         }
 
-        void resetEvents() throws Exception {
-            thread.submit(() -> events.set(0)).get();
-        }
-
-        /** The answer to the second heartbeat follows that to the offer. */
-        int eventsAfterTheOffer() throws Exception {
-            beat(1);
-            beat(1);
-            resetEvents();
-            for (int i = 0; i < BEATS; i++) {
-                assertThat(QueryCodec.decodeHeartbeat(
-                                        beat(1).getMessage().getContent().toByteArray())
-                                .term())
-                        .isPositive();
-            }
-            return events.get();
+        long termOfAnswer(int broker) throws Exception {
+            return QueryCodec.decodeHeartbeat(
+                            beat(broker).getMessage().getContent().toByteArray())
+                    .term();
         }
 
         @Override
@@ -141,7 +121,7 @@ class FrameShortcutTest {
         try (QuorumHarness quorum = new QuorumHarness(folder, 1, id -> new ScriptedDecisions());
                 Line line = new Line(active(quorum), quorum.clusterId(), Optional.empty())) {
             QuorumServer first = quorum.leader();
-            assertThat(line.eventsAfterTheOffer()).isZero();
+            assertThat(line.termOfAnswer(1)).isPositive();
 
             int second = quorum.another().id();
             quorum.join(second);
@@ -151,14 +131,12 @@ class FrameShortcutTest {
             assertThat(line.beat(1).getException()).isInstanceOf(NotLeaderException.class);
             QuorumQuery.PollAnswer all = line.poll(0);
             assertThat(all.entries()).isNotEmpty();
-            line.resetEvents();
             assertThat(line.poll(all.nextIndex()).nextIndex()).isGreaterThanOrEqualTo(all.nextIndex());
-            assertThat(line.events).hasValue(0);
         }
     }
 
     @Test
-    void frameSpeaksOnlyForTheBrokerOfTheCertificate() throws Exception {
+    void heartbeatSpeaksOnlyForTheBrokerOfTheCertificate() throws Exception {
         try (TestNodes nodes = new TestNodes(folder);
                 QuorumHarness quorum = QuorumHarness.secured(folder, 1, nodes, Map.of());
                 NodeIdentity identity = NodeIdentity.ofNode(
@@ -168,7 +146,7 @@ class FrameShortcutTest {
                                 Set.of(NodeRole.BROKER))
                         .orElseThrow();
                 Line line = new Line(active(quorum), quorum.clusterId(), Optional.of(identity))) {
-            assertThat(line.eventsAfterTheOffer()).isZero();
+            assertThat(line.termOfAnswer(1)).isPositive();
             assertThatThrownBy(() -> line.beat(2)).hasStackTraceContaining("only the certificate of node 2");
         }
     }
@@ -178,15 +156,6 @@ class FrameShortcutTest {
         try (QuorumHarness quorum = new QuorumHarness(folder, 1, id -> new ScriptedDecisions());
                 Line line = new Line(active(quorum), "BBBBBBBBBBBBBBBBBBBBBA", Optional.empty())) {
             assertThatThrownBy(() -> line.beat(1)).hasCauseInstanceOf(GroupMismatchException.class);
-        }
-    }
-
-    @Test
-    void controllerThatKnowsNoFramesGetsMessages() throws Exception {
-        try (SlowController older = new SlowController(1);
-                Line line = new Line(older.voter(), "AAAAAAAAAAAAAAAAAAAAAA", Optional.empty())) {
-            assertThat(line.eventsAfterTheOffer()).isPositive();
-            assertThat(older.requests).hasValue(BEATS + 2);
         }
     }
 }
