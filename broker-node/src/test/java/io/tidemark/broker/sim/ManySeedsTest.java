@@ -122,6 +122,21 @@ class ManySeedsTest {
         assertThat(seen).contains("an epoch is postponed");
     }
 
+    /** R5.26. */
+    @Test
+    void logsThatServeBeforeTheyHaveFilesLoseNothing() {
+        Set<String> seen = new TreeSet<>();
+        long first = Schedule.Mode.STRICT.firstSeed;
+        for (long seed = first; seed < first + SEEDS_A_BLOCK / 4; seed++) {
+            Simulation simulation = errors.watch(seed);
+            assertThat(simulation.run(0).breach())
+                    .as("scripts/dev/sim.sh --seed %d", seed)
+                    .isNull();
+            seen.addAll(simulation.checks().care.seen);
+        }
+        assertThat(seen).contains("a leader serves without files", "work waits for the files of a new log");
+    }
+
     /** D13, D14. */
     @Test
     void copiesTakeNoDiskPastItsReserve() {

@@ -117,6 +117,7 @@ final class ReplicaChecks {
         // Retention counts the batches of this turn too, so they are read first.
         deletions(process, host, history);
         if (state != null && replica.leads()) {
+            noteLeaderWithoutFiles(process, host);
             leads(process, host, replica, replicaKnown, history, before);
         }
         exposes(process, host, replica, replicaKnown, history, before);
@@ -244,6 +245,16 @@ final class ReplicaChecks {
                     remembered.batches().forEach(batch -> remembered(producer, batch, host, one)));
         }
         return one;
+    }
+
+    /** R5.26. A batch that does not wait for the files breaks other checks, because they read each log from its disk. */
+    private void noteLeaderWithoutFiles(Process process, PartitionHost host) {
+        String situation = host.paused() ? "work waits for the files of a new log" : "a leader serves without files";
+        if (host.replica().logEnd() == 0
+                && !checks.care.seen.contains(situation)
+                && process.machine().names(process.machine().folder(host)).isEmpty()) {
+            checks.care.seen.add(situation);
+        }
     }
 
     /** Notes the situation in which no later flush covers a truncated segment, because it gets no further batch. */

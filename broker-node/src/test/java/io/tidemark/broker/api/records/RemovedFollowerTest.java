@@ -7,12 +7,12 @@ import io.tidemark.broker.partition.FollowingPartition;
 import io.tidemark.broker.partition.NoFetchers;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
+import io.tidemark.model.metadata.ConfigResource;
 import io.tidemark.model.metadata.Endpoint;
 import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.PartitionState;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -24,8 +24,8 @@ class RemovedFollowerTest extends HandDrivenBroker {
     private final List<FollowingPartition> started = new ArrayList<>();
     private final List<FollowingPartition> stopped = new ArrayList<>();
 
-    @BeforeEach
-    void assignAFollower() {
+    /** With syncs, the partition waits for its folder (R5.26). */
+    private void assignAFollower(boolean syncs) {
         loop.wire(partitions, new NoFetchers() {
             @Override
             public void start(FollowingPartition partition, int leader, int leaderEpoch) {
@@ -42,12 +42,27 @@ class RemovedFollowerTest extends HandDrivenBroker {
         quorum.apply(
                 new MetadataRecord.TopicCreated("t", ID.topicId()),
                 new MetadataRecord.PartitionCreated(PartitionState.created(ID, replicas, replicas, 2)));
+        if (syncs) {
+            quorum.apply(new MetadataRecord.ConfigSet(ConfigResource.topic("t"), "flush.messages", "1"));
+        }
         publisher.publish(quorum.get());
         turn();
     }
 
     @Test
-    void followerFetchesOnceItsLogIsCreated() {
+    void followerFetchesBeforeItHasAFolderAndStopsWhenItIsRemoved() {
+        assignAFollower(false);
+        assertThat(started).hasSize(1);
+
+        delete("t");
+        publisher.publish(quorum.get());
+        turn();
+        assertThat(stopped).containsOnly(started.get(0));
+    }
+
+    @Test
+    void followerWithSyncsFetchesOnceItsLogIsCreated() {
+        assignAFollower(true);
         assertThat(started).isEmpty();
         settle();
 
@@ -56,6 +71,7 @@ class RemovedFollowerTest extends HandDrivenBroker {
 
     @Test
     void followerThatIsRemovedWhileItWaitsStopsAtOnceAndNeverStarts() {
+        assignAFollower(true);
         delete("t");
         publisher.publish(quorum.get());
         turn();

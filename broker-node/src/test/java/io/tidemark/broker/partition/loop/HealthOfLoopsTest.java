@@ -200,7 +200,7 @@ class HealthOfLoopsTest {
     }
 
     @Test
-    void offlineReplicasIncludeThoseWithoutALog() throws Exception {
+    void offlineReplicasIncludeThoseWithoutAFolder() throws Exception {
         led(0);
         fail(led(1));
         broken(2);
@@ -414,7 +414,6 @@ class HealthOfLoopsTest {
         Files.writeString(root.resolve("orders-" + number), "in the way");
         PartitionHost host = created(number);
         turns();
-        assertThat(host.log()).isNull();
         assertThat(host.outOfService()).isNotNull();
         return host;
     }

@@ -84,6 +84,14 @@ class LostFolderTest {
         assertThat(start("second")).containsExactly(LOG);
     }
 
+    /** R5.26. The first batch of the other log writes the checkpoint. */
+    @Test
+    void logThatHasNoFolderYetIsNotMissed() throws IOException {
+        new NewLog(directory, new LogName("t", 1), new PartitionId(new TopicId(7, 1), 1), LogSettings.DEFAULTS);
+        write(create(0));
+        assertThat(start("first")).isEmpty();
+    }
+
     @Test
     void folderOfALogThatStartedOverIsMissed() throws IOException {
         SegmentLog log = create(0);
