@@ -16,6 +16,11 @@ import io.tidemark.quorum.ratis.QuorumHarness;
 import io.tidemark.quorum.ratis.QuorumServer;
 import io.tidemark.quorum.ratis.ScriptedDecisions;
 import io.tidemark.tls.NodeIdentity;
+import java.io.DataInputStream;
+import java.io.OutputStream;
+import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -149,6 +154,35 @@ class GrpcTransportTest {
             assertThat(line.termOfAnswer(1)).isPositive();
             assertThatThrownBy(() -> line.beat(2)).hasStackTraceContaining("only the certificate of node 2");
         }
+    }
+
+    /** A broker of 0.4 offers to send heartbeats as frames of their own, and does so only if the offer comes back. */
+    @Test
+    void controllerIgnoresTheOfferOfFramesAndKeepsTheConnection() throws Exception {
+        int settings = 4;
+        int ping = 6;
+        int offer = 0xf7;
+        try (QuorumHarness quorum = new QuorumHarness(folder, 1, id -> new ScriptedDecisions());
+                Socket socket = new Socket(active(quorum).host(), active(quorum).port())) {
+            socket.setSoTimeout((int) PATIENCE.toMillis());
+            OutputStream out = socket.getOutputStream();
+            out.write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+            out.write(frameOfZeros(settings, 0));
+            out.write(frameOfZeros(offer, 8));
+            out.write(frameOfZeros(ping, 8));
+
+            DataInputStream in = new DataInputStream(socket.getInputStream());
+            for (int type = -1; type != ping; ) {
+                int lengthAndType = in.readInt();
+                type = lengthAndType & 0xff;
+                assertThat(type).isNotEqualTo(offer);
+                in.skipNBytes(5 + (lengthAndType >>> 8));
+            }
+        }
+    }
+
+    private static byte[] frameOfZeros(int type, int length) {
+        return ByteBuffer.allocate(9 + length).putInt(length << 8 | type).array();
     }
 
     @Test
