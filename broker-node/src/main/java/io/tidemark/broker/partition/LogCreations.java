@@ -34,6 +34,16 @@ public final class LogCreations {
     /** The loop is late if the end of a creation has waited for it longer than this. */
     static final int LATE_MS = 10;
 
+    /** The partitions that wait for their files, in the order in which they get them. */
+    enum Waiter {
+        /** A follower that waits for long would leave the ISR. */
+        FOLLOWER,
+        /** A leader only delays its own first record. */
+        LEADER,
+        /** A partition without a role has not begun to serve, or is being removed. */
+        WITHOUT_ROLE
+    }
+
     /** The creation of one log's files. */
     final class Creation {
         private final WorkOrder.Blocking work;
@@ -46,22 +56,19 @@ public final class LogCreations {
             this.then = then;
         }
 
-        /**
-         * Moves this creation ahead, because its partition waits for it. Followers come before leaders: a follower that waits
-         * for long would leave the ISR, while a leader only delays its own first record.
-         */
-        void hurry(boolean ofLeader) {
+        /** Moves this creation ahead, because its partition waits for it. */
+        void hurry(Waiter waiter) {
             if (!begun) {
-                (ofLeader ? ofLeaders : ofFollowers).add(this);
+                queues.get(waiter.ordinal()).add(this);
             }
         }
     }
 
-    /** A creation that was hurried is in two of these queues. */
-    private final ArrayDeque<Creation> ofFollowers = new ArrayDeque<>();
-
-    private final ArrayDeque<Creation> ofLeaders = new ArrayDeque<>();
     private final ArrayDeque<Creation> all = new ArrayDeque<>();
+
+    /** One queue for each {@link Waiter}, and then {@link #all}. So a creation that was hurried is in several. */
+    private final List<ArrayDeque<Creation>> queues =
+            List.of(new ArrayDeque<>(), new ArrayDeque<>(), new ArrayDeque<>(), all);
 
     private final int loops;
     private final Executor threads;
@@ -108,7 +115,7 @@ public final class LogCreations {
 
     private List<Creation> take(int most) {
         List<Creation> group = new ArrayList<>();
-        for (ArrayDeque<Creation> queue : List.of(ofFollowers, ofLeaders, all)) {
+        for (ArrayDeque<Creation> queue : queues) {
             while (!queue.isEmpty() && (group.size() < most || queue.element().begun)) {
                 Creation next = queue.remove();
                 if (!next.begun) {

@@ -99,6 +99,7 @@ public final class LogMove {
     void start(String name) {
         partition.moving = true;
         // A new log gets its files first, which counts as a swap.
+        work.hurryFiles();
         work.betweenSwaps(() -> begin(name), this::cancel);
     }
 

@@ -35,6 +35,9 @@ public interface LoopServices {
     /** Like {@link #post}, for the first work of a new partition. Other work may overtake it. */
     void postOpening(Runnable opening);
 
+    /** True while those openings wait, so that the creation of a large topic is answered first. */
+    boolean holdsOpenings();
+
     /** Like {@link #post}, and tells the task for how many milliseconds it has waited for the loop. */
     void postTimed(LongConsumer task);
 

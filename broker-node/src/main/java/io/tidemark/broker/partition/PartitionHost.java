@@ -149,13 +149,20 @@ public final class PartitionHost {
                 });
         partition.hasFolder = false;
         partition.opened(log.opened());
-        work.awaitFiles(() -> creation.hurry(replica().takesWrites()));
+        work.awaitFiles(() -> creation.hurry(waiter()));
         if (writer.synced()) {
             // Only the creation ends what the directory vouches for an earlier log of this name (B16).
             work.onceFlushed(work::release);
         } else {
             work.release();
         }
+    }
+
+    private LogCreations.Waiter waiter() {
+        if (replica().follows()) {
+            return LogCreations.Waiter.FOLLOWER;
+        }
+        return replica().leads() ? LogCreations.Waiter.LEADER : LogCreations.Waiter.WITHOUT_ROLE;
     }
 
     /** R6.40: creates the successor of this partition, which starts with an empty log and the same metadata. */
@@ -241,10 +248,11 @@ public final class PartitionHost {
 
     /** True if all work waits for the creation of the log among many others, which can take seconds. */
     public boolean opensLate() {
+        LoopServices loop = partition.loop();
         return paused()
                 && (log() == null || work.awaitsFiles())
                 && !failed()
-                && partition.loop().creations(directory()).crowded();
+                && (loop.holdsOpenings() || loop.creations(directory()).crowded());
     }
 
     /** True while all work waits for blocking work on another thread. */

@@ -5,6 +5,7 @@ import static io.tidemark.broker.partition.LogCreations.MANY;
 import static io.tidemark.broker.partition.LogCreations.MOST;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.broker.partition.LogCreations.Waiter;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -109,16 +110,17 @@ class LogCreationsTest {
     @Test
     void followersComeFirstThenLeadersAndEachLogOnce() {
         List<LogCreations.Creation> all = add(1_000);
-        all.get(900).hurry(true);
-        all.get(800).hurry(false);
-        all.get(900).hurry(true);
-        all.get(1).hurry(false);
+        all.get(700).hurry(Waiter.WITHOUT_ROLE);
+        all.get(900).hurry(Waiter.LEADER);
+        all.get(800).hurry(Waiter.FOLLOWER);
+        all.get(900).hurry(Waiter.LEADER);
+        all.get(1).hurry(Waiter.FOLLOWER);
 
         while (turn() > 0) {
-            all.get(800).hurry(false);
+            all.get(800).hurry(Waiter.FOLLOWER);
         }
 
-        assertThat(created).startsWith(800, 1, 900, 0, 2).hasSize(1_000).doesNotHaveDuplicates();
+        assertThat(created).startsWith(800, 1, 900, 700, 0, 2).hasSize(1_000).doesNotHaveDuplicates();
     }
 
     @Test

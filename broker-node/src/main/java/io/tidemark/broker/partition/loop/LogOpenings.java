@@ -1,5 +1,7 @@
 package io.tidemark.broker.partition.loop;
 
+import java.util.ArrayDeque;
+
 /**
  * Lets the new partitions of one loop take up their roles, a slice of them in each turn (X22). Those of a large topic begin a
  * moment later, because their work on all brokers would hold up the answer to CreateTopics. Called on that loop only.
@@ -11,6 +13,7 @@ final class LogOpenings {
     static final long HEAD_START_MS = 200;
 
     private final PartitionLoop loop;
+    private final ArrayDeque<Runnable> held = new ArrayDeque<>();
     private long notBeforeMs = Long.MIN_VALUE;
 
     LogOpenings(PartitionLoop loop) {
@@ -25,10 +28,23 @@ final class LogOpenings {
     }
 
     void add(Runnable opening) {
-        if (loop.now().ms() < notBeforeMs) {
-            loop.at(notBeforeMs, () -> loop.slices().execute(opening));
+        if (holds()) {
+            held.add(opening);
+        } else if (loop.now().ms() < notBeforeMs) {
+            held.add(opening);
+            loop.at(notBeforeMs, this::release);
         } else {
             loop.slices().execute(opening);
+        }
+    }
+
+    boolean holds() {
+        return !held.isEmpty();
+    }
+
+    private void release() {
+        while (holds()) {
+            loop.slices().execute(held.remove());
         }
     }
 }

@@ -248,6 +248,11 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
         post(() -> openings.add(opening));
     }
 
+    @Override
+    public boolean holdsOpenings() {
+        return openings.holds();
+    }
+
     LogOpenings openings() {
         return openings;
     }

@@ -90,6 +90,8 @@ public final class WorkOrder {
     private Runnable afterFlush;
     /** Speeds up the creation of the log's files; null unless that is pending. */
     private Runnable hurryCreation;
+    /** Why the log's files could not be created; otherwise null. */
+    private Throwable creationProblem;
     /** True while blocking work runs beside a flush or a swap. The log belongs to its thread then. */
     private boolean overtaking;
     /** Ends the flush and the swap that were done during such work. */
@@ -339,9 +341,7 @@ public final class WorkOrder {
     public void onceFlushed(Runnable start) {
         if (flushing || swapping) {
             afterFlush = start;
-            if (hurryCreation != null) {
-                hurryCreation.run();
-            }
+            hurryFiles();
         } else {
             start.run();
         }
@@ -352,7 +352,14 @@ public final class WorkOrder {
      * paused, resumes with {@code then}.
      */
     public Runnable elsewhere(Blocking work, Next then) {
-        return () -> beside(blocking, work, problem -> resume(problem, then));
+        return () -> {
+            if (creationProblem == null) {
+                beside(blocking, work, problem -> resume(problem, then));
+            } else {
+                // The folder is half made, or belongs to something else.
+                resume(creationProblem, then);
+            }
+        };
     }
 
     /**
@@ -414,8 +421,16 @@ public final class WorkOrder {
         return hurryCreation != null;
     }
 
+    /** Moves the creation of the log's files ahead, if it is pending. */
+    public void hurryFiles() {
+        if (hurryCreation != null) {
+            hurryCreation.run();
+        }
+    }
+
     /** @param problem what the creation has thrown, or null */
     public void filesCreated(Throwable problem) {
+        creationProblem = problem;
         hurryCreation = null;
         swapped(problem, failure -> {
             if (failure != null) {

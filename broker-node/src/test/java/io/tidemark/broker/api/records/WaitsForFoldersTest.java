@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Work that waits for the folder of a new log comes first, and does not run if that folder is never created (R5.26). */
-@Tag("core")
+@Tag("cluster")
 class WaitsForFoldersTest extends PendingFolders {
     @Test
     void batchThatWaitedForAFailedCreationChangesNoFile() throws IOException {

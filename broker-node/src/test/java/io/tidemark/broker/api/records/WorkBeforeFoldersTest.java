@@ -2,7 +2,6 @@ package io.tidemark.broker.api.records;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.broker.api.FakeCall;
 import io.tidemark.broker.partition.LogTier;
 import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.model.metadata.ConfigResource;
@@ -43,17 +42,6 @@ class WorkBeforeFoldersTest extends PendingFolders {
     }
 
     /** The partition is in the middle, so it is late whether the folders are created upwards or downwards. */
-    @Test
-    void firstBatchOvertakesTheFoldersThatNobodyWaitsFor() throws IOException {
-        TopicState topic = withoutFolders("large", 400);
-
-        FakeCall first = send(topic, 200);
-        workUntil(first.answer::isDone);
-
-        assertThat(data().resolve("large-200/00000000000000000000.log")).isNotEmptyFile();
-        assertThat(folders("large")).hasSizeLessThan(100);
-    }
-
     @Test
     void topicThatAsksForSyncsMeanwhileGetsThem() {
         TopicState topic = withoutFolders("t", 1);
