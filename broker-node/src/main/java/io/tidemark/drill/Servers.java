@@ -248,7 +248,11 @@ public final class Servers implements NodeProcesses {
             String text = Files.readString(output, StandardCharsets.UTF_8).strip();
             Files.delete(output);
             if (!ended || process.exitValue() != 0) {
-                throw new DrillException(String.join(" ", words) + " failed: " + text);
+                // A class path among the variables would bury the command.
+                List<String> command = words.stream()
+                        .dropWhile(word -> word.equals("env") || word.contains("="))
+                        .toList();
+                throw new DrillException(String.join(" ", command) + " failed: " + text);
             }
         } catch (IOException e) {
             throw new DrillException("cannot run " + words + ": " + e.getMessage(), e);

@@ -24,6 +24,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
+import picocli.CommandLine.TypeConversionException;
 
 /** Compares this build with another build, setting or Java in an {@link Alternation}; scripts/dev/bench.sh starts it. */
 @Command(
@@ -77,7 +78,10 @@ public final class AgainstMain implements Callable<Integer> {
             description = "${COMPLETION-CANDIDATES} (everyday,steady)")
     private List<SlicedWork> works;
 
-    @Option(names = "--seconds", paramLabel = "N", description = "of each work, for both together (${DEFAULT-VALUE})")
+    @Option(
+            names = "--seconds",
+            paramLabel = "N",
+            description = "of each work, for both together; 8 at least (${DEFAULT-VALUE})")
     private int seconds = 120;
 
     @Option(names = "--warm-up-seconds", paramLabel = "N", description = "before each work (${DEFAULT-VALUE})")
@@ -109,7 +113,25 @@ public final class AgainstMain implements Callable<Integer> {
 
     public static void main(String[] arguments) {
         ProcessStart.begin();
-        System.exit(new CommandLine(new AgainstMain()).execute(arguments));
+        System.exit(commandLine().execute(arguments));
+    }
+
+    static CommandLine commandLine() {
+        return new CommandLine(new AgainstMain())
+                .registerConverter(SlicedWork.class, AgainstMain::workNamed)
+                .setParameterExceptionHandler((wrong, arguments) -> {
+                    wrong.getCommandLine()
+                            .getErr()
+                            .println("bench.sh: " + wrong.getMessage() + " (--against itself --help explains)");
+                    return CommandLine.ExitCode.USAGE;
+                });
+    }
+
+    private static SlicedWork workNamed(String name) {
+        return Stream.of(SlicedWork.values())
+                .filter(work -> work.toString().equals(name))
+                .findAny()
+                .orElseThrow(() -> new TypeConversionException(name + " is none of " + List.of(SlicedWork.values())));
     }
 
     @Override
@@ -123,6 +145,12 @@ public final class AgainstMain implements Callable<Integer> {
                 Objects.requireNonNullElse(otherLoops, loops),
                 Stream.concat(settings.stream(), otherSettings.stream()).toList());
         Path folder = Files.createTempDirectory(Files.createDirectories(data), "tidemark-bench.");
+        if (!keep) {
+            // Java does this after the hooks that empty the folder, so also after an interrupt.
+            folder.toFile().deleteOnExit();
+        }
+        System.out.println("== own: this build, " + own.inWords());
+        System.out.println("== other: " + (against.equals("itself") ? "this build" : against) + ", " + other.inWords());
         boolean valid = true;
         try {
             for (int round = 1; round <= rounds; round++) {
@@ -134,10 +162,6 @@ public final class AgainstMain implements Callable<Integer> {
         } catch (DrillException | KafkaException | CompletionException e) {
             System.out.println("FAILED: " + e.getMessage());
             valid = false;
-        } finally {
-            if (!keep) {
-                Files.delete(folder);
-            }
         }
         measured.forEach((work, ofRounds) -> System.out.print(AgainstReport.of(work.toString(), ofRounds)));
         return valid ? 0 : 1;
@@ -173,7 +197,7 @@ public final class AgainstMain implements Callable<Integer> {
             String commit = Objects.requireNonNullElse(git.inputReader().readLine(), "");
             require(git.waitFor() == 0, against + " is neither a commit of this clone nor a folder");
             jars = scripts.resolveSibling("target/revisions/" + commit);
-            System.out.println("== building " + against + " into " + jars + ", unless it is there");
+            System.out.println("== building " + against + " into " + jars + ", unless it is there; that takes minutes");
             Process build = new ProcessBuilder(
                             scripts.resolve("dev/build-revision.sh").toString(), commit, jars.toString())
                     .inheritIO()

@@ -38,7 +38,7 @@ final class AgainstReport {
                     row.figure.applyAsDouble(sum(blocks, Block::own)),
                     row.figure.applyAsDouble(sum(blocks, Block::other)),
                     ratio,
-                    ratio.differs() ? " differs" : " a tie",
+                    ratio.differs() ? " differs" : " no proven difference",
                     rounds.size() == 1 ? "" : "; rounds: " + ofEach(rounds, row)));
         }
         return text.toString();

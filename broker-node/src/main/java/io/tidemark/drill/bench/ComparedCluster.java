@@ -17,7 +17,13 @@ final class ComparedCluster {
      *
      * @param settings KEY=VALUE for all brokers
      */
-    record Build(String classPath, Path java, String jvmOptions, int loops, List<String> settings) {}
+    record Build(String classPath, Path java, String jvmOptions, int loops, List<String> settings) {
+        /** Leaves out the class path, which is long. */
+        String inWords() {
+            return ("loops: " + loops + ", " + java + " " + jvmOptions).strip()
+                    + (settings.isEmpty() ? "" : ", " + String.join(" ", settings));
+        }
+    }
 
     /** Retention keeps a comparison at full speed from filling the disk. */
     private static final List<String> SETTINGS = List.of(
