@@ -9,7 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Wrong usage of a comparison gets one line, before any cluster starts. */
-@Tag("core")
+@Tag("cluster")
 class AgainstMainTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
