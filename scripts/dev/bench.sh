@@ -209,7 +209,7 @@ if [[ -n $java_home || -z ${JAVA_HOME:-} ]]; then
   require_java
   [[ -z ${CLASS_ARCHIVES:-} ]] || "$ROOT/scripts/class-archives.sh" --missing broker controller
 fi
-CLIENT_OPTIONS=(-Xmx512m -XX:+UseG1GC -XX:MaxGCPauseMillis=20)
+CLIENT_OPTIONS=(-Xmx512m -XX:+UseG1GC -XX:MaxGCPauseMillis=20 --enable-native-access=ALL-UNNAMED)
 
 mkdir -p "$parent"
 work=$(mktemp -d "$(cd "$parent" && pwd)/tidemark-bench.XXXXXX")
