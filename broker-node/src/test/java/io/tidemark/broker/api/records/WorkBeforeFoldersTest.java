@@ -41,7 +41,6 @@ class WorkBeforeFoldersTest extends PendingFolders {
         assertThat(produce(topic).errorCode()).isEqualTo(Errors.NONE.code());
     }
 
-    /** The partition is in the middle, so it is late whether the folders are created upwards or downwards. */
     @Test
     void topicThatAsksForSyncsMeanwhileGetsThem() {
         TopicState topic = withoutFolders("t", 1);
