@@ -18,9 +18,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -151,8 +153,25 @@ class BadInputFootprintTest {
                 .endpoints()
                 .get(0)
                 .port();
+        openAllConnectionsBetweenNodes();
         bystanders = new Bystanders();
         bystanders.goOn();
+    }
+
+    /**
+     * Nodes connect to a controller when it first becomes active, and keep these connections. The collections of a
+     * footprint can depose the active controller, so each has its turn before the first footprint.
+     */
+    private static void openAllConnectionsBetweenNodes() {
+        Set<QuorumServer> wereActive = new HashSet<>();
+        Awaitility.await("a turn of each controller")
+                .atMost(BrokerCluster.PATIENCE)
+                .until(() -> {
+                    wereActive.add(steadyController());
+                    cluster.quorum().handOver();
+                    return wereActive.size() == controllerPorts.size();
+                });
+        steadyController();
     }
 
     @AfterAll

@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
  *     thread with every task until they are full, and without idle threads that end by themselves
  */
 record Footprint(long heap, long direct, long handles, Map<String, Long> threads) {
-    private static final Pattern BOUNDED = Pattern.compile("broker-\\d+-(blocking|reader|sync)-\\d+");
+    private static final Pattern BOUNDED = Pattern.compile("broker-\\d+-(blocking|flush|reader|sync)-\\d+");
 
     static Footprint now() {
         // Memory of direct buffers and sockets is freed by cleaners, which run after a collection.

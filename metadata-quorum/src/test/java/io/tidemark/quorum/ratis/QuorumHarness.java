@@ -301,6 +301,12 @@ public final class QuorumHarness implements AutoCloseable {
                         server -> server != null);
     }
 
+    /** Makes the active controller hand over, and returns the controller that is active afterwards. */
+    public QuorumServer handOver() {
+        leader().handOver();
+        return leader();
+    }
+
     /** Makes the active controller submit a command itself; returns the answer. */
     public QuorumReply.Answer order(QuorumCommand command) {
         return HarnessClient.answer(leader().commands().send(command).join());
