@@ -14,6 +14,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -123,6 +124,13 @@ final class PartitionHistory {
         copied = ofBackup;
         copiedTo = to;
         end = to;
+    }
+
+    /** Returns the last exposed marker of a transaction below that offset. A marker has a producer, but no sequence. */
+    Optional<Batch> lastMarkerBelow(long offset) {
+        return exposed.headMap(offset, false).descendingMap().values().stream()
+                .filter(batch -> batch.producer >= 0 && batch.firstSequence < 0)
+                .findFirst();
     }
 
     boolean isCopy() {

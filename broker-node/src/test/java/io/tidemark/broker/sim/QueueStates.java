@@ -108,9 +108,14 @@ final class QueueStates {
                 row.partition(),
                 row.startOffset(),
                 response);
-        if (replaces && succeeded(response)) {
+        PartitionId id = new PartitionId(KafkaIds.topicId(topic.topicId()), row.partition());
+        if (!replaces && succeeded(response)) {
+            sim.checks()
+                    .history(id)
+                    .lastMarkerBelow(row.startOffset())
+                    .ifPresent(marker -> sim.lossPlots().passes(TellingMoment.JOBS_BEHIND_MARKER, id, marker.base()));
+        } else if (succeeded(response)) {
             sim.checks().care.seen.add("a queue goes back after a loss");
-            PartitionId id = new PartitionId(KafkaIds.topicId(topic.topicId()), row.partition());
             PartitionHost host = caller == null ? null : caller.host(id);
             if (host != null && host.stableOffset() < row.startOffset()) {
                 sim.checks().care.seen.add("a queue has finished jobs behind an open transaction");

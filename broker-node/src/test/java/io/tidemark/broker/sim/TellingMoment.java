@@ -14,6 +14,8 @@ enum TellingMoment {
     /** The log is that of the coordinator. */
     DECISION("the decision of a transaction", Feature.TRANSACTIONS),
     OFFSET_COMMIT("an offset commit", Feature.TRANSACTIONS),
+    /** The queue has stored that it is done with the records up to a marker. */
+    JOBS_BEHIND_MARKER("a queue's work behind a marker", Feature.QUEUES, Feature.TRANSACTIONS),
     UPLOAD("an upload", Feature.TIER),
     UPLOAD_BEFORE_MARKER("the upload of an aborted record without its marker", Feature.TIER, Feature.TRANSACTIONS),
     BACKUP("a backup", Feature.BACKUPS),
