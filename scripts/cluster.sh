@@ -2,13 +2,17 @@
 # Operates a cluster from one inventory file. Each node is a process on this machine or, over ssh, on another one.
 #
 # usage: scripts/cluster.sh [--inventory FILE] [--data DIR] [--dry-run] COMMAND [ARGUMENTS]
-#        scripts/cluster.sh --node-file FILE status|health|why|safe-to-stop|console [ARGUMENTS]
+#        scripts/cluster.sh --node-file FILE status|health|why|safe-to-stop|console|check|bundle [ARGUMENTS]
 #        scripts/cluster.sh COMMAND --help
 #
 #   deploy [--tarball FILE] [--start]  installs Tidemark on the other machines of the inventory: builds a tarball, or
 #                     takes FILE (needed where there are no sources), copies it and configures the nodes. Running nodes
 #                     keep their version until they are restarted. --start formats the cluster if necessary, and starts
 #                     all nodes
+#   check [--no-load] [--json]  examines the disks, the network, the processes, the store and the settings, before the first
+#                     start or beside clients. Exit status 1 if something can lose data or stop a node, and 3 if no node
+#                     could be examined. --no-load leaves out the speed of disks, links and the store. If all nodes are
+#                     stopped, it listens on their ports meanwhile
 #   format [--cluster-id ID] [--ignore-formatted] [--from-image FILE]
 #                     prepares the data directories of all nodes, once, before the first start. Also for a controller
 #                     that lost its directory: it joins again when it starts. This is refused while another controller
@@ -73,9 +77,13 @@
 #                     runs. If only that broker's machine can reach it, keeps an ssh tunnel open until Ctrl-C, from the
 #                     same port here or from PORT
 #   logs N [-f]       the last lines of a node's log; -f follows it
+#   bundle [FILE] [--since TIME] [--json]  collects the evidence of an incident in one zip archive, without any record or
+#                     secret, also from stopped nodes. FILE is tidemark-bundle-TIME.zip by default. --since is the period of
+#                     the metadata log, such as 2h; a day by default
 #   copy-log N TOPIC PARTITION DIR  copies the files of a partition from broker N to DIR/TOPIC-PARTITION on this machine
 #   run N             one node of this machine in the foreground, for a service manager
 #   unit N            prints a systemd unit for a node of this machine (docs/operating/deploy.md)
+#   stand-in N TASK   answers in place of a node that cannot; check and bundle run this
 #   bootstrap         prints the brokers' addresses, for --bootstrap-server
 #   controllers       prints the controllers, as in controller.quorum.voters
 #   brokers           prints the brokers in the same way
@@ -174,7 +182,7 @@ of_role() {
 nodes_with_role() {
   local id list=
   for id in $(of_role "$1"); do
-    list+=,$id@${host[$id]}:${port[$id]}
+    list+=,$id@${in_address[$id]}:${port[$id]}
   done
   echo "${list#,}"
 }
@@ -184,7 +192,7 @@ controllers() { nodes_with_role controller; }
 bootstrap() {
   local id list=
   for id in $(of_role broker); do
-    list+=,${host[$id]}:${port[$id]}
+    list+=,${in_address[$id]}:${port[$id]}
   done
   echo "${list#,}"
 }
@@ -212,7 +220,7 @@ health_addresses() {
   for of in "$@"; do
     for id in $(of_role "$of"); do
       if [[ $(health_port "$id") -gt 0 ]]; then
-        list+=,$id@${host[$id]}:$(health_port "$id")
+        list+=,$id@${in_address[$id]}:$(health_port "$id")
       else
         without+=("$id")
       fi
@@ -240,22 +248,25 @@ write_properties() {
   # The inventory can set passwords, and a node refuses them in a file that others can read.
   rm -f "$file.tmp"
   (umask 077 && : >"$file.tmp")
-  {
-    echo "# cluster.sh writes this file at every start. Change $inventory instead."
-    echo "process.roles=${role[$id]}"
-    echo "node.id=$id"
-    echo "controller.quorum.voters=$(controllers)"
-    if [[ ${role[$id]} == controller ]]; then
-      echo "metadata.log.dir=${directory[$id]}"
-    else
-      echo "log.dirs=${disks[$id]//$'\n'/,}"
-      is_secured || echo "listeners=PLAINTEXT://${host[$id]}:${port[$id]}"
-    fi
-    ! is_secured || secure_properties "$id"
-    settings_of "$id"
-    ! is_secured || [[ ${role[$id]} != broker ]] || super_users "$id"
-  } >"$file.tmp"
+  print_properties "$id" >"$file.tmp"
   mv "$file.tmp" "$file"
+}
+
+print_properties() {
+  local id=$1
+  echo "# cluster.sh writes this file at every start. Change $inventory instead."
+  echo "process.roles=${role[$id]}"
+  echo "node.id=$id"
+  echo "controller.quorum.voters=$(controllers)"
+  if [[ ${role[$id]} == controller ]]; then
+    echo "metadata.log.dir=${directory[$id]}"
+  else
+    echo "log.dirs=${disks[$id]//$'\n'/,}"
+    is_secured || echo "listeners=PLAINTEXT://${in_address[$id]}:${port[$id]}"
+  fi
+  ! is_secured || secure_properties "$id"
+  settings_of "$id"
+  ! is_secured || [[ ${role[$id]} != broker ]] || super_users "$id"
 }
 
 # --- processes
@@ -357,7 +368,8 @@ launch() {
   prepare_launch "$id"
   if is_a_service "$id"; then
     rm -f "$(pid_file_of "$id")"
-    systemctl start "$(unit_of "$id")" || die "systemd did not start node $id: systemctl status $(unit_of "$id")"
+    systemctl start --no-ask-password "$(unit_of "$id")" || die "systemd did not start node $id: systemctl status" \
+      "$(unit_of "$id"). If the user $(id -un) may not start the unit, see docs/operating/deploy.md#systemd"
     wait_for 10 test -e "$(pid_file_of "$id")" || die "systemd did not start node $id: journalctl -u $(unit_of "$id")"
     return
   fi
@@ -414,7 +426,7 @@ await_ready() {
     wait "$(<"$(pid_file_of "$DEAD")")" 2>/dev/null || status=$?
     die "node $DEAD did not start: $(reason_of_end "$logs" "$status"); see $logs"
   fi
-  echo "node $id (${role[$id]}) is ready on ${host[$id]}:${port[$id]}"
+  echo "node $id (${role[$id]}) is ready on ${in_address[$id]}:${port[$id]}"
 }
 
 # Prints why the node with the logs in $1 has ended with the status $2. Java reports its own failures on the standard
@@ -572,6 +584,19 @@ here_logs() {
   [[ -r $log ]] || die "node $1 has no log yet ($log)"
   shift
   exec tail -n 100 "$@" "$log"
+}
+
+# Runs the task $1 in place of node $2, with the node's settings and its options of Java.
+here_stand_in() {
+  local id all=()
+  for id in "${ids[@]}"; do
+    all+=("$(described "$id")")
+  done
+  require_java
+  require_class_path
+  jvm_options "${role[$2]}" "$(log_directory_of "$2")" "-Dlog4j2.configurationFile=$ROOT/config/log4j2-tools.xml"
+  print_properties "$2" | ${TIDEMARK_LAUNCHER:+"$TIDEMARK_LAUNCHER" "$2"} "$JAVA" "${JVM_OPTIONS[@]}" \
+    -cp "$CLASS_PATH" io.tidemark.broker.app.StandInMain "$1" "${all[@]}"
 }
 
 signal_node() {
@@ -967,6 +992,13 @@ health() {
   ask_all --health ${lost:+--lost "${lost#,}"} "$@"
 }
 
+# Passes the command "$@", check or bundle, on to Java.
+examine() {
+  local words=("$BIN/tidemark" cluster "$@" "--script=$BIN/cluster.sh" "${named[@]/#/--script=}" --controllers "$(controllers)"
+    --rpc "$(rpc)" "--cluster-id=$([[ ! -r $data/cluster.id ]] || cluster_id)" "--health-ports=$(health_addresses controller broker)")
+  if [[ $dry_run == yes ]]; then quoted "${words[@]}"; else exec "${words[@]}"; fi
+}
+
 why() {
   local brokers
   brokers=$(health_addresses broker)
@@ -986,7 +1018,7 @@ status() {
   if [[ ${1:-} != --json && $dry_run == no ]]; then
     printf '%-6s %-11s %-22s %-8s %s\n' node role address process pid
     for id in "${ids[@]}"; do
-      printf '%-6s %-11s %-22s %-8s %s\n' "$id" "${role[$id]}" "${host[$id]}:${port[$id]}" \
+      printf '%-6s %-11s %-22s %-8s %s\n' "$id" "${role[$id]}" "${in_address[$id]}:${port[$id]}" \
         "${state[$id]:--}" "${process[$id]#-}"
     done
     echo
@@ -1030,7 +1062,7 @@ name_cluster() {
   line=$(cluster_line "$inventory" "$data")
   case $command in
     run | unit | logs | bootstrap | controllers | brokers | nodes | rpc | cluster-id | directory | directories \
-      | health-address | console)
+      | health-address | console | stand-in)
       echo "$line" >&2
       ;;
     *) if [[ -n ${GIVEN[--json]:-} || $dry_run == yes ]]; then echo "$line" >&2; else echo "$line"; fi ;;
@@ -1070,7 +1102,7 @@ read_inventory
 if [[ -n $on ]]; then
   case $command in
     start | stop | halt | kill | pause | resume | logs | facts | directory | format-nodes | await-image | removed | configure) ;;
-    directories) ;;
+    directories | stand-in) ;;
     *) die "$command does not run on one machine alone" ;;
   esac
   "here_${command//-/_}" "$@"
@@ -1098,6 +1130,8 @@ case $command in
   health) health "$@" ;;
   wait-healthy) health --wait "${GIVEN[--timeout]:-60}" ${GIVEN[--json]:+--json} ;;
   why) why "$@" ;;
+  check | bundle) examine "$command" "$@" ;;
+  stand-in) on_nodes stand-in "$2" -- "$1" ;;
   console) console "${WORDS[@]}" ;;
   safe-to-stop) safe_to_stop "$(IFS=, && echo "${WORDS[*]}")" ${GIVEN[--json]:+--json} ;;
   roll) roll ;;
@@ -1125,6 +1159,6 @@ case $command in
   quorum) quorum "$@" ;;
   secure | user) secure_command "$name" "${@:2}" ;;
   cluster-id) require_formatted; cluster_id ;;
-  health-address) echo "${host[$1]}:$(health_port "$1")" ;;
+  health-address) echo "${in_address[$1]}:$(health_port "$1")" ;;
   *) die "$command is explained, but does nothing" ;;
 esac

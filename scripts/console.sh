@@ -7,7 +7,7 @@ console() {
   [[ ${GIVEN[--port]:-1} =~ ^[1-9][0-9]{0,4}$ ]] || die "--port needs the number of a port"
   if [[ $# -gt 0 ]]; then
     [[ ${role[$1]} == broker ]] || die "node $1 is a controller, and only brokers serve the console"
-    brokers=$1@${host[$1]}:$(health_port "$1")
+    brokers=$1@${in_address[$1]}:$(health_port "$1")
   else
     brokers=$(health_addresses broker)
   fi

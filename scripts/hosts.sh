@@ -35,6 +35,8 @@ data_of() { host_setting_of "$1" data "tidemark-data/$cluster_name"; }
 own_addresses() {
   if command -v ip >/dev/null; then
     ip -o addr show 2>/dev/null | awk '{ sub(/\/.*/, "", $4); print $4 }'
+  elif hostname -I &>/dev/null; then
+    hostname -I | tr ' ' '\n'
   else
     ifconfig 2>/dev/null | awk '$1 ~ /^inet6?$/ { sub(/^addr:/, "", $2); sub(/%.*/, "", $2); print $2 }'
   fi
@@ -43,6 +45,7 @@ own_addresses() {
 # Succeeds if the host $1 is this machine: by its name, or because one of our addresses belongs to it.
 looks_local() {
   local address own
+  set -- "${1//[\[\]]/}"
   case $1 in
     localhost | 127.* | ::1 | 0.0.0.0) return 0 ;;
   esac

@@ -3,6 +3,8 @@
 
 ids=()
 declare -A role host port directory
+# The host of a node as it stands before a port: an address of IPv6 is in brackets there.
+declare -A in_address
 # All directories of a node, one a line; directory has the first.
 declare -A disks
 settings=()
@@ -65,7 +67,8 @@ read_inventory() {
     node_at["$b:$c"]=$id
     ids+=("$id")
     role[$id]=$a
-    host[$id]=$b
+    host[$id]=${b//[\[\]]/}
+    in_address[$id]=${host[$id]/#*:*/[${host[$id]}]}
     port[$id]=$c
     directory[$id]=${d%%,*}
     disks[$id]=${d//,/$'\n'}

@@ -400,7 +400,7 @@ node_java() {
 
 # Succeeds if a process accepts connections on host $1, port $2.
 port_accepts() {
-  local host=$1
+  local host=${1//[\[\]]/}
   [[ -z $host || $host == 0.0.0.0 ]] && host=127.0.0.1
   (exec 3<>"/dev/tcp/$host/$2") 2>/dev/null
 }

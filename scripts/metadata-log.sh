@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Shows what the controllers decided, when and why. Reads the metadata log.
 #
-# usage: scripts/metadata-log.sh COMMAND [ARGUMENTS] [--inventory FILE] [--data DIR] [--node N] [--dir DIR]...
+# usage: scripts/metadata-log.sh COMMAND [ARGUMENTS] [--inventory FILE] [--data DIR] [--node N] [--dir DIR]... [--bundle FILE]
 #
 #   why [TOPIC[-PARTITION]]   what happened and why, one line for each event: in the whole cluster, to a topic or to a
 #                      partition. --at POINT, or --from and --to
@@ -22,6 +22,7 @@
 #   --inventory FILE   another cluster; --data DIR if its data is not in data/NAME
 #   --node N           controller N, or its directory if it does not run
 #   --dir DIR          a controller's directory, or a copy of it. Its process may be running; the tool only reads
+#   --bundle FILE      an archive of tidemark cluster bundle, or the folder into which it was unpacked
 #   --controllers ID@HOST:PORT,... --cluster-id ID   a running cluster without an inventory
 #
 # Examples:
@@ -59,13 +60,13 @@ help=no
 called=$(command_for metadata-log.sh)
 while [[ $# -gt 0 ]]; do
   case $1 in
-    --inventory=* | --data=* | --node=* | --dir=*) set -- "${1%%=*}" "${1#*=}" "${@:2}" ;;
-    --inventory | --data | --node | --dir)
+    --inventory=* | --data=* | --node=* | --dir=* | --bundle=*) set -- "${1%%=*}" "${1#*=}" "${@:2}" ;;
+    --inventory | --data | --node | --dir | --bundle)
       [[ $# -ge 2 ]] || misused "$1 needs a value"
       called+=" $1 $(printf %q "$2")"
       case $1 in
         --node) node=$2 ;;
-        --dir) directories+=("$1" "$2") ;;
+        --dir | --bundle) directories+=("$1" "$2") ;;
         *) cluster+=("$1" "$2") ;;
       esac
       shift 2

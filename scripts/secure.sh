@@ -19,7 +19,7 @@ keys_of() { echo "$data/security/nodes/$1"; }
 
 # Prints the listeners of the secured broker $1.
 secure_listeners() {
-  local at=${host[$1]} own=${port[$1]}
+  local at=${in_address[$1]} own=${port[$1]}
   echo "CLIENTS://$at:$own,NODES://$at:$((own + NODES_DISTANCE)),CERTIFICATES://$at:$((own + CERTIFICATES_DISTANCE))"
 }
 
@@ -68,13 +68,13 @@ super_users() {
 
 # Prints node $1 for SecureMain: NAME@HOST,LISTENER://HOST:PORT,...
 described() {
-  local listeners=CONTROLLER://${host[$1]}:${port[$1]}
+  local listeners=CONTROLLER://${in_address[$1]}:${port[$1]}
   if [[ ${role[$1]} == broker ]]; then
-    listeners=CLIENTS://${host[$1]}:${port[$1]}
+    listeners=CLIENTS://${in_address[$1]}:${port[$1]}
     ! is_secured || listeners=$(secure_listeners "$1")
     listeners=$(property_of "$1" advertised.listeners "$(property_of "$1" listeners "$listeners")")
   fi
-  [[ $(health_port "$1") -le 0 ]] || listeners+=,HEALTH://${host[$1]}:$(health_port "$1")
+  [[ $(health_port "$1") -le 0 ]] || listeners+=,HEALTH://${in_address[$1]}:$(health_port "$1")
   echo "${role[$1]}-$1@${host[$1]},$listeners"
 }
 

@@ -6,6 +6,8 @@ import io.tidemark.cli.backup.BackupCommands;
 import io.tidemark.cli.balance.Balance;
 import io.tidemark.cli.balance.Retire;
 import io.tidemark.cli.certificate.ControllerCertificates;
+import io.tidemark.cli.check.ClusterCommands;
+import io.tidemark.cli.check.StoreCommands;
 import io.tidemark.cli.common.Failure;
 import io.tidemark.cli.common.Terminal;
 import io.tidemark.cli.disk.DiskCommands;
@@ -54,6 +56,8 @@ public final class CliMain implements Terminal.Owner {
             Map.entry("loss", LossCommands.class),
             Map.entry("backup", BackupCommands.class),
             Map.entry("certificates", ControllerCertificates.class),
+            Map.entry("store", StoreCommands.class),
+            Map.entry("cluster", ClusterCommands.class),
             Map.entry("mirror", MirrorCommands.class));
 
     @Option(

@@ -215,10 +215,11 @@ final class DirectoryStore implements Store {
         }
     }
 
-    /** Spares the folders at the top, which are few. The system refuses to remove one in which a put has begun. */
+    /** Spares the folders at the top, which are few, except that of a check. The system refuses to remove one in which a put has begun. */
     private void removeEmptyFolders(Path deepest) {
         try {
-            for (Path folder = deepest; folder.getNameCount() > root.getNameCount() + 1; folder = folder.getParent()) {
+            int spared = root.getNameCount() + (deepest.startsWith(root.resolve(CHECKS)) ? 0 : 1);
+            for (Path folder = deepest; folder.getNameCount() > spared; folder = folder.getParent()) {
                 Files.deleteIfExists(folder);
             }
         } catch (IOException e) {

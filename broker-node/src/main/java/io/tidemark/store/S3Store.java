@@ -13,6 +13,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
@@ -32,7 +33,9 @@ import software.amazon.awssdk.services.s3.model.S3Exception;
  * multipart upload, no deletion of several keys, no condition (H2). {@link StoreRetry} bounds and repeats each of them.
  */
 final class S3Store implements Store {
+    private static final int BAD_REQUEST = 400;
     private static final int RANGE_BEHIND_THE_END = 416;
+    private static final int NOT_IMPLEMENTED = 501;
     private static final int KEYS_PER_PAGE = 1_000;
 
     /** The deadline of a read assumes at most this size, because the size of a whole file is unknown. */
@@ -53,6 +56,9 @@ final class S3Store implements Store {
     private volatile boolean keepsVersions;
     /** True once the answer to a put has named a version. That reveals versioning without any further right. */
     private volatile boolean sawVersion;
+
+    /** True once the server has answered the read of a range with the whole file. */
+    private volatile boolean ignoredRange;
 
     private interface Call<T> {
         T send(AwsRequestOverrideConfiguration deadline) throws StoreException;
@@ -101,21 +107,21 @@ final class S3Store implements Store {
 
     @Override
     public void put(String name, ByteBuffer content) throws StoreException {
-        write(name, content);
+        write(name, content, md5(content), limits);
     }
 
     @Override
     public void putBriefly(String name) throws StoreException {
-        String version = write(name, ByteBuffer.allocate(0));
+        ByteBuffer empty = ByteBuffer.allocate(0);
+        String version = write(name, empty, md5(empty), limits);
         if (version != null && !keepsVersions) {
             briefVersions.put(name, version);
         }
     }
 
     /** Returns the new version; null without versioning, or if an earlier attempt may have left another one. */
-    private String write(String name, ByteBuffer content) throws StoreException {
+    private String write(String name, ByteBuffer content, String md5, StoreRetry limits) throws StoreException {
         String key = prefix + FileNames.file(name);
-        String md5 = md5(content);
         RequestBody body = RequestBody.fromContentProvider(
                 () -> new ByteBufferBackedInputStream(content.duplicate()),
                 content.remaining(),
@@ -156,7 +162,12 @@ final class S3Store implements Store {
             try {
                 return client.getObject(
                         get -> get.bucket(bucket).key(key).range(range).overrideConfiguration(deadline),
-                        (answer, body) -> read(answer, body, position, length, buffers));
+                        (answer, body) -> {
+                            if (position > 0 && answer.contentRange() == null) {
+                                ignoredRange = true;
+                            }
+                            return read(answer, body, position, length, buffers);
+                        });
             } catch (S3Exception e) {
                 if (e.statusCode() == RANGE_BEHIND_THE_END) {
                     return ByteBuffer.allocate(0);
@@ -183,10 +194,14 @@ final class S3Store implements Store {
 
     @Override
     public List<Entry> list(String folder) throws StoreException {
+        return list(folder, KEYS_PER_PAGE);
+    }
+
+    private List<Entry> list(String folder, int keysPerPage) throws StoreException {
         List<Entry> files = new ArrayList<>();
         String token = null;
         do {
-            ListObjectsV2Response page = page(FileNames.folder(folder), token, KEYS_PER_PAGE, limits);
+            ListObjectsV2Response page = page(FileNames.folder(folder), token, keysPerPage, limits);
             page.contents().stream()
                     .filter(object -> object.key().startsWith(prefix + folder))
                     .map(object -> new Entry(object.key().substring(prefix.length()), object.size()))
@@ -286,6 +301,48 @@ final class S3Store implements Store {
                 return List.of();
             }
             throw e;
+        }
+    }
+
+    @Override
+    public Optional<Bucket> bucket() {
+        return Optional.of(new Questions());
+    }
+
+    private final class Questions implements Bucket {
+        @Override
+        public List<Entry> list(String folder, int filesPerPage) throws StoreException {
+            return S3Store.this.list(folder, filesPerPage);
+        }
+
+        @Override
+        public boolean refusesWrongChecksum(String name) throws StoreException {
+            try {
+                write(name, ByteBuffer.allocate(2), md5(ByteBuffer.allocate(1)), once());
+                return false;
+            } catch (StoreException e) {
+                if (e.getCause() instanceof S3Exception answer && answer.statusCode() == BAD_REQUEST) {
+                    return true;
+                }
+                throw e;
+            }
+        }
+
+        @Override
+        public boolean hasIgnoredRange() {
+            return ignoredRange;
+        }
+
+        @Override
+        public Optional<List<String>> expiringRules() {
+            try {
+                return Optional.of(S3Versioning.expiring(
+                        call(cannot("read the rules of", ""), 0, once(), S3Store.this::lifecycleRules), prefix));
+            } catch (StoreException e) {
+                // A server without lifecycle rules has none that could do harm.
+                boolean hasNone = e.getCause() instanceof S3Exception answer && answer.statusCode() == NOT_IMPLEMENTED;
+                return hasNone ? Optional.of(List.of()) : Optional.empty();
+            }
         }
     }
 

@@ -1,13 +1,16 @@
 package io.tidemark.store;
 
 import io.tidemark.store.Store.Versioning;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import software.amazon.awssdk.services.s3.model.ExpirationStatus;
+import software.amazon.awssdk.services.s3.model.LifecycleExpiration;
 import software.amazon.awssdk.services.s3.model.LifecycleRule;
 import software.amazon.awssdk.services.s3.model.LifecycleRuleFilter;
+import software.amazon.awssdk.services.s3.model.TransitionStorageClass;
 
-/** Judges whether the lifecycle rules of a bucket with versioning free the room of deleted files. */
+/** Judges the lifecycle rules of a bucket: whether they free the room of deleted files, and whether they take files that are in use. */
 final class S3Versioning {
     private S3Versioning() {}
 
@@ -25,6 +28,36 @@ final class S3Versioning {
                 .map(LifecycleRule::expiration)
                 .anyMatch(expiry -> expiry != null && Boolean.TRUE.equals(expiry.expiredObjectDeleteMarker()));
         return versions && markers ? Versioning.EXPIRING : Versioning.ENDLESS;
+    }
+
+    /** Returns the ids of the rules that delete or archive current files below the prefix. Tidemark's files have no tags. */
+    @SuppressWarnings("deprecation") // Older rules have their prefix outside the filter.
+    static List<String> expiring(List<LifecycleRule> rules, String prefix) {
+        List<String> ids = new ArrayList<>();
+        for (LifecycleRule rule : rules) {
+            LifecycleRuleFilter filter = Objects.requireNonNullElse(
+                    rule.filter(), LifecycleRuleFilter.builder().build());
+            String selected = Objects.toString(
+                    filter.and() == null ? filter.prefix() : filter.and().prefix(),
+                    Objects.toString(rule.prefix(), ""));
+            boolean byTag = filter.tag() != null
+                    || (filter.and() != null && !filter.and().tags().isEmpty());
+            if (rule.status() == ExpirationStatus.ENABLED
+                    && !byTag
+                    && (prefix.startsWith(selected) || selected.startsWith(prefix))
+                    && takesCurrentFiles(rule)) {
+                ids.add(FileNames.printable(Objects.toString(rule.id(), "one without an id")));
+            }
+        }
+        return ids;
+    }
+
+    private static boolean takesCurrentFiles(LifecycleRule rule) {
+        LifecycleExpiration expiry = rule.expiration();
+        return (expiry != null && (expiry.date() != null || Objects.requireNonNullElse(expiry.days(), 0) > 0))
+                || rule.transitions().stream()
+                        .anyMatch(move -> move.storageClass() == TransitionStorageClass.GLACIER
+                                || move.storageClass() == TransitionStorageClass.DEEP_ARCHIVE);
     }
 
     /** True if the rule selects by a prefix alone, and that prefix includes the whole store. */

@@ -15,6 +15,24 @@ import java.util.function.IntFunction;
  * when it throws. A put or delete that threw may still take effect.
  */
 public interface Store extends AutoCloseable {
+    /** The folder in which {@code tidemark store check} keeps its files while it runs. Nothing else uses it. */
+    String CHECKS = "tidemark-check/";
+
+    /** The questions that {@code tidemark store check} has only for a bucket. */
+    interface Bucket {
+        /** Like {@link Store#list}, with pages of this size. */
+        List<Entry> list(String folder, int filesPerPage) throws StoreException;
+
+        /** Writes a small file with a checksum that does not fit its content. */
+        boolean refusesWrongChecksum(String name) throws StoreException;
+
+        /** True once the server has answered the read of a range with the whole file. */
+        boolean hasIgnoredRange();
+
+        /** Returns the ids of the lifecycle rules that delete or archive files of this store; nothing if the server does not tell. */
+        Optional<List<String>> expiringRules();
+    }
+
     /** A file in a listing, with its whole name and its size in bytes. */
     record Entry(String name, long size) {}
 
@@ -132,6 +150,11 @@ public interface Store extends AutoCloseable {
 
     /** Deletes a file, if it exists. */
     void delete(String name) throws StoreException;
+
+    /** Returns nothing for a directory. */
+    default Optional<Bucket> bucket() {
+        return Optional.empty();
+    }
 
     /** Asks the server briefly, and never fails. */
     default Versioning versioning() {

@@ -32,6 +32,7 @@ class ArchitectureTest {
     private static final String QUORUM = ALL + "quorum.";
     private static final String TOOLS = ALL + "tools";
     private static final String CONSOLE = ALL + "console";
+    private static final String CHECK = ALL + "check";
     private static final String DRILL = ALL + "drill";
     private static final String[] PURE = {
         "io.tidemark.model",
@@ -360,9 +361,26 @@ class ArchitectureTest {
     }
 
     @Test
-    void onlyTheSingleProcessNodeTheConsoleAndBackupsUseTheQuorumModule() {
-        onlyIn("io.tidemark.quorum..", BROKER + "app..", CONSOLE + "..", ALL + "backup.create")
+    void onlyTheSingleProcessNodeTheConsoleBackupsAndChecksUseTheQuorumModule() {
+        onlyIn(
+                        "io.tidemark.quorum..",
+                        BROKER + "app..",
+                        CONSOLE + "..",
+                        ALL + "backup.create",
+                        CHECK + "..",
+                        ALL + "cli.check")
                 .check(brokerClasses);
+    }
+
+    @Test
+    void checksReachNodesOnlyThroughTheirPortsAndTheirRulesArePure() {
+        usesBelow(ALL, "check", "config", "model", "node", "store", "json", "quorum")
+                .check(brokerClasses);
+        usesBelow(CHECK + ".", "store").check(brokerClasses);
+        usesBelow(CHECK + ".", "rules").check(brokerClasses);
+        usesBelow(CHECK + ".", "survey", "rules").check(brokerClasses);
+        noUse(in(CHECK + ".rules"), in("java.io", "java.net", "java.nio..")).check(brokerClasses);
+        nothingImpureOfTheBasics(CHECK + ".rules").check(brokerClasses);
     }
 
     @Test
@@ -392,6 +410,8 @@ class ArchitectureTest {
                         "mirror",
                         "schema",
                         "defaults",
+                        "check",
+                        "quorum",
                         "json")
                 .check(brokerClasses);
         usesBelow(ALL, "defaults", "model", "node").check(brokerClasses);

@@ -103,7 +103,7 @@ class CompletionTest {
                 CliMain.parser(new Terminal(System.in, System.out, System.err, Map.of(), false, false), "")
                         .getCommandSpec());
         commands("cluster.sh").forEach(command -> add("cluster " + command.group(1), command.group(2)));
-        for (String command : List.of("status", "health", "why", "safe-to-stop", "console")) {
+        for (String command : List.of("status", "health", "why", "safe-to-stop", "console", "check", "bundle")) {
             add("cluster " + command, "--node-file FILE");
         }
         add("cluster safe-to-stop", "--wait TIME --settle TIME");

@@ -67,6 +67,13 @@ abstract class S3Contract extends StoreContract {
     }
 
     @Test
+    void checkFindsNoDangerAndLeavesNoFile(@TempDir Path folder) throws Exception {
+        assertThat(tidemark(folder, "store", "check", store.location()))
+                .contains("over several pages", "wrong checksum is refused", "A file of 65.0 MiB", "0 dangers");
+        assertThat(store.list("")).isEmpty();
+    }
+
+    @Test
     void missingBucketIsNotAnEmptyOne() {
         fails(Kind.NO_STORE, "Check the name of the bucket", () -> server.open("s3://mistyped/prefix"));
     }

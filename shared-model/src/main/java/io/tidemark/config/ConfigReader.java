@@ -114,7 +114,7 @@ public final class ConfigReader {
     }
 
     /** Returns all given values, secrets included. */
-    Map<String, String> all() {
+    public Map<String, String> all() {
         return Map.copyOf(values);
     }
 

@@ -10,6 +10,10 @@ import java.util.stream.Stream;
 
 /** The configuration of all roles in a node's file. At least one is present. */
 public record NodeConfig(Optional<ControllerConfig> controller, Optional<BrokerConfig> broker) {
+    public static NodeConfig of(BrokerConfig broker) {
+        return new NodeConfig(Optional.empty(), Optional.of(broker));
+    }
+
     /** Throws ConfigException with the problems of both roles. */
     public static NodeConfig load(Path file) {
         // Each role's own reading reports an invalid process.roles.

@@ -5,6 +5,7 @@ import io.tidemark.config.Variables;
 import io.tidemark.tls.SecretProperties;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -19,10 +20,18 @@ public final class FileWarnings {
 
     private static volatile Supplier<List<String>> ofProcess = List::of;
 
+    private static volatile Optional<Path> fileOfProcess = Optional.empty();
+
     private FileWarnings() {}
+
+    /** Returns the file that was checked at the start of this process; empty if its node has no file. */
+    public static Optional<Path> fileOfProcess() {
+        return fileOfProcess;
+    }
 
     /** Logs the warnings and keeps them for the health port. Throws ConfigException instead if the node is strict. */
     public static void check(Path file, SecurityConfig security) {
+        fileOfProcess = Optional.of(file);
         if (SecurityConfig.isStrict(security.values())) {
             SecretProperties.check(file);
             return;

@@ -7,6 +7,7 @@ import com.sun.net.httpserver.HttpsExchange;
 import com.sun.net.httpserver.HttpsParameters;
 import com.sun.net.httpserver.HttpsServer;
 import io.tidemark.config.HealthConfig;
+import io.tidemark.config.SecurityConfig;
 import io.tidemark.tls.Certificates;
 import io.tidemark.tls.FullHandshakes;
 import io.tidemark.tls.HealthToken;
@@ -53,9 +54,7 @@ final class HealthGate implements AutoCloseable {
             @Override
             public void configure(HttpsParameters connection) {
                 SSLParameters parameters = certificates.parameters();
-                // Without a trust store the JDK's public issuers would count as the nodes' issuer.
-                parameters.setWantClientAuth(
-                        config.guarded() && certificates.material().ownTrust());
+                parameters.setWantClientAuth(asksForCertificates());
                 connection.setSSLParameters(parameters);
             }
         };
@@ -65,7 +64,30 @@ final class HealthGate implements AutoCloseable {
         return https;
     }
 
-    /** True if the caller may read all pages. */
+    /** Without a trust store the JDK's public issuers would count as the nodes' issuer. */
+    private boolean asksForCertificates() {
+        return certificates != null
+                && config.guarded()
+                && certificates.material().ownTrust();
+    }
+
+    /**
+     * Returns the response to an admitted caller who may not put load on this node or read its logs; empty if the caller may.
+     * The token is for monitoring, so it counts only on a port that cannot ask for a certificate.
+     */
+    Optional<Page.Answer> refusalOfOperatorPage(HttpExchange exchange) {
+        if (asksForCertificates() && !hasCertificate(exchange)) {
+            return Optional.of(Page.Answer.text(
+                    401, "this page needs an operator's certificate; name it in " + Operator.VARIABLE + "\n"));
+        } else if (!config.guarded() && !config.security().equals(SecurityConfig.NONE)) {
+            return Optional.of(Page.Answer.text(
+                    401,
+                    "this node is secured, but its health port is open to all; set " + HealthConfig.TOKEN_FILE + "\n"));
+        }
+        return Optional.empty();
+    }
+
+    /** True if the caller may read all pages but those for the operator. */
     boolean admits(HttpExchange exchange) {
         return !config.guarded() || hasCertificate(exchange) || hasToken(exchange);
     }

@@ -17,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
@@ -68,6 +69,7 @@ public final class HealthServer implements AutoCloseable {
     private ProcessMetrics process;
 
     private final Map<String, Page> pages = new ConcurrentSkipListMap<>();
+    private final Map<String, Page> operatorPages = new ConcurrentHashMap<>();
     private final List<Supplier<List<String>>> furtherWarnings = new CopyOnWriteArrayList<>();
     private final List<Supplier<List<String>>> furtherProblems = new CopyOnWriteArrayList<>();
 
@@ -140,6 +142,11 @@ public final class HealthServer implements AutoCloseable {
     /** Adds a page, or replaces the page with the same path. */
     public void add(String path, Page page) {
         pages.put(path, page);
+    }
+
+    /** Adds or replaces a page that needs the operator's rights on a secured node. {@code /} does not list it. */
+    public void addForOperator(String path, Page page) {
+        operatorPages.put(path, page);
     }
 
     /** Sets the source of the response to {@code /readyz}. */
@@ -244,6 +251,11 @@ public final class HealthServer implements AutoCloseable {
         String path = exchange.getRequestURI().getPath();
         if (!gate.admits(exchange)) {
             return PROBES.contains(path) ? Page.Answer.text(status(path), "") : gate.refuse(exchange);
+        }
+        if (operatorPages.containsKey(path)) {
+            Map<String, String> query = query(exchange.getRequestURI().getRawQuery());
+            return gate.refusalOfOperatorPage(exchange)
+                    .orElseGet(() -> operatorPages.get(path).answer(query));
         }
         if (pages.containsKey(path)) {
             return page(path, query(exchange.getRequestURI().getRawQuery()));

@@ -106,11 +106,21 @@ public final class HttpProbe {
         }
     }
 
-    private static Reply askOne(QuorumVoter node, String path, int patienceMs) {
+    /** Asks one node, on the caller's thread. */
+    public static Reply askOne(QuorumVoter node, String path, int patienceMs) {
+        try {
+            return ask(node, path, patienceMs, Operator.current());
+        } catch (IOException e) {
+            return denied(node, e.getMessage());
+        }
+    }
+
+    /** Like {@link #askOne}, with another identity than that of this process. */
+    public static Reply ask(QuorumVoter node, String path, int patienceMs, Operator caller) {
         HostPort address = new HostPort(node.host(), node.port());
         HttpURLConnection connection;
         try {
-            connection = prepare(address, path, Operator.current());
+            connection = prepare(address, path, caller);
         } catch (IOException e) {
             return denied(node, e.getMessage());
         }

@@ -15,7 +15,7 @@ import java.util.Objects;
  */
 public final class Versions {
     /** Classes that are not in a jar of the build have no number. */
-    static final String OWN =
+    public static final String OWN =
             Objects.requireNonNullElse(Versions.class.getPackage().getImplementationVersion(), "development");
 
     /** Ends in "-dirty" if the sources had uncommitted changes. Null if they were built without git or without Maven. */

@@ -59,6 +59,16 @@ public final class Operator {
         if (!System.getenv().getOrDefault(VARIABLE, "").isEmpty()) {
             return;
         }
+        READ.put(file.toString(), new Operator(file.toString(), keysOf(node)));
+        System.setProperty(PROPERTY, file.toString());
+    }
+
+    /** Returns the identity with which a node calls the health ports of others. */
+    public static Operator of(NodeConfig node) {
+        return new Operator("", keysOf(node));
+    }
+
+    private static Map<String, String> keysOf(NodeConfig node) {
         SecurityConfig security = node.security();
         Map<String, String> keys = new HashMap<>(security.quorumListener()
                 .or(node.health()::tlsListener)
@@ -67,8 +77,7 @@ public final class Operator {
         keys.put(HealthConfig.SSL, String.valueOf(node.health().tlsListener().isPresent()));
         keys.put(PLAIN_CONTROLLERS, String.valueOf(security.quorumListener().isEmpty()));
         node.health().tokenFile().ifPresent(token -> keys.put(HealthConfig.TOKEN_FILE, token.toString()));
-        READ.put(file.toString(), new Operator(file.toString(), keys));
-        System.setProperty(PROPERTY, file.toString());
+        return keys;
     }
 
     /** Has no cause, because tools print the message of the root cause. */

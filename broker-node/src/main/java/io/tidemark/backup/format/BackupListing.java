@@ -64,7 +64,9 @@ public final class BackupListing {
                 replaced.add(catalog(catalog.group(1), false));
             }
         }
-        strangers.removeIf(name -> isLock(name) || LITTER.matcher(name).matches());
+        strangers.removeIf(name -> isLock(name)
+                || name.startsWith(Store.CHECKS)
+                || LITTER.matcher(name).matches());
     }
 
     public static String lock(String process, String random) {

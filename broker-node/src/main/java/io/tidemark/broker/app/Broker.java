@@ -149,6 +149,7 @@ public final class Broker {
                 .map(url -> parts.add(new TierWiring(broker, url, partitions, quorum.link(), health.clocks())));
         parts.add(new TierReports(broker, partitions, network, tier));
         parts.add(new TelemetryWiring(broker));
+        parts.add(new CheckWiring(broker));
         LatencyWiring latency = parts.add(new LatencyWiring(broker, network, partitions));
         FigureWiring figures = parts.add(new FigureWiring(broker, partitions, coordinators, network));
         parts.add(

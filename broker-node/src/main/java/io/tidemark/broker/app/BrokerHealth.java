@@ -12,6 +12,7 @@ import io.tidemark.broker.health.SessionWatch;
 import io.tidemark.broker.health.SlowMachine;
 import io.tidemark.config.BrokerConfig;
 import io.tidemark.config.Loopback;
+import io.tidemark.config.NodeConfig;
 import io.tidemark.config.NodeRole;
 import io.tidemark.config.OpenPorts;
 import io.tidemark.model.MonoTime;
@@ -35,6 +36,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -52,6 +54,8 @@ final class BrokerHealth {
     private static final long BEHIND_MS = 10_000;
 
     private final BrokerConfig config;
+    /** Has the settings of the controller too, if one shares this process. */
+    private final NodeConfig node;
     /** Null if there is no health port. */
     private final HealthServer server;
 
@@ -70,8 +74,9 @@ final class BrokerHealth {
     private final List<Supplier<List<String>>> loadProblems = new CopyOnWriteArrayList<>();
     private final List<Supplier<List<String>>> warnings = new CopyOnWriteArrayList<>();
 
-    private BrokerHealth(BrokerConfig config, HealthServer server, boolean owned) {
-        this.config = config;
+    private BrokerHealth(NodeConfig node, HealthServer server, boolean owned) {
+        this.node = node;
+        this.config = node.broker().orElseThrow();
         this.server = server;
         this.owned = owned;
         this.session = new SessionWatch(config.session().sessionTimeoutMs());
@@ -87,12 +92,20 @@ final class BrokerHealth {
 
     /** Starts a health server for this broker. Throws IOException if its port is in use. */
     static BrokerHealth open(BrokerConfig config) throws IOException {
-        return new BrokerHealth(config, HealthServer.start(config.health(), "broker-" + config.nodeId()), true);
+        return new BrokerHealth(
+                NodeConfig.of(config), HealthServer.start(config.health(), "broker-" + config.nodeId()), true);
     }
 
     /** Uses the health server of the process, which is null if there is none. */
-    static BrokerHealth on(BrokerConfig config, HealthServer server) {
-        return new BrokerHealth(config, server, false);
+    static BrokerHealth on(NodeConfig node, HealthServer server) {
+        return new BrokerHealth(node, server, false);
+    }
+
+    /** Passes the health server and the settings of the whole node to {@code use}, unless there is no health port. */
+    void withServer(BiConsumer<HealthServer, NodeConfig> use) {
+        if (server != null) {
+            use.accept(server, node);
+        }
     }
 
     /** Adds metrics, unless there is no health port. */

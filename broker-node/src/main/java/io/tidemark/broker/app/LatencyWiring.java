@@ -11,10 +11,12 @@ import io.tidemark.broker.partition.loop.Partitions;
 import io.tidemark.broker.storage.directory.Removal;
 import io.tidemark.broker.storage.log.LogName;
 import io.tidemark.config.NetworkConfig;
+import io.tidemark.model.LatencySummary;
 import io.tidemark.model.metadata.BrokerKeys;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.OwnResource;
 import io.tidemark.node.Page;
+import io.tidemark.node.check.CheckPages;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -26,6 +28,8 @@ final class LatencyWiring implements Part {
 
     /** Shorter than the time for which the console waits for the answer to {@code why}. */
     private static final long WHY_PATIENCE_MS = 700;
+
+    private static final long BUNDLE_PATIENCE_MS = 3_000;
 
     private final BrokerContext broker;
     private final RequestTimes times;
@@ -50,6 +54,7 @@ final class LatencyWiring implements Part {
         registry.health().add(new RequestMetrics(broker.id(), times));
         registry.resources().register(OwnResource.LATENCY, new LatencyHandler(survey, waiter));
         registry.health().add("/latency", this::page);
+        registry.health().withServer((server, node) -> server.addForOperator(CheckPages.LATENCY, query -> lastHour()));
     }
 
     private LatencyReport report(LatencyReport.Wanted wanted) {
@@ -63,6 +68,13 @@ final class LatencyWiring implements Part {
         } catch (IllegalArgumentException e) {
             return Page.Answer.text(400, e.getMessage() + "\n");
         }
+    }
+
+    /** Returns the summary of all brokers for a bundle. */
+    private Page.Answer lastHour() {
+        LatencyReport.Wanted wanted = new LatencyReport.Wanted(LatencySummary.KEPT_MS, null, -1, null);
+        return new Page.Answer(
+                200, "application/json", Question.json(survey.take(wanted, BUNDLE_PATIENCE_MS)), Map.of());
     }
 
     /** Returns the line for {@code why}. Only a broker that has had slow requests asks the others for their stalls. */

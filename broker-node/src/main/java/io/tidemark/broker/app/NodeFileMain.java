@@ -11,6 +11,7 @@ import io.tidemark.node.FileWarnings;
 import io.tidemark.node.HttpProbe;
 import io.tidemark.node.ProcessStart;
 import io.tidemark.node.TerminalStream;
+import io.tidemark.quorum.status.NodeFileCluster;
 import io.tidemark.quorum.status.StatusMain;
 import io.tidemark.tls.Operator;
 import java.io.IOException;

@@ -4,6 +4,7 @@ import io.tidemark.config.BrokerConfig;
 import io.tidemark.config.ConfigException;
 import io.tidemark.config.ConfigReader;
 import io.tidemark.config.ControllerConfig;
+import io.tidemark.config.NodeConfig;
 import io.tidemark.node.ClassArchive;
 import io.tidemark.node.DirectoryException;
 import io.tidemark.node.DiskReserve;
@@ -15,6 +16,7 @@ import io.tidemark.node.ProcessStart;
 import io.tidemark.quorum.app.ControllerNode;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -62,7 +64,7 @@ public final class StandaloneMain {
                     node,
                     controllerConfig.rpc(),
                     BrokerMain::halt,
-                    BrokerHealth.on(brokerConfig, health));
+                    BrokerHealth.on(new NodeConfig(Optional.of(controllerConfig), Optional.of(brokerConfig)), health));
             Runtime.getRuntime()
                     .addShutdownHook(new Thread(() -> stop(broker, controller, node, metadata), "shutdown"));
             broker.start();

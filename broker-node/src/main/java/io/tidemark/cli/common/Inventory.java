@@ -13,7 +13,10 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The file that lists the nodes of a cluster, for commands that act on a node's process. A command gets it from
@@ -28,20 +31,27 @@ public record Inventory(Path file, List<String> script, Terminal terminal) {
 
     /** Returns the broker with this id, if the inventory lists it. */
     public Optional<Broker> broker(int id) throws IOException {
-        ByteArrayOutputStream nodes = new ByteArrayOutputStream();
-        run(nodes, "nodes");
-        // Each line is: ID ROLE HOST STATE RACK
-        return nodes.toString(UTF_8)
-                .lines()
-                .filter(line -> line.startsWith(id + " broker "))
-                .map(line -> line.split(" ", -1)[3])
-                .map(state -> new Broker(id, !state.equals("stopped") && !state.equals("unreachable")))
+        return nodes(script)
+                .filter(node -> node[0].equals(String.valueOf(id)) && node[1].equals("broker"))
+                .map(node -> new Broker(id, !node[3].equals("stopped") && !node[3].equals("unreachable")))
                 .findFirst();
+    }
+
+    /** Returns the state of each node's process: running, paused, stopped or unreachable. */
+    public static Map<Integer, String> states(List<String> script) throws IOException {
+        return nodes(script).collect(Collectors.toMap(node -> Integer.valueOf(node[0]), node -> node[3]));
+    }
+
+    /** Returns the id, role, host, state and rack of each node. */
+    private static Stream<String[]> nodes(List<String> script) throws IOException {
+        ByteArrayOutputStream nodes = new ByteArrayOutputStream();
+        run(script, nodes, "nodes");
+        return nodes.toString(UTF_8).lines().map(line -> line.split(" ", -1));
     }
 
     /** Stops the broker, and fails if that is not safe. The script reports on the standard error stream. */
     public void stop(Broker broker) throws IOException {
-        run(terminal.err(), "stop", String.valueOf(broker.id()));
+        run(script, terminal.err(), "stop", String.valueOf(broker.id()));
     }
 
     /** Turns the broker's line into a comment, and keeps all other bytes of the file. */
@@ -56,7 +66,7 @@ public record Inventory(Path file, List<String> script, Terminal terminal) {
         Files.writeString(file, marked, ISO_8859_1, StandardOpenOption.WRITE);
     }
 
-    private void run(OutputStream output, String... arguments) throws IOException {
+    private static void run(List<String> script, OutputStream output, String... arguments) throws IOException {
         List<String> words = new ArrayList<>(script);
         words.addAll(List.of(arguments));
         ProcessBuilder builder = new ProcessBuilder(words).inheritIO().redirectOutput(Redirect.PIPE);

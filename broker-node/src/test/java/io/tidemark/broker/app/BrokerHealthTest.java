@@ -8,6 +8,7 @@ import io.tidemark.broker.net.LogLines;
 import io.tidemark.config.BrokerConfig;
 import io.tidemark.config.ConfigReader;
 import io.tidemark.config.HealthConfig;
+import io.tidemark.config.NodeConfig;
 import io.tidemark.model.MonoTime;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ErrorCode;
@@ -53,7 +54,7 @@ class BrokerHealthTest {
                                         1, 7, "i", List.of("d"), List.of(), "", "", 1, 1, true),
                                 new MetadataRecord.BrokerUnfenced(1, 7)),
                         new QuorumReply.Done()));
-        BrokerHealth health = BrokerHealth.on(config(), null);
+        BrokerHealth health = BrokerHealth.on(NodeConfig.of(config()), null);
         health.heartbeatAnswered(answer(7), new MonoTime(1_000), 7);
         assertThat(ready(health, image, 30_000)).as("nothing is newer").isTrue();
         health.heartbeatAnswered(answer(8), new MonoTime(31_000), 7);
@@ -80,7 +81,7 @@ class BrokerHealthTest {
         BrokerConfig config = config();
         assertThat(config.health()).isEqualTo(new HealthConfig("127.0.0.1", 10_092, true));
         try (HealthServer server = HealthServer.start(new HealthConfig("127.0.0.1", 0, true), "test")) {
-            BrokerHealth health = BrokerHealth.on(config, server);
+            BrokerHealth health = BrokerHealth.on(NodeConfig.of(config), server);
             health.recovery().found(3);
             health.recovery().oneRecovered();
             HttpProbe.Reply reply = Scrape.get(server.port(), "/readyz");
@@ -110,7 +111,7 @@ class BrokerHealthTest {
     void failingMetricsAreAWarningOnlyUntilTheNodeStops(boolean portCloses) throws Exception {
         try (HealthServer server = HealthServer.start(new HealthConfig("127.0.0.1", 0, true), "test");
                 LogLines log = new LogLines()) {
-            BrokerHealth health = BrokerHealth.on(config(), server);
+            BrokerHealth health = BrokerHealth.on(NodeConfig.of(config()), server);
             Thread test = Thread.currentThread();
             health.add(sink -> {
                 if (Thread.currentThread().equals(test)) {

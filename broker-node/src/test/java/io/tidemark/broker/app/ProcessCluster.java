@@ -66,6 +66,13 @@ public final class ProcessCluster implements AutoCloseable {
         return of(data, onFreePorts(), settings);
     }
 
+    /** Like {@link #unformatted}, with another address of this machine for all nodes. */
+    static ProcessCluster onHost(Path data, String host) throws Exception {
+        List<String> lines = onFreePorts();
+        lines.replaceAll(line -> line.replace("127.0.0.1", host));
+        return of(data, lines);
+    }
+
     /** Like {@link #unformatted}, with only the controller 101 and the broker 1. */
     public static ProcessCluster ofOneBroker(Path data, String... settings) throws Exception {
         List<String> lines = onFreePorts();

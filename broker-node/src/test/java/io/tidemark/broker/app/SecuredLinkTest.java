@@ -7,6 +7,7 @@ import io.tidemark.broker.controllers.link.LinkSettings;
 import io.tidemark.broker.controllers.link.QuorumLink;
 import io.tidemark.config.BrokerConfig;
 import io.tidemark.config.ConfigReader;
+import io.tidemark.config.NodeConfig;
 import io.tidemark.config.QuorumRpc;
 import io.tidemark.config.QuorumVoter;
 import io.tidemark.node.NodeDirectory;
@@ -79,7 +80,8 @@ class SecuredLinkTest {
         NodeDirectory.format(data, quorum.clusterId(), 1, false);
         try (NodeDirectory directory = NodeDirectory.open(data, 1)) {
             BrokerConfig wrong = config(nodes.keys("broker-2"));
-            assertThatThrownBy(() -> new Broker(wrong, directory, wrong.rpc(), why -> {}, BrokerHealth.on(wrong, null)))
+            assertThatThrownBy(() -> new Broker(
+                            wrong, directory, wrong.rpc(), why -> {}, BrokerHealth.on(NodeConfig.of(wrong), null)))
                     .hasMessageContaining("names broker-2, but this node is broker-1");
 
             Instant soon = Instant.now().plus(Duration.ofDays(20));

@@ -133,6 +133,21 @@ class SixHostsTest {
         Run down = succeeds("down");
         assertThat(down.output().lines()).hasSize(6).allMatch(line -> line.startsWith("stopped: "));
         assertThat(cluster("stop", "2").output()).contains("10.99.0.5: ", "node 2 is not running");
+        stoppedNodesAreExaminedOverSsh();
+    }
+
+    private void stoppedNodesAreExaminedOverSsh() throws Exception {
+        assertThat(cluster("check", "--no-load").output())
+                .contains("broker 2: It is stopped", "controller 103: It reaches 5 ports")
+                .as("without a controller, only the topics and backups are left out")
+                .contains("The topics and backups were not examined", ", 1 not examined");
+        assertThat(ProcessHandle.allProcesses()
+                        .map(process -> process.info().commandLine().orElse("")))
+                .noneMatch(line -> line.contains(directory.toString()) && line.contains("stand-in"));
+        Path bundle = directory.resolve("bundle.zip");
+        assertThat(succeeds("bundle", bundle.toString()).output().lines().filter(line -> line.startsWith("missing")))
+                .hasSize(7)
+                .allMatch(line -> line.matches(".*(the node is stopped|no broker answers)"));
     }
 
     private void consoleIsReachedThroughATunnel() throws Exception {

@@ -2,6 +2,7 @@ package io.tidemark.quorum.app;
 
 import io.tidemark.config.ControllerConfig;
 import io.tidemark.config.LeadershipConfig;
+import io.tidemark.config.NodeConfig;
 import io.tidemark.config.OpenPorts;
 import io.tidemark.config.QuorumVoter;
 import io.tidemark.model.metadata.ClusterImage;
@@ -12,6 +13,7 @@ import io.tidemark.node.NodeDirectory;
 import io.tidemark.node.NodeFacts;
 import io.tidemark.node.OtherClusterException;
 import io.tidemark.node.PortClaim;
+import io.tidemark.node.check.CheckPages;
 import io.tidemark.quorum.core.BalanceSchedule;
 import io.tidemark.quorum.core.ControllerSettings;
 import io.tidemark.quorum.ratis.CoreDecisions;
@@ -62,6 +64,7 @@ public final class ControllerNode implements AutoCloseable {
                 health.add("/warnings", query -> told.volumeWarning());
                 health.add(NodeFacts.PATH, query -> told.facts());
                 health.ready(told::readiness);
+                CheckPages.add(health, new NodeConfig(Optional.of(config), Optional.empty()), node.server::image);
             }
             return node;
         } catch (IOException | RuntimeException e) {

@@ -90,6 +90,6 @@ final class ClusterStory implements Story {
                 .toList();
         int count = latest.brokers().size();
         return (count - away.size()) + " of " + count + " brokers are active"
-                + (away.isEmpty() ? "" : ", not " + QuorumHistory.words(away));
+                + (away.isEmpty() ? "" : " (all but " + QuorumHistory.words(away) + ")");
     }
 }

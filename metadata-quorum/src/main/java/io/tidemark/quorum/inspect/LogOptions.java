@@ -3,6 +3,7 @@ package io.tidemark.quorum.inspect;
 import io.tidemark.config.KnownKeys;
 import io.tidemark.config.QuorumRpc;
 import io.tidemark.config.QuorumVoter;
+import io.tidemark.quorum.files.BundleSource;
 import io.tidemark.quorum.files.DirectorySource;
 import io.tidemark.quorum.files.MetadataSource;
 import io.tidemark.quorum.ratis.LiveSource;
@@ -31,6 +32,9 @@ import picocli.CommandLine.UnmatchedArgumentException;
 final class LogOptions {
     @Option(names = "--dir", hidden = true)
     private List<Path> directories = new ArrayList<>();
+
+    @Option(names = "--bundle", hidden = true)
+    private Path bundle;
 
     // The script passes these; its own options --inventory and --node stand for them.
     @Option(names = "--controllers", hidden = true)
@@ -74,11 +78,20 @@ final class LogOptions {
         if (directories.size() > 1) {
             throw usage("this command takes one --dir");
         }
+        if (bundle != null) {
+            if (!directories.isEmpty()) {
+                throw usage("--bundle excludes --dir");
+            }
+            return new BundleSource(bundle);
+        }
         return directories.isEmpty() ? live(output) : new DirectorySource(directories.get(0), output::finding);
     }
 
     /** Opens all selected sources. For a running cluster these are all controllers that answer, or the selected one. */
     List<MetadataSource> openAll(Output output) throws IOException {
+        if (bundle != null) {
+            throw usage("this command needs the controllers themselves, or their directories; a bundle has one copy");
+        }
         List<MetadataSource> sources = new ArrayList<>();
         for (Path directory : directories) {
             sources.add(new DirectorySource(directory, output::finding));

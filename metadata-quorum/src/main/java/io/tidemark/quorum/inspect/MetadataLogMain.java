@@ -43,6 +43,7 @@ public final class MetadataLogMain implements Runnable {
             + "      --inventory FILE       another cluster; --data DIR if its data is elsewhere%n"
             + "      --node N               controller N, or its directory if it does not run%n"
             + "      --dir DIR              a controller's directory, or a copy of it%n"
+            + "      --bundle FILE          an archive of tidemark cluster bundle%n"
             + "      --controllers ID@HOST:PORT,... --cluster-id ID%n"
             + "                             a running cluster without an inventory%n";
 

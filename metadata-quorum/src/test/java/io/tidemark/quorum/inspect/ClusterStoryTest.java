@@ -84,7 +84,7 @@ class ClusterStoryTest {
                         "12:11:07.000 client adminclient-1 (10.0.0.7) changed the configuration: retention.ms=1000 for"
                                 + " TOPIC payments [16]",
                         "12:11:08.000 the quorum has the members 101, 102, 103, 104, before 101, 102, 103 [18]",
-                        "then: 3 of 4 brokers are active, not 2; 3 partitions, 0 without a leader, 3 with replicas out of"
+                        "then: 3 of 4 brokers are active (all but 2); 3 partitions, 0 without a leader, 3 with replicas out of"
                                 + " sync");
     }
 

@@ -1,4 +1,4 @@
-package io.tidemark.broker.app;
+package io.tidemark.quorum.status;
 
 import io.tidemark.config.NodeConfig;
 import io.tidemark.config.QuorumVoter;
@@ -7,7 +7,6 @@ import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.Endpoint;
 import io.tidemark.node.AnyDirectory;
 import io.tidemark.quorum.ratis.QuorumAdmin;
-import io.tidemark.quorum.status.StatusProbe;
 import io.tidemark.tls.Operator;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -19,16 +18,16 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Finds the controllers, brokers and health ports of a cluster from the properties file of one node, for
- * {@link NodeFileMain}. The constructor blocks while it asks the controllers that the file names.
+ * Finds the controllers, brokers and health ports of a cluster from the properties file of one node, for the
+ * commands that take {@code --node-file}. The constructor blocks while it asks the controllers that the file names.
  */
-final class NodeFileCluster {
+public final class NodeFileCluster {
     private final NodeConfig node;
     private final String clusterId;
     private final List<QuorumVoter> controllers;
     private final Collection<BrokerState> brokers;
 
-    NodeFileCluster(NodeConfig node) throws IOException, InterruptedException {
+    public NodeFileCluster(NodeConfig node) throws IOException, InterruptedException {
         this.node = node;
         Path directory = node.directories().get(0);
         this.clusterId = AnyDirectory.identity(node)
@@ -63,20 +62,20 @@ final class NodeFileCluster {
         }
     }
 
-    String clusterId() {
+    public String clusterId() {
         return clusterId;
     }
 
-    List<QuorumVoter> controllers() {
+    public List<QuorumVoter> controllers() {
         return controllers;
     }
 
-    List<Integer> brokerIds() {
+    public List<Integer> brokerIds() {
         return brokers.stream().map(BrokerState::id).sorted().toList();
     }
 
     /** Returns the registered health ports, and the node's own one even if no controller has answered. */
-    Map<Integer, QuorumVoter> healthOfBrokers() {
+    public Map<Integer, QuorumVoter> healthOfBrokers() {
         Map<Integer, QuorumVoter> ports = new TreeMap<>();
         if (node.broker().isPresent()) {
             addOwn(ports);
@@ -91,7 +90,7 @@ final class NodeFileCluster {
     }
 
     /** Controllers register nothing, so only the node's own health port is known among theirs. */
-    Map<Integer, QuorumVoter> healthOfAll() {
+    public Map<Integer, QuorumVoter> healthOfAll() {
         Map<Integer, QuorumVoter> ports = healthOfBrokers();
         addOwn(ports);
         return ports;
@@ -102,7 +101,7 @@ final class NodeFileCluster {
     }
 
     /** Returns nothing unless the node has a fixed health port. */
-    static Optional<QuorumVoter> healthOf(NodeConfig node) {
+    public static Optional<QuorumVoter> healthOf(NodeConfig node) {
         return Optional.of(node.health())
                 .filter(health -> health.port() > 0)
                 .map(health -> new QuorumVoter(
