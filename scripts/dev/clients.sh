@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs the same steps with every client (Java, kcat, confluent-kafka, kafka-python, kafkajs) against a cluster, and
+# Runs the same steps with every client (Java, kcat, confluent-kafka, kafka-python, kafkajs, sarama) against a cluster, and
 # writes the tables of clients and features. The clients also log in over TLS, and sslscan examines every port.
 #
 # usage: scripts/dev/clients.sh [--install] [--out FILE] [--omit CLIENT,...] [--newer-python DIR]
@@ -8,7 +8,7 @@
 #   --install         only installs the clients of other languages, and what else the tests need
 #                     (scripts/dev/test-software.sh)
 #   --out FILE        where the table goes (default docs/internals/clients.md)
-#   --omit CLIENT,... leaves out kcat, confluent-kafka, kafka-python, kafkajs or java-3
+#   --omit CLIENT,... leaves out kcat, confluent-kafka, kafka-python, kafkajs, sarama or java-3
 #   --newer-python DIR
 #                     also runs the transactions and the logins with the kafka-python in DIR, the parent of its folder
 #                     "kafka". Debian's version has no transactions; 2.2 and later have

@@ -2,11 +2,12 @@
 # Tests the Helm chart on a real Kubernetes in namespaces of its own (Debian, as root). It installs the chart, and takes
 # the steps while two clients write numbered records. After each step it reads all records, and prints the longest pause.
 #
-# usage: scripts/dev/kubernetes.sh [--image FILE] [--combined] [STEP]...
+# usage: scripts/dev/kubernetes.sh [--image FILE] [--combined] [--limits] [STEP]...
 #        scripts/dev/kubernetes.sh [--image FILE] --bare
 #
 #   --image FILE  takes this archive of "dist.sh --image"; otherwise it keeps one current in broker-node/target/image
 #   --combined    installs three plain nodes with both roles, in place of six with TLS and logins
+#   --limits      enforces the pods' limits of memory, in cgroups (version 1) below those of this script
 #   --bare        starts only Kubernetes, until Ctrl-C, and prints how to reach it
 #
 # The steps; by default all:
@@ -18,6 +19,7 @@
 #   kill       sends SIGKILL to all brokers
 #   wipe       deletes the volume of a controller, and of a broker
 #   renew      renews the secret with the certificate
+#   check      runs "cluster check" and "cluster bundle" in a pod
 #   reinstall  uninstalls the release, and installs it again
 #
 # With TIDEMARK_BUILT=yes it uses the classes and jars of its last run.
@@ -29,7 +31,7 @@ source "$(dirname "$0")/../lib.sh"
 for word in "$@"; do
   case $word in
     -h | --help) usage; exit 0 ;;
-    --image | --combined | --bare) ;;
+    --image | --combined | --limits | --bare) ;;
     -*) die "unknown option $word (--help explains)" ;;
   esac
 done

@@ -14,7 +14,7 @@ source "$(dirname "$0")/../lib.sh"
 
 NAMES=(git kcat kafka-python confluent-kafka kafkajs oidc-provider java-3 hosts sshd slow-disks small-disks faketime
   browser browser-driver prometheus sslscan prlimit containers images cgroups shells loop-devices helm kubernetes
-  seaweedfs s3proxy power-cuts node python)
+  seaweedfs s3proxy power-cuts node python sarama newer-java ipv6 xfs systemd)
 KAFKAJS_VERSION=2.2.4
 OIDC_PROVIDER_VERSION=8.8.1
 JAVA_3_VERSION=3.9.1
@@ -95,6 +95,19 @@ check() {
     power-cuts)
       command -v xfs_io >/dev/null || return $MISSING
       check loop-devices
+      ;;
+    xfs)
+      check power-cuts || return
+      grep -qw xfs /proc/filesystems || return $NOT_ALLOWED
+      ;;
+    ipv6) grep -qs '^0*1 ' /proc/net/if_inet6 || return $NOT_ALLOWED ;;
+    sarama) command -v go >/dev/null && [[ -d /usr/share/gocode/src/github.com/Shopify/sarama ]] || return $MISSING ;;
+    newer-java) [[ -x $CACHE/java-21/lib/jvm/bin/java && -x $CACHE/java-25/lib/jvm/bin/java ]] || return $MISSING ;;
+    systemd)
+      hash systemd-nspawn ssh 2>/dev/null || return $MISSING
+      check containers || return
+      check hosts || return
+      [[ -w /sys/fs/cgroup/systemd || -w /sys/fs/cgroup/cgroup.procs ]] || return $NOT_ALLOWED
       ;;
     faketime) has_faketime || return $MISSING ;;
     browser) has_browser || return $MISSING ;;
@@ -177,12 +190,12 @@ install_chosen() {
   spare kafka-python || check kafka-python || packages+=(python3-kafka)
   spare confluent-kafka || check confluent-kafka || packages+=(python3-confluent-kafka)
   spare node kafkajs oidc-provider || check node || packages+=(nodejs npm)
-  spare hosts containers || command -v ip >/dev/null || packages+=(iproute2)
-  spare hosts python || check python || packages+=(python3-minimal)
-  spare sshd || check sshd || packages+=(openssh-server openssh-client)
+  spare hosts containers systemd || command -v ip >/dev/null || packages+=(iproute2)
+  spare hosts python systemd || check python || packages+=(python3-minimal)
+  spare sshd systemd || check sshd || packages+=(openssh-server openssh-client)
   spare slow-disks || has_fusepy || packages+=(python3-fusepy)
-  spare loop-devices power-cuts || command -v debugfs >/dev/null || packages+=(e2fsprogs)
-  spare power-cuts || command -v xfs_io >/dev/null || packages+=(xfsprogs)
+  spare loop-devices power-cuts xfs || command -v debugfs >/dev/null || packages+=(e2fsprogs)
+  spare power-cuts xfs || command -v xfs_io >/dev/null || packages+=(xfsprogs)
   spare faketime || has_faketime || packages+=(libfaketime)
   local program
   for program in buildah containerd runc docker-compose; do
@@ -190,7 +203,9 @@ install_chosen() {
   done
   spare prlimit || check prlimit || packages+=(util-linux)
   spare sslscan || check sslscan || packages+=(sslscan)
-  spare containers || command -v debootstrap >/dev/null || packages+=(debootstrap)
+  spare containers systemd || command -v debootstrap >/dev/null || packages+=(debootstrap)
+  spare systemd || command -v systemd-nspawn >/dev/null || packages+=(systemd-container)
+  spare sarama || check sarama || packages+=(golang-go golang-github-shopify-sarama-dev)
   spare shells || check shells || packages+=(zsh fish)
   spare browser browser-driver || has_browser || packages+=(chromium)
   spare browser-driver || check browser-driver || packages+=(chromium-driver)
@@ -210,6 +225,10 @@ install_chosen() {
   spare s3proxy || check s3proxy \
     || install_from_maven "$CACHE/s3proxy" "org.gaul:s3proxy:$S3PROXY_VERSION:jar:jar-with-dependencies"
   spare seaweedfs || check seaweedfs || install_from_conda_forge seaweedfs seaweedfs=4.18
+  if ! spare newer-java && ! check newer-java; then
+    install_from_conda_forge java-21 openjdk=21
+    install_from_conda_forge java-25 openjdk=25
+  fi
   spare helm || check helm || install_from_conda_forge helm kubernetes-helm=4
 }
 

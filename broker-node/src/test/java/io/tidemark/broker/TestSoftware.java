@@ -18,6 +18,16 @@ public enum TestSoftware {
     KAFKA_PYTHON("kafka-python"),
     CONFLUENT_KAFKA("confluent-kafka"),
     KAFKAJS("kafkajs"),
+    /** Go, and its client of that name. */
+    SARAMA("sarama"),
+    /** Java 21 and 25. */
+    NEWER_JAVA("newer-java"),
+    /** The loopback address of IPv6. */
+    IPV6("ipv6"),
+    /** XFS on loop devices. */
+    XFS("xfs"),
+    /** A container that boots systemd, and ssh. */
+    SYSTEMD("systemd"),
     /** Kafka's Java client in version 3. */
     JAVA_3("java-3"),
     /** Network namespaces, which stand for hosts. */

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Packs this build with a runtime, and runs the scripts in the resources that test a package. */
@@ -71,12 +72,13 @@ public final class Packages {
         return sums.toString();
     }
 
-    /** Returns the root of a minimal Debian. Its containers have no network, so it has the Dockerfile's packages. */
-    static Path debian(Path folder) throws Exception {
+    /** Returns the root of a minimal Debian. Its containers have no network, so it has the Dockerfile's packages, and {@code more}. */
+    static Path debian(Path folder, String... more) throws Exception {
         TestSoftware.require(TestSoftware.CONTAINERS);
         String packages = Files.readString(Path.of("../Dockerfile"))
-                .replaceAll("(?s).*--no-install-recommends (.*?) &&.*", "$1")
-                .replace(' ', ',');
+                        .replaceAll("(?s).*--no-install-recommends (.*?) &&.*", "$1")
+                        .replace(' ', ',')
+                + Stream.of(more).map(name -> "," + name).collect(Collectors.joining());
         Path debian =
                 Path.of(System.getProperty("user.home"), ".cache/tidemark/bookworm-" + packages.replace(',', '-'));
         if (!Files.exists(debian)) {

@@ -33,7 +33,8 @@ final class InstalledClients {
             "kcat", TestSoftware.KCAT,
             "confluent-kafka", TestSoftware.CONFLUENT_KAFKA,
             "kafka-python", TestSoftware.KAFKA_PYTHON,
-            "kafkajs", TestSoftware.KAFKAJS);
+            "kafkajs", TestSoftware.KAFKAJS,
+            "sarama", TestSoftware.SARAMA);
 
     private InstalledClients() {}
 
@@ -63,6 +64,7 @@ final class InstalledClients {
             case "kafka-python" -> kafkaPython("");
             case "newer-python" -> kafkaPython(placeOf(which));
             case "kafkajs" -> kafkajs();
+            case "sarama" -> sarama();
             default -> throw new IllegalArgumentException(which);
         };
     }
@@ -120,6 +122,17 @@ final class InstalledClients {
                 "kafkajs " + version("(.*)", "node", "-p", "require('" + module + "/package.json').version"),
                 List.of("node", program("kafkajs_client.js")),
                 Map.of("KAFKAJS_PATH", module.toString()));
+    }
+
+    /** Builds the program from Debian's sources of the client, without the network and without a C compiler. */
+    private static RealClient sarama() throws Exception {
+        String program = Path.of("target/sarama-client").toAbsolutePath().toString();
+        String build = "GO111MODULE=off GOPATH=/usr/share/gocode CGO_ENABLED=0 go build -o \"$0\" \"$1\""
+                + " && dpkg-query --show golang-github-shopify-sarama-dev";
+        return new ProgramClient(
+                "sarama " + version("-dev\\s+([0-9.]+)", "sh", "-c", build, program, program("sarama_client.go")),
+                List.of(program),
+                Map.of());
     }
 
     private static String program(String name) {

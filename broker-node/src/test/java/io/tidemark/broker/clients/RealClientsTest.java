@@ -92,7 +92,7 @@ class RealClientsTest {
     }
 
     static Stream<String> clients() {
-        return Stream.of("java-classic", "java-consumer", "kcat", "kafka-python", "kafkajs");
+        return Stream.of("java-classic", "java-consumer", "kcat", "kafka-python", "kafkajs", "sarama");
     }
 
     @ParameterizedTest
@@ -109,7 +109,15 @@ class RealClientsTest {
     }
 
     static Stream<String> transactionalClients() {
-        return Stream.of("java-4", "java-3", "kcat", "confluent-kafka", "kafka-python", "newer-python", "kafkajs")
+        return Stream.of(
+                        "java-4",
+                        "java-3",
+                        "kcat",
+                        "confluent-kafka",
+                        "kafka-python",
+                        "newer-python",
+                        "kafkajs",
+                        "sarama")
                 .filter(InstalledClients::isWanted);
     }
 

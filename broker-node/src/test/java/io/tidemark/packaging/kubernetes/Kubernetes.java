@@ -31,7 +31,7 @@ import org.awaitility.Awaitility;
 
 /**
  * A real Kubernetes of one machine, with a network for pods, Services, DNS and local volumes. It must run in the
- * namespaces that {@link KubernetesMain} makes. It sets no cgroup, so it enforces no limits, and it ignores NetworkPolicies.
+ * namespaces that {@link KubernetesMain} makes. It enforces limits only in {@link PodCgroups}, and it ignores NetworkPolicies.
  */
 final class Kubernetes {
     static final String MACHINE = "10.88.0.1";
@@ -55,6 +55,10 @@ final class Kubernetes {
             "25000000");
 
     final Path folder;
+
+    /** True if the pods get the memory that the chart gives them, and no more. */
+    final boolean limits;
+
     final Issuer issuer = Issuer.create("kubernetes", inAYear());
 
     /** The name of Tidemark's image. */
@@ -65,8 +69,9 @@ final class Kubernetes {
     private final HttpClient api;
 
     /** Returns when pods can run. */
-    Kubernetes(Path folder) throws Exception {
+    Kubernetes(Path folder, boolean limits) throws Exception {
         this.folder = folder;
+        this.limits = limits;
         assertThat(ProcessHandle.current().pid())
                 .as("the process id in new namespaces")
                 .isEqualTo(2);
@@ -119,6 +124,7 @@ final class Kubernetes {
                         file.getFileName().toString(),
                         Files.readString(file)
                                 .replace("@FOLDER@", folder.toString())
+                                .replace("@NO_CGROUPS@", String.valueOf(!limits))
                                 .replace("@TOKEN@", token));
             }
         }
@@ -157,6 +163,17 @@ final class Kubernetes {
         for (String mount : mounts) {
             if (mount.equals("/") || mount.equals("/sys") || mount.startsWith("/sys/fs/cgroup")) {
                 run("mount -n -o remount,bind,ro", mount);
+            }
+        }
+        if (limits) {
+            for (String mount : mounts) {
+                if (mount.startsWith("/sys/fs/cgroup/")) {
+                    run("umount -n", mount);
+                }
+            }
+            // A new mount shows only the cgroups of this namespace.
+            for (PodCgroups.Hierarchy hierarchy : PodCgroups.hierarchies()) {
+                run("mount -n -t cgroup cgroup -o", hierarchy.controllers(), hierarchy.mount());
             }
         }
         run("install -D pods.conflist /run/cni.d/pods.conflist");

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import org.awaitility.Awaitility;
+import org.opentest4j.TestAbortedException;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -34,6 +35,9 @@ public final class KubernetesMain implements Callable<Integer> {
 
     @Option(names = "--combined")
     private boolean combined;
+
+    @Option(names = "--limits")
+    private boolean limits;
 
     @Option(names = "--image")
     private Path image;
@@ -63,7 +67,7 @@ public final class KubernetesMain implements Callable<Integer> {
         Awaitility.setDefaultTimeout(Duration.ofMinutes(4));
         Awaitility.setDefaultPollInterval(Duration.ofMillis(500));
         try {
-            Kubernetes kubernetes = new Kubernetes(folder);
+            Kubernetes kubernetes = new Kubernetes(folder, limits);
             if (bare) {
                 System.out.printf(
                         "READY until Ctrl-C. The machine is %s, and has the image %s.%n%s COMMAND runs helm, kubectl, bash or a client there.%n",
@@ -78,13 +82,25 @@ public final class KubernetesMain implements Callable<Integer> {
         }
     }
 
+    private static boolean allowsCgroups() throws Exception {
+        try {
+            TestSoftware.require(TestSoftware.CGROUPS);
+            return true;
+        } catch (TestAbortedException e) {
+            System.out.println("LEFT OUT: the limits, because this machine allows no new cgroup of version 1");
+            return false;
+        }
+    }
+
     private int launch(Path run) throws Exception {
         System.out.println("the logs are in " + run.resolve("log"));
         Path data = Files.createDirectory(run.resolve("data"));
         Files.createSymbolicLink(
                 run.resolve("image.tar"),
                 image == null ? Packages.image() : Path.of(System.getenv("PWD")).resolve(image));
-        List<String> command = new ArrayList<>(List.of(
+        PodCgroups cgroups = limits && allowsCgroups() ? new PodCgroups() : null;
+        List<String> command = new ArrayList<>(cgroups == null ? List.of() : cgroups.launcher());
+        command.addAll(List.of(
                 "setpriv --pdeathsig KILL unshare --mount --net --pid --uts --ipc --fork --kill-child --mount-proc"
                         .split(" ")));
         // The first process must collect orphans, which bash does and Java does not.
@@ -93,6 +109,9 @@ public final class KubernetesMain implements Callable<Integer> {
         command.addAll(
                 List.of("-cp", System.getProperty("java.class.path"), getClass().getName(), "--inside=" + run));
         command.addAll(spec.commandLine().getParseResult().originalArgs());
+        if (cgroups == null) {
+            command.remove("--limits");
+        }
         ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
         String path = TestSoftware.CACHE.resolve("kubernetes/bin") + ":" + TestSoftware.CACHE.resolve("helm/bin") + ":"
                 + System.getenv("PATH");
@@ -112,6 +131,9 @@ public final class KubernetesMain implements Callable<Integer> {
             try {
                 Files.delete(run.resolve("enter"));
                 MoreFiles.deleteRecursively(data);
+                if (cgroups != null) {
+                    cgroups.delete();
+                }
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }

@@ -34,6 +34,7 @@ final class Steps {
         KILL,
         WIPE,
         RENEW,
+        CHECK,
         REINSTALL
     }
 
@@ -108,6 +109,7 @@ final class Steps {
             case KILL -> killBrokers();
             case WIPE -> wipe();
             case RENEW -> renew();
+            case CHECK -> check();
             case SCALE -> scale();
             case REINSTALL -> {
                 cluster.run("helm uninstall prod");
@@ -257,6 +259,24 @@ final class Steps {
             });
         }
         assertThat(cluster.get(PODS).findValuesAsText("containerID")).isEqualTo(containers);
+    }
+
+    /** The check and the bundle reach all nodes from one pod. They find no danger but the shared machine. */
+    private void check() throws Exception {
+        String nodeFile = " --node-file /tmp/tidemark/node.properties";
+        String report =
+                cluster.attempt(tidemark(1) + "cluster check" + nodeFile).output();
+        cluster.write("log/check.log", report);
+        assertThat(report).doesNotContain("not examined").contains("one machine");
+        if (cluster.limits) {
+            assertThat(report).contains("the cgroup allows 2.0 GiB");
+            assertThat(cluster.get(PODS).findValuesAsText("reason")).doesNotContain("OOMKilled");
+        }
+        String bundle = cluster.run(tidemark(1) + "cluster bundle /tmp/bundle.zip" + nodeFile);
+        cluster.write("log/bundle.log", bundle);
+        assertThat(cluster.run(tidemark(1) + "metadata show inside-0 --bundle /tmp/bundle.zip"))
+                .contains("inside");
+        cluster.run("kubectl exec " + broker(1) + " -- rm /tmp/bundle.zip");
     }
 
     private Issued writeCertificate() throws Exception {
