@@ -19,8 +19,7 @@ class MirrorWorkTest {
         Path script = Files.createDirectory(tree.resolve("scripts/dev")).resolve("bench.sh");
         Files.copy(ScratchTree.ROOT.resolve("scripts/dev/bench.sh"), script);
 
-        Run run = shell.run(
-                "scripts/dev/bench.sh --only mirror --target tidemark --rounds 1 --gb 0.2 --seconds 3 --data clusters");
+        Run run = shell.run("scripts/dev/bench.sh --only mirror --target tidemark --quick --memory 0 --data clusters");
 
         assertThat(run.status()).as(run.output()).isZero();
         assertThat(run.output())
