@@ -163,7 +163,9 @@ abstract class ClusterScriptCases {
             + "|quorum add 105|quorum remove 103|quorum replace 103 104|quorum replace 103|quorum transfer 102|logs 1"
             + "|logs 1 -f|logs 105|run 1|run 101|unit 1|bootstrap|controllers|rpc|cluster-id|directory"
             + " 1|health-address 1|console|secure|secure rotate|secure rotate 2 --valid 1d|secure rotate --issuers finish"
-            + "|secure status --json|secure check h:1|user add shop --produce t|user remove shop|user list";
+            + "|secure status --json|secure check h:1|user add shop --produce t|user remove shop|user list"
+            + "|check|check --no-load --json|bundle|bundle FOLDER/incident.zip --since 2h|stand-in 1 profile"
+            + "|stand-in 105 profile";
 
     static Stream<String> dryCommands() {
         return Stream.of(DRY.split("\\|"));
