@@ -47,8 +47,17 @@ groups:
         annotations:
           summary: "{{ $value }} partitions of {{ $labels.job }} refuse writes with acks=all."
           description: >-
-            They have fewer replicas in sync than min.insync.replicas. Start the brokers that are down; tidemark cluster
-            health names the partitions.
+            They have fewer replicas in sync than min.insync.replicas, or fewer racks than min.insync.racks. Start the
+            brokers that are down; tidemark cluster health names the partitions.
+
+      - alert: TidemarkRacksWaived
+        expr: max by (job) (tidemark_controller_racks_waivedsinceseconds) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "Partitions of {{ $labels.job }} commit without a lost rack since {{ $value | humanizeTimestamp }}."
+          description: >-
+            Their new records would not survive the loss of a further site. Bring the lost brokers back; tidemark cluster
+            health names the racks and the partitions.
 
       - alert: TidemarkUnderReplicatedPartitions
         expr: sum by (job) (kafka_server_replicamanager_underreplicatedpartitions) > 0

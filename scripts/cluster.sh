@@ -2,7 +2,7 @@
 # Operates a cluster from one inventory file. Each node is a process on this machine or, over ssh, on another one.
 #
 # usage: scripts/cluster.sh [--inventory FILE] [--data DIR] [--dry-run] COMMAND [ARGUMENTS]
-#        scripts/cluster.sh --node-file FILE status|health|why|safe-to-stop|console|check|bundle [ARGUMENTS]
+#        scripts/cluster.sh --node-file FILE status|health|why|racks|safe-to-stop|console|check|bundle [ARGUMENTS]
 #        scripts/cluster.sh COMMAND --help
 #
 #   deploy [--tarball FILE] [--start]  installs Tidemark on the other machines of the inventory: builds a tarball, or
@@ -35,6 +35,8 @@
 #                     For one new disk of several, use disk format
 #   stop N [--force]  stops a node like down, but only if it is safe to stop; --force stops it in any case
 #   restart N [--force]  stops a node like stop, and starts it again
+#   racks [--json]    shows for each rack or site what its loss would cost, with the remedies; exit status 0 only if no
+#                     such loss can lose a record or stop the writes (docs/operating/sites.md)
 #   safe-to-stop N... [--json]  exit status 0 only if, without these nodes, every partition still has a leader that
 #                     accepts acks=all, and the controllers still have a majority; shows the affected partitions
 #   roll [--only brokers|controllers] [--timeout S] [N...]  restarts all nodes, or the nodes N, one at a time and the
@@ -1130,6 +1132,7 @@ case $command in
   health) health "$@" ;;
   wait-healthy) health --wait "${GIVEN[--timeout]:-60}" ${GIVEN[--json]:+--json} ;;
   why) why "$@" ;;
+  racks) ask --racks "$@" ;;
   check | bundle) examine "$command" "$@" ;;
   stand-in) on_nodes stand-in "$2" -- "$1" ;;
   console) console "${WORDS[@]}" ;;

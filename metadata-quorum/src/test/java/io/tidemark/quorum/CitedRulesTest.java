@@ -17,11 +17,12 @@ import org.junit.jupiter.api.Test;
 @Tag("core")
 @Tag("repository")
 class CitedRulesTest {
-    private static final Pattern NUMBER = Pattern.compile("\\b(R\\d+\\.\\d+|[BHMW]\\d+|I\\d+|S\\d+[a-c]?)\\b");
+    private static final Pattern NUMBER = Pattern.compile("\\b(R\\d+\\.\\d+|[BHMW]\\d+|RK\\d+|I\\d+|S\\d+[a-c]?)\\b");
     /** A test is named after its scenario: "s14bTheLast...". */
     private static final Pattern TEST_NAME = Pattern.compile("void s(\\d+[a-c]?)[A-Z]");
     /** In RULES.md a number counts where it is defined: in bold. */
-    private static final Pattern DEFINED = Pattern.compile("\\*\\*(R\\d+\\.\\d+|[BHMW]\\d+|I\\d+|S\\d+[a-c]?)\\*\\*");
+    private static final Pattern DEFINED =
+            Pattern.compile("\\*\\*(R\\d+\\.\\d+|[BHMW]\\d+|RK\\d+|I\\d+|S\\d+[a-c]?)\\*\\*");
 
     private static Set<String> found(Pattern pattern, String text, String prefix) {
         Set<String> numbers = new TreeSet<>();

@@ -14,6 +14,7 @@ import java.util.Set;
  * @param voters the known controllers including this one, which listens at the address of its own entry
  * @param quorumNamed true if these are all members ({@code controller.quorum.voters}); otherwise they are this controller
  *     and addresses at which others may answer
+ * @param rack {@code broker.rack}; empty if there is none
  * @param bindHost host on which this controller listens; empty for every interface
  * @param directory directory of the metadata log, absolute
  * @param electionTimeoutMinMs at least 50, and below the maximum
@@ -26,6 +27,7 @@ public record ControllerConfig(
         Set<NodeRole> roles,
         List<QuorumVoter> voters,
         boolean quorumNamed,
+        String rack,
         String bindHost,
         Path directory,
         QuorumRpc rpc,
@@ -91,6 +93,7 @@ public record ControllerConfig(
                 roles,
                 voters,
                 named,
+                reader.text("broker.rack"),
                 bindHost,
                 DataPaths.controller(reader),
                 QuorumRpc.read(reader, voters),

@@ -113,6 +113,8 @@ public final class Keys {
                 text("health.token.file", null)
                         .says("File with the bearer token that callers of the port for health and metrics must send."),
                 flag("health.partition.mbeans", true).says("Whether the metrics of single partitions are MBeans too."),
+                text("broker.rack", null)
+                        .says("Rack or site of this node; replicas of a partition are spread over racks."),
                 integer("num.partitions", 1, 1, 1_000_000)
                         .says(
                                 "Partitions of a topic whose creator names no number; a broker's value counts only for the"
@@ -132,7 +134,6 @@ public final class Keys {
 
     private static List<KeyRow> brokers() {
         return List.of(
-                text("broker.rack", null).says("Rack of this broker; replicas of a partition are spread over racks."),
                 list("metric.reporters", "")
                         .says("Classes that export the metrics that clients push; other reporters have no effect."),
                 integer("telemetry.max.bytes", 1_048_576, 1, MAX_INT)
@@ -417,6 +418,18 @@ public final class Keys {
                         .says("Who leads if no replica is known to have all records: nobody (none), the best once all"
                                 + " have reported (balanced), or the best that is there (aggressive, the default with"
                                 + " unclean.leader.election.enable)."),
+                integer("min.insync.racks", 1, 1, Short.MAX_VALUE)
+                        .dynamicForAll()
+                        .topics("min.insync.racks")
+                        .says("Racks that the in-sync replicas must span before a record commits."),
+                number("min.insync.racks.waive.ms", -1, -1, MAX_LONG)
+                        .dynamicForAll()
+                        .topics("min.insync.racks.waive.ms")
+                        .says("Milliseconds after which a partition commits without a lost rack; -1 for never."),
+                list("preferred.leader.racks", "")
+                        .dynamicForAll()
+                        .topics("preferred.leader.racks")
+                        .says("Racks whose replicas should lead, the first choice first."),
                 number("undo.retention.ms", 86_400_000, 0, MAX_LONG)
                         .dynamicForAll()
                         .topics("undo.retention.ms")

@@ -140,6 +140,7 @@ public final class Broker {
         ConnectionLimits limits = parts.add(new ConnectionLimits(broker, threads.blocking(), network.server()::limits));
         parts.add(new AdminWiring(broker, threads, quorum.link(), policed, loops, coordinators, disks));
         parts.add(new BalanceWiring(broker, quorum.link(), partitions));
+        parts.add(new RackWiring(broker, loops.distances()));
         parts.add(new CutWiring(broker, quorum.link(), loops, coordinators, network));
         MirrorWiring mirrors = parts.add(new MirrorWiring(broker, partitions, network));
         parts.add(new DriverWiring(

@@ -3,6 +3,7 @@ package io.tidemark.broker.app;
 import io.tidemark.broker.api.records.FetchHandler;
 import io.tidemark.broker.api.records.RecordApis;
 import io.tidemark.broker.controllers.AlterPartitionSender;
+import io.tidemark.broker.core.replica.RackDistances;
 import io.tidemark.broker.core.replica.ReplicaSettings;
 import io.tidemark.broker.disks.drive.AssignedLogs;
 import io.tidemark.broker.disks.drive.DataDrive;
@@ -55,6 +56,7 @@ final class LoopWiring implements Part {
     private final BrokerContext broker;
     private final Storage storage;
     private final QuorumWiring quorum;
+    private final RackDistances distances;
     private final Partitions partitions;
     private final AllHosts hosts;
     private final MetadataPublisher publisher;
@@ -66,6 +68,7 @@ final class LoopWiring implements Part {
         this.quorum = quorum;
         TopicSettings topicDefaults = BrokerSettings.topicDefaults(broker.config());
         ReplicaSettings replicaSettings = BrokerSettings.replicas(broker.config(), quorum.lease());
+        this.distances = replicaSettings.distances();
         PartitionPorts ports = ports(threads);
         int count = broker.config().network().loops();
         List<PartitionLoop> loops = new ArrayList<>();
@@ -220,5 +223,9 @@ final class LoopWiring implements Part {
 
     MetadataPublisher publisher() {
         return publisher;
+    }
+
+    RackDistances distances() {
+        return distances;
     }
 }

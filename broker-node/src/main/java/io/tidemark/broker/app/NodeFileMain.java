@@ -96,6 +96,11 @@ public final class NodeFileMain {
         return report(cluster, "--health");
     }
 
+    @Command(name = "racks", description = "Shows what the loss of each rack would cost, with the remedies.")
+    int racks() throws IOException, InterruptedException {
+        return report(find(), "--racks");
+    }
+
     @Command(name = "safe-to-stop", description = "Shows whether clients and the quorum can do without these nodes.")
     int safeToStop(
             @Parameters(paramLabel = "N", arity = "1..*") List<Integer> ids,

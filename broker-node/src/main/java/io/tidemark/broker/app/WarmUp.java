@@ -49,7 +49,7 @@ record WarmUp(int brokerId, Partitions partitions, Supplier<ClusterImage> image,
         ClusterImage now = image.get();
         return now.partitionsOf(brokerId).stream()
                 .map(now::partition)
-                .anyMatch(state -> state.isr().size() < state.smallestVoluntaryIsr());
+                .anyMatch(state -> !state.isEnoughByChoice(state.isr()));
     }
 
     private long fetchedBytes() {

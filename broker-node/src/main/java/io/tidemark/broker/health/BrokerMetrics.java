@@ -165,6 +165,11 @@ public final class BrokerMetrics implements MetricSource {
         }
         Tally tally = Tally.sum(loops.stream().map(LoopFigures::tally).toList());
         COUNTED.forEach((what, name) -> sink.count(name, tally.of(what)));
+        tally.racks().byRack().forEach((rack, sent) -> {
+            MetricName name = MetricName.of("tidemark", "Rack", "BytesPerSec").with("to", rack);
+            sink.count(name.with("kind", "follower"), sent.toFollowers());
+            sink.count(name.with("kind", "consumer"), sent.toConsumers());
+        });
         topics.put(hosted, loops.stream().map(LoopFigures::topics).toList(), sink);
         idleness.put(sink);
         ValidationCounts.forEach((name, count) -> sink.count(topics(name), count));

@@ -83,6 +83,7 @@ final class ExplanationJson {
         row.put("isr", state.isr());
         row.put("elr", state.elr());
         row.put("minIsr", state.minIsr());
+        row.putAll(state.racks().json());
         return row;
     }
 

@@ -8,9 +8,13 @@ import io.tidemark.model.metadata.ClientImpact;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.PartitionText;
+import io.tidemark.model.metadata.RackRule;
+import io.tidemark.model.metadata.RackText;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Explains the state of a partition in sentences (B11). */
@@ -111,6 +115,28 @@ final class ExplanationText {
 
     private static void impact(PartitionState state, Absences absences, StringBuilder text) {
         ClientImpact.of(state, absences).ifPresent(impact -> line(text, impact.words()));
+        if (state.racks().waived()) {
+            line(text, RackText.waiver(state, absences) + ": " + RackText.risk(state));
+        }
+    }
+
+    /** Names each missing rack whose live brokers reach the controllers, but not this leader. No waiver ends that (RK5). */
+    static List<String> blockedLinks(Explanation why, Absences absences) {
+        RackRule rule = why.state().racks();
+        Set<Explanation.Absence> unheard =
+                Set.of(Explanation.Absence.SILENT, Explanation.Absence.NEVER_FETCHED, Explanation.Absence.DISCONNECTED);
+        List<String> lines = new ArrayList<>();
+        for (String rack : why.state().lacksRacks() ? RackText.missing(why.state()) : List.<String>of()) {
+            List<Explanation.Follower> live = why.leadership().followers().stream()
+                    .filter(one -> rack.equals(rule.racks().get(one.broker())) && !absences.isAbsent(one.broker()))
+                    .toList();
+            if (!live.isEmpty() && live.stream().allMatch(one -> unheard.contains(one.absence()))) {
+                lines.add("the brokers in " + rack + " reach the controllers, but not this leader: check the link from "
+                        + rack + " to " + RackText.names(rule.racksOf(List.of(why.broker())))
+                        + ", or stop them to allow a waiver");
+            }
+        }
+        return lines;
     }
 
     // ---- leader ----
@@ -120,6 +146,7 @@ final class ExplanationText {
         line(text, PartitionText.of(why.state()));
         impact(why.state(), absences, text);
         line(text, mark(why, leadership));
+        blockedLinks(why, absences).forEach(words -> line(text, words));
         if (!leadership.servesClients()) {
             line(
                     text,
@@ -151,8 +178,10 @@ final class ExplanationText {
                 + time(mark.standsForMs()) + ": ";
         return switch (mark.hold()) {
             case BELOW_MIN_ISR ->
-                stands + "the ISR " + leadership.committedIsr() + " is smaller than the min ISR of "
-                        + why.state().minIsr();
+                stands + "the ISR " + leadership.committedIsr() + " is "
+                        + (leadership.committedIsr().size() < why.state().minIsr()
+                                ? "smaller than the min ISR of " + why.state().minIsr()
+                                : RackText.lack(why.state()));
             case REPORTED ->
                 stands
                         + "the leader reported it to the controllers, so it can rise only after the next partition"

@@ -78,7 +78,7 @@ record PartitionFigures(
     }
 
     boolean atMinIsr() {
-        return leads && state.isr().size() == state.minIsr();
+        return leads && state.atMinIsr();
     }
 
     boolean reassigning() {

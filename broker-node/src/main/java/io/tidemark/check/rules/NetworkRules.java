@@ -8,6 +8,9 @@ import static io.tidemark.model.Quantities.count;
 import static io.tidemark.model.Quantities.millis;
 
 import io.tidemark.check.Finding;
+import io.tidemark.model.metadata.BrokerState;
+import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.RackSettings;
 import io.tidemark.node.check.LinkSpeed;
 import io.tidemark.node.check.NodeProfile;
 import io.tidemark.node.check.Reach;
@@ -28,7 +31,7 @@ public final class NetworkRules {
     private static final int STALL_TIMES = 10;
 
     /** An election timeout and a session must have room for this many round trips. */
-    private static final int ROUND_TRIPS = 4;
+    private static final int ROUND_TRIPS = 3;
 
     /** The default of {@code replica.fetch.response.max.bytes}. */
     private static final long FETCH_BYTES = 10L << 20;
@@ -100,7 +103,9 @@ public final class NetworkRules {
             } else if (!reach.problem().isEmpty()) {
                 findings.add(blocked(subject, from, to, reach));
             } else {
-                roundTrip(subject, from, to, reach.roundTripMs()).ifPresent(findings::add);
+                roundTrip(subject, from, to, reach.roundTripMs())
+                        .filter(finding -> to.ofController || !toleratesDistance(survey.image(), from, to.node))
+                        .ifPresent(findings::add);
             }
         }
         if (findings.isEmpty() && !reaches.isEmpty()) {
@@ -134,6 +139,13 @@ public final class NetworkRules {
                         "Open that port in this direction, and check that the address is the node's own.");
     }
 
+    /** True if the brokers are in different racks, and partitions that want several allow for the distance (RK8). */
+    private static boolean toleratesDistance(ClusterImage image, NodeProfile from, NodeProfile to) {
+        BrokerState one = image.broker(from.id());
+        BrokerState other = image.broker(to.id());
+        return one != null && other != null && !one.rack().equals(other.rack()) && RackSettings.areUsed(image);
+    }
+
     private static Optional<Finding> roundTrip(String subject, NodeProfile from, Peer to, double ms) {
         String measured = "A round trip takes " + millis(ms) + ".";
         if (to.ofController) {
@@ -163,7 +175,8 @@ public final class NetworkRules {
                         measured,
                         "With replica.slow.time.min.ms=" + slowMs
                                 + ", a follower at this distance stays out of the ISR of nearer replicas.",
-                        "Set replica.slow.time.min.ms=" + (long) Math.ceil(ms) * 2 * SLOW_PARTS + " on all brokers."))
+                        "Set replica.slow.time.min.ms=" + (long) Math.ceil(ms) * 2 * SLOW_PARTS
+                                + " on all brokers. Between sites, set broker.rack and min.insync.racks instead."))
                 .filter(finding -> from.broker() != null && slowMs > 0 && ms * SLOW_PARTS > slowMs);
     }
 

@@ -79,7 +79,8 @@ public record Survey(
                         RetentionRule.judge(this),
                         ProcessRules.judge(this),
                         NetworkRules.judge(this),
-                        ReplicaRules.judge(this))
+                        ReplicaRules.judge(this),
+                        SiteRules.judge(this))
                 .flatMap(List::stream)
                 .toList();
     }

@@ -42,6 +42,8 @@ public final class Causes {
                                     .collect(Collectors.joining(" or ", " until broker ", " is back"))));
         } else if (isr.size() < needed) {
             causes.add("acks=all refused: " + isr.size() + " in sync, min ISR " + needed);
+        } else if (lacksRacks(partition)) {
+            causes.add("acks=all refused: in sync in fewer racks than min.insync.racks");
         }
         for (int replica : ids(partition.replicas())) {
             if (!live.contains(replica)) {
@@ -51,6 +53,11 @@ public final class Causes {
             }
         }
         return causes;
+    }
+
+    /** A partition has an ELR only while nothing commits. If its ISR has enough members, it lacks racks. */
+    private static boolean lacksRacks(TopicPartitionInfo partition) {
+        return !ids(partition.elr()).isEmpty();
     }
 
     /**
@@ -64,6 +71,7 @@ public final class Causes {
             int minIsr = minIsr(cluster.ifAllowed(cluster.config(ConfigResource.Type.TOPIC, topic)));
             return cluster.topic(topic).partitions().stream()
                     .filter(partition -> !hasLeader(partition)
+                            || lacksRacks(partition)
                             || partition.isr().size()
                                     < Math.min(minIsr, partition.replicas().size()))
                     .limit(3)

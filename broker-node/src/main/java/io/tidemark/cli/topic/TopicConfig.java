@@ -7,6 +7,7 @@ import io.tidemark.cli.common.Table;
 import io.tidemark.cli.common.Text;
 import io.tidemark.model.metadata.Deletion;
 import io.tidemark.model.metadata.Protection;
+import io.tidemark.model.metadata.RackSettings;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -29,7 +30,13 @@ import picocli.CommandLine.Parameters;
         footer = "%nExample: tidemark topic config orders retention.ms=86400000 --unset segment.ms")
 final class TopicConfig extends ClientCommand {
     /** Tidemark's own keys, which a broker describes only once they are set. */
-    private static final Set<String> UNLISTED = Set.of(Protection.KEY, Deletion.RETENTION, "unclean.recovery.strategy");
+    private static final Set<String> UNLISTED = Set.of(
+            Protection.KEY,
+            Deletion.RETENTION,
+            "unclean.recovery.strategy",
+            RackSettings.MIN,
+            RackSettings.WAIVE,
+            RackSettings.PREFERRED);
 
     @Parameters(index = "0", paramLabel = "TOPIC", description = "the topic's name")
     private String name;

@@ -19,13 +19,16 @@ import io.tidemark.model.metadata.TopicState;
 import io.tidemark.node.NodeFacts;
 import io.tidemark.node.Versions;
 import io.tidemark.quorum.status.Diagnosis;
+import io.tidemark.quorum.status.RackForecast;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.acl.AclOperation;
 
 /**
@@ -91,6 +94,16 @@ record BrokerApi(Sources sources) {
                         Versions.of(facts.get(broker.id()), user.image().broker(broker.id()))))
                 .toList();
         return new Nodes(rows, sources.controllers().members(), user.image().level());
+    }
+
+    /** Says what the loss of each rack would cost the topics that the user may see. */
+    RackForecast racks(User user, Request request) {
+        user.needOnCluster(AclOperation.DESCRIBE);
+        Map<Integer, Boolean> live = sources.controllers().members().stream()
+                .collect(Collectors.toMap(
+                        ControllerWatch.Member::id,
+                        member -> Set.of("active", "follower").contains(member.state())));
+        return RackForecast.of(user.image(), user.topicsOf(user.image()), live);
     }
 
     /** Lists the partitions with a replica on one broker: first those with a problem, then those that it leads. */

@@ -68,6 +68,9 @@ record ClusterApi(Sources sources) {
         problems.addAll(diagnosis.ofPartitions());
         if (user.seesCluster()) {
             problems.addAll(diagnosis.ofBrokers());
+            warnings.addAll(diagnosis.ofRacks(sources.controllers().members().stream()
+                    .map(ControllerWatch.Member::id)
+                    .toList()));
             BackupStatus backups = new BackupStatus(user.image(), System.currentTimeMillis());
             backups.warnings().forEach(text -> warnings.add(Line.of(text, false, null)));
             reports.silent().forEach((broker, why) -> problems.add(Line.of(why, false, broker)));

@@ -3,6 +3,7 @@ package io.tidemark.console.api;
 import com.google.common.primitives.Doubles;
 import io.tidemark.model.metadata.Deletion;
 import io.tidemark.model.metadata.Protection;
+import io.tidemark.model.metadata.RackSettings;
 import io.tidemark.model.metadata.Tiering;
 import java.util.Map;
 import java.util.Set;
@@ -21,6 +22,8 @@ final class RecordLoss {
             "false",
             "unclean.recovery.strategy",
             "none",
+            RackSettings.WAIVE,
+            "-1",
             // Retention follows the timestamps, and a producer's may be old.
             "message.timestamp.type",
             "LogAppendTime",
@@ -35,6 +38,7 @@ final class RecordLoss {
     private static final Set<String> LOWER_LOSES = Set.of(
             Deletion.RETENTION,
             "min.insync.replicas",
+            RackSettings.MIN,
             "delete.retention.ms",
             "min.compaction.lag.ms",
             "max.compaction.lag.ms",

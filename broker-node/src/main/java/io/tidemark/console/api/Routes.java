@@ -51,6 +51,7 @@ public final class Routes {
         get("latency", Kind.PAGE, new LatencyApi(backend)::summary);
         BrokerApi brokers = new BrokerApi(sources);
         get("brokers", Kind.PAGE, brokers::nodes);
+        get("racks", Kind.PAGE, brokers::racks);
         get("brokers/*/partitions", Kind.PAGE, brokers::partitions);
         get("brokers/*/settings", Kind.PAGE, settings::ofBroker);
 

@@ -61,6 +61,26 @@ class HelmChartTest {
     }
 
     @Test
+    void valuesForTwoSitesGiveEveryNodeItsRackAndZone() throws Exception {
+        String file = "--values=../config/helm/two-sites.yaml";
+        List<String> racks = List.of("east", "west", "witness", "east", "west");
+        assertThat(settings("spread=true", file))
+                .allSatisfy(settings -> {
+                    assertThat(settings.warnings()).isEmpty();
+                    assertThat(settings.values()).containsEntry("min.insync.racks", "2");
+                    assertThat(settings.values().get("controller.quorum.voters"))
+                            .contains("-controller-witness-103.");
+                })
+                .map(settings -> settings.values().get("broker.rack"))
+                .isEqualTo(racks);
+        assertThat(objects("StatefulSet", "spread=true", file))
+                .map(set -> set.at("/spec/template/spec/nodeSelector/topology.kubernetes.io~1zone")
+                        .asText())
+                .isEqualTo(racks);
+        assertRefused(helm("template", "controllerRacks[0].rack=east"), "controllerRacks needs three entries");
+    }
+
+    @Test
     void brokersGetTheirBucketAndNoUpgradeDropsIt() throws Exception {
         String values = "config.remote\\.log\\.storage\\.url=s3://cold/prod,serviceAccount=tier";
         assertThat(settings(values)).allSatisfy(settings -> {

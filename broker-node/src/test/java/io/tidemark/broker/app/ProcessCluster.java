@@ -84,6 +84,19 @@ public final class ProcessCluster implements AutoCloseable {
         return of(Files.createDirectories(data), lines, settings);
     }
 
+    /** Returns an unformatted cluster with the seven nodes of config/two-sites.conf, but without its keys about racks. */
+    public static ProcessCluster inTwoSites(Path data, String... settings) throws Exception {
+        List<Integer> ports = new ArrayList<>(FreePorts.next(7));
+        List<String> lines = new ArrayList<>();
+        for (String line : Files.readAllLines(SCRIPTS.resolve("../config/two-sites.conf"))) {
+            if (!line.startsWith("host ") && !line.contains("min.insync.racks")) {
+                lines.add(withPort(
+                        line.replaceFirst("^(\\d+)(.*)10\\.\\S+(\\s+\\d+\\s+\\w+)", "$1$2 127.0.0.1$3-$1"), ports));
+            }
+        }
+        return of(data, lines, settings);
+    }
+
     private static ProcessCluster of(Path data, List<String> lines, String... settings) throws Exception {
         if (!String.join(" ", settings).contains(Loops.KEY)) {
             TestLoops loops = new TestLoops();
@@ -252,7 +265,7 @@ public final class ProcessCluster implements AutoCloseable {
     /** Replaces the port of an inventory line by the next free one. Other lines stay unchanged. */
     private static String withPort(String line, List<Integer> ports) {
         if (line.matches("\\s*\\d+\\s+(controller|broker)\\s+.*")) {
-            return line.replaceFirst("\\b19\\d\\d\\d\\b", String.valueOf(ports.remove(0)));
+            return line.replaceFirst("\\b(19\\d\\d\\d|9092)\\b", String.valueOf(ports.remove(0)));
         }
         return line;
     }

@@ -193,17 +193,27 @@ final class ControllerHealth {
         int partitions = 0;
         int offline = 0;
         int imbalanced = 0;
+        int waived = 0;
+        long firstWaiverMs = Long.MAX_VALUE;
         for (TopicState topic : image.topics().values()) {
             for (PartitionState state : topic.partitions()) {
                 partitions++;
                 offline += state.hasLeader() ? 0 : 1;
                 imbalanced += state.leader() == state.replicas().get(0) ? 0 : 1;
+                if (state.racks().waived()) {
+                    waived++;
+                    firstWaiverMs = Math.min(firstWaiverMs, state.racks().waivedMs());
+                }
             }
         }
         sink.gauge(name("GlobalTopicCount"), image.topics().size());
         sink.gauge(name("GlobalPartitionCount"), partitions);
         sink.gauge(name("OfflinePartitionsCount"), offline);
         sink.gauge(name("PreferredReplicaImbalanceCount"), imbalanced);
+        sink.gauge(MetricName.of("tidemark.controller", "Racks", "WaivedPartitions"), waived);
+        sink.gauge(
+                MetricName.of("tidemark.controller", "Racks", "WaivedSinceSeconds"),
+                waived == 0 ? 0 : firstWaiverMs / 1_000);
     }
 
     /** Adds the time since the last heartbeat of each broker, and how many entries each other controller is behind. */

@@ -3,6 +3,7 @@ package io.tidemark.quorum.app;
 import io.tidemark.config.ControllerConfig;
 import io.tidemark.config.LeadershipConfig;
 import io.tidemark.config.NodeConfig;
+import io.tidemark.config.NodeRole;
 import io.tidemark.config.OpenPorts;
 import io.tidemark.config.QuorumVoter;
 import io.tidemark.model.metadata.ClusterImage;
@@ -157,7 +158,9 @@ public final class ControllerNode implements AutoCloseable {
                 QuorumSettings.NO_OP_INTERVAL_MS,
                 config.history(),
                 clusterDefaults(config),
-                new QuorumSettings.Security(identity, config.listenerProtocols()));
+                new QuorumSettings.Security(identity, config.listenerProtocols()),
+                // The registration of its broker tells the rack of a node with both roles.
+                config.roles().contains(NodeRole.BROKER) ? "" : config.rack());
     }
 
     /**

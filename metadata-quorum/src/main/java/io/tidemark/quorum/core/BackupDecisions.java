@@ -193,7 +193,9 @@ final class BackupDecisions {
                     "another restore of it has not finished; repeat that one, or erase its records with 'tidemark topic purge "
                             + begun.id() + "'");
         }
-        return count == copy.partitions() ? null : creation.placementProblem(copy.replicationFactor());
+        return count == copy.partitions()
+                ? null
+                : creation.placementProblem(begun, copy.name(), copy.replicationFactor());
     }
 
     /** Creates as much of the topic as the entry has room for. {@code begun} is null unless a part of it exists. */

@@ -11,6 +11,7 @@ import io.tidemark.model.metadata.Placing;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumCommand.ReplicaMove;
 import io.tidemark.model.metadata.QuorumReply;
+import io.tidemark.model.metadata.RackSettings;
 import io.tidemark.quorum.core.balance.RunningMoves;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -39,6 +40,7 @@ final class BalancerMoves {
                                         state,
                                         image.level(),
                                         PartitionMoves.acceptable(image, context.outOfService(), state)),
+                                image,
                                 state,
                                 move)
                         .sourceGone(!PartitionMoves.active(image, move.from()))
@@ -73,11 +75,20 @@ final class BalancerMoves {
                 : (underWay || !state.reassigning() && !state.replicas().contains(move.to()));
         return wanted
                 && possible
+                && (move.reason() == MoveReason.LEADERS || RackChecks.keepsRacks(image, state, target(state, move)))
                 && (underWay || !image.retiring().contains(move.to()))
                 && BalanceSettings.of(image).starts(move.reason(), context.now());
     }
 
-    private static PartitionChange change(PartitionChange change, PartitionState state, ReplicaMove move) {
+    /** Returns the replicas after a move between brokers. */
+    private static List<Integer> target(PartitionState state, ReplicaMove move) {
+        List<Integer> replicas = RunningMoves.origin(state);
+        Collections.replaceAll(replicas, move.from(), move.to());
+        return replicas;
+    }
+
+    private static PartitionChange change(
+            PartitionChange change, ClusterImage image, PartitionState state, ReplicaMove move) {
         List<Integer> replicas = RunningMoves.origin(state);
         if (move.reason() == MoveReason.NONE) {
             return change.assignment(new PartitionChange.Assignment(replicas, List.of(), List.of()), state.minIsr());
@@ -90,6 +101,9 @@ final class BalancerMoves {
                     .placing(state.placing());
         } else if (move.reason() == MoveReason.LEADERS) {
             Collections.swap(replicas, replicas.indexOf(move.from()), replicas.indexOf(move.to()));
+            List<String> preferred = RackSettings.preferred(
+                    image, image.anyTopic(state.id().topicId()).name());
+            replicas.sort(RackSettings.order(image, preferred));
             return change.assignment(new PartitionChange.Assignment(replicas, List.of(), List.of()), state.minIsr())
                     .mode(LeaderElection.Mode.PREFERRED);
         }

@@ -18,6 +18,7 @@ import io.tidemark.model.metadata.QuorumCommand.ConfigChange;
 import io.tidemark.model.metadata.QuorumCommand.ConfigEdit;
 import io.tidemark.model.metadata.QuorumReply;
 import io.tidemark.model.metadata.QuorumReply.Rows.Row;
+import io.tidemark.model.metadata.RackSettings;
 import io.tidemark.model.metadata.ThrottledReplicas;
 import io.tidemark.model.metadata.Tiering;
 import java.util.ArrayList;
@@ -28,7 +29,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 
 /**
  * Changes the dynamic configuration of topics, groups, brokers and the cluster's default (the resource with the empty
@@ -55,6 +55,8 @@ final class ConfigChanges {
             BrokerDefaults.standard("cleanup.policy"),
             "log.cleanup.policy",
             BrokerDefaults.standard("cleanup.policy"),
+            RackSettings.PREFERRED,
+            "",
             "streams.rack.aware.assignment.tags",
             "",
             ThrottledReplicas.LEADER_KEY,
@@ -62,7 +64,10 @@ final class ConfigChanges {
             ThrottledReplicas.FOLLOWER_KEY,
             "");
 
-    /** A replacement of all settings keeps these if it omits them, because tools for Kafka do not know them. */
+    /**
+     * A replacement of all settings keeps these and those about racks if it omits them, because tools for Kafka do not
+     * know them.
+     */
     private static final Set<String> FOUNDED = Set.of(BalanceSettings.MODE, Deletion.RETENTION);
 
     private final ClusterImage image;
@@ -120,14 +125,11 @@ final class ConfigChanges {
         }
         Map<String, String> before = image.configs(resource);
         boolean ofTopic = resource.type() == ConfigResource.Type.TOPIC;
-        Map<String, String> after = new TreeMap<>(
-                !change.replace()
-                        ? before
-                        : ofTopic
-                                ? ProtectionRules.kept(before)
-                                : FOUNDED.stream()
-                                        .filter(before::containsKey)
-                                        .collect(Collectors.toMap(key -> key, before::get)));
+        Map<String, String> after = new TreeMap<>(before);
+        if (change.replace()) {
+            Set<String> kept = ofTopic ? ProtectionRules.kept(before).keySet() : FOUNDED;
+            after.keySet().removeIf(key -> !kept.contains(key) && !RackSettings.KEYS.contains(key));
+        }
         Set<String> keys = new HashSet<>();
         for (ConfigEdit edit : change.edits()) {
             if (!keys.add(edit.key())) {
@@ -151,6 +153,9 @@ final class ConfigChanges {
         }
         if (problem == null && ofTopic) {
             problem = TierRules.problem(image, resource.name(), before, after);
+        }
+        if (problem == null) {
+            problem = RackChecks.ofChange(image, resource, before, after);
         }
         if (problem == null) {
             record(resource, before, after);

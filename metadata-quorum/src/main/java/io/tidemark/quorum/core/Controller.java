@@ -111,6 +111,10 @@ public final class Controller {
             return OutsiderReports.decide(pending, report, context.outOfService());
         } else if (command instanceof QuorumCommand.ElectFromReports elect) {
             return OutsiderReports.decide(pending, elect, context.outOfService());
+        } else if (command instanceof QuorumCommand.WaiveRacks waive) {
+            return RackWaivers.decide(pending, waive, context.outOfService());
+        } else if (command instanceof QuorumCommand.PlaceController place) {
+            return ControllerRacks.decide(pending, place);
         } else if (command instanceof QuorumCommand.DismissLosses dismiss) {
             return LossRules.dismiss(pending, dismiss);
         } else if (command instanceof QuorumCommand.ReportDisks disks) {

@@ -141,7 +141,7 @@ final class IsrChanges {
      */
     private static boolean bounds(IsrProposal proposal, PartitionState state) {
         Floor said = proposal.floor();
-        boolean held = state.underMinIsr() || proposal.isr().size() < state.minIsr();
+        boolean held = state.underMinIsr() || !state.isEnough(ids(proposal));
         return held
                 && said.kind() == Floor.Kind.KNOWN
                 && (state.floor().kind() != Floor.Kind.KNOWN
@@ -170,7 +170,7 @@ final class IsrChanges {
         List<Integer> others = ids(proposal).stream()
                 .filter(id -> id != state.leader() && isThere(state, id))
                 .toList();
-        return others.size() < state.smallestVoluntaryIsr() ? PartitionState.NO_LEADER : others.get(0);
+        return state.isEnoughByChoice(others) ? others.get(0) : PartitionState.NO_LEADER;
     }
 
     /** B26: true if the incarnation that has shown the longer log is still registered, and alive. */

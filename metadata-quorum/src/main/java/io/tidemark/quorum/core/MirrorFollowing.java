@@ -110,7 +110,7 @@ final class MirrorFollowing {
         }
         if (source.partitions() > copy.partitions().size()) {
             int replicas = copy.partition(0).targetReplicas();
-            MirrorChange.refuse(creation.placementProblem(replicas));
+            MirrorChange.refuse(creation.placementProblem(copy, copy.name(), replicas));
             grow(copy.id(), copy.partitions(), source.partitions(), replicas, epoch);
         }
         if (mirror.copiesSettings()) {

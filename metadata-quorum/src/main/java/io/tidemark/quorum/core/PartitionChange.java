@@ -4,9 +4,11 @@ import io.tidemark.model.metadata.Floor;
 import io.tidemark.model.metadata.MetadataRecord.PartitionChanged;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.Placing;
+import io.tidemark.model.metadata.RackRule;
 import io.tidemark.model.metadata.SeatReport;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -28,6 +30,8 @@ final class PartitionChange {
     private List<Integer> targetIsr;
     private Assignment target;
     private int minIsr;
+    private RackRule racks;
+    private int waivedTo;
     private final Seats seats;
     private Floor floor;
     private boolean recovering;
@@ -74,6 +78,7 @@ final class PartitionChange {
         this.targetIsr = before.isr();
         this.target = Assignment.of(before);
         this.minIsr = before.minIsr();
+        this.racks = before.racks();
         this.recovering = before.recovering();
         this.placing = before.placing();
         this.seats = new Seats(before, level);
@@ -117,6 +122,14 @@ final class PartitionChange {
     PartitionChange assignment(Assignment value, int effectiveMinIsr) {
         target = value;
         minIsr = effectiveMinIsr;
+        racks = racks.following(before.isr(), value.size());
+        return this;
+    }
+
+    /** Lowers the required racks to those of the ISR. The ISR is then enough, so the ELR becomes empty (RK5). */
+    PartitionChange waiving() {
+        waivedTo = Math.max(1, racks.span(before.isr()));
+        racks = racks.withWaiver(waivedTo, 0);
         return this;
     }
 
@@ -169,10 +182,11 @@ final class PartitionChange {
     Optional<PartitionChanged> build() {
         List<Integer> isr =
                 targetIsr.stream().filter(target.replicas()::contains).toList();
-        Assignment after = waitsForMinIsr(isr) || waitsForSecondCopy(isr) ? target : target.completed(isr);
+        boolean waits = waitsForMinIsr(isr) || waitsForSecondCopy(isr) || waitsForRacks(isr);
+        Assignment after = waits ? target : target.completed(isr);
         Placing placed = after.adding().isEmpty() ? placing.atRest() : placing;
         isr = isr.stream().filter(after.replicas()::contains).toList();
-        Seats.Beside beside = seats.beside(isr, after.replicas(), minIsr);
+        Seats.Beside beside = beside(isr, after);
         LeaderElection.Outcome elected =
                 LeaderElection.elect(mode, after.replicas(), isr, beside, before.leader(), acceptable);
         boolean unclean = elected.unclean() || rewinding;
@@ -180,7 +194,7 @@ final class PartitionChange {
         if (seatless) {
             isr = List.of(elected.leader()); // R7.37 from the ELR, R7.38 unclean
         }
-        beside = unclean ? Seats.Beside.NONE : seats.beside(isr, after.replicas(), minIsr);
+        beside = unclean ? Seats.Beside.NONE : beside(isr, after);
         boolean replicaLeaves = !after.replicas().containsAll(before.replicas());
         boolean namesLeader = elected.leader() != before.leader() || unclean || replicaLeaves || namingLeader;
         boolean nowRecovering = recovering || unclean;
@@ -201,8 +215,25 @@ final class PartitionChange {
                 placed.pinned() == before.placing().pinned()
                                 && placed.move() == before.placing().move()
                         ? null
-                        : placed);
+                        : placed,
+                waivedTo);
         return always || namesAField(change) ? Optional.of(change) : Optional.empty();
+    }
+
+    private Seats.Beside beside(List<Integer> isr, Assignment assignment) {
+        return seats.beside(isr, assignment.replicas(), racks.isEnough(isr, minIsr));
+    }
+
+    /**
+     * RK3: no reassignment ends by dropping a member of the ISR or the ELR while the remaining ISR lacks racks. That
+     * replica may be the only one in its site that is known to have all committed records.
+     */
+    private boolean waitsForRacks(List<Integer> isr) {
+        if (target.removing().isEmpty() || !racks.isLackedBy(without(isr, target.removing()))) {
+            return false;
+        }
+        return !Collections.disjoint(isr, target.removing())
+                || !Collections.disjoint(beside(isr, target).elr(), target.removing());
     }
 
     /** R7.111: a move of the balancer drops no member of the ISR or the ELR if the ISR would then be below its min. */
@@ -211,8 +242,7 @@ final class PartitionChange {
             return false;
         }
         return isr.containsAll(target.removing())
-                || !sourceGone
-                        && seats.beside(isr, target.replicas(), minIsr).elr().containsAll(target.removing());
+                || !sourceGone && beside(isr, target).elr().containsAll(target.removing());
     }
 
     /**
@@ -228,7 +258,7 @@ final class PartitionChange {
                 || !before.isr().contains(staying.get(0)) && !before.elr().contains(staying.get(0))) {
             return false;
         }
-        List<Integer> others = seats.beside(staying, target.replicas(), minIsr).elr();
+        List<Integer> others = beside(staying, target).elr();
         return !others.isEmpty() && target.removing().containsAll(others);
     }
 
@@ -257,7 +287,7 @@ final class PartitionChange {
      * leader reports a floor itself.
      */
     private Floor floorAfter(List<Integer> isr, boolean unclean) {
-        if (isr.size() >= minIsr) {
+        if (racks.isEnough(isr, minIsr)) {
             return null;
         }
         Floor unbounded = before.floor().kind() == Floor.Kind.KNOWN ? Floor.UNKNOWN : null;
@@ -276,6 +306,7 @@ final class PartitionChange {
                 || change.removing() != null
                 || change.floor() != null
                 || change.placing() != null
+                || change.waivedTo() > 0
                 || change.unproven() != null;
     }
 

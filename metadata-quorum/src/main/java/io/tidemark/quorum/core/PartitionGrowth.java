@@ -82,9 +82,10 @@ final class PartitionGrowth {
                     "a request may create " + settings.maxPartitionsPerRequest() + " partitions");
         }
         int replicationFactor = replicationFactor(topic);
+        TopicWishes wishes = TopicWishes.of(image, topic);
+        int present = topic.partitions().size();
         if (wanted.assignment().isEmpty()) {
-            String placing = placement.problem(replicationFactor);
-            return placing == null ? null : new Problem(ErrorCode.INVALID_REPLICATION_FACTOR, placing);
+            return placement.problem(replicationFactor, wishes, topic.name() + "-" + present);
         }
         if (wanted.assignment().size() != more) {
             return ReplicaLists.invalid("the assignment must name the replicas of " + more + " partitions");
@@ -96,24 +97,25 @@ final class PartitionGrowth {
         if (wanted.assignment().get(0).size() != replicationFactor) {
             return ReplicaLists.invalid("the partitions of this topic have " + replicationFactor + " replicas");
         }
-        return ReplicaLists.problem(image, wanted.assignment());
+        return ReplicaLists.problem(image, wanted.assignment(), topic.name(), present, wishes);
     }
 
     private Topics.Result grow(Growth wanted) {
         TopicState topic = image.topic(wanted.name());
         int present = topic.partitions().size();
         int replicationFactor = replicationFactor(topic);
+        TopicWishes wishes = TopicWishes.of(image, topic);
         placement.beginTopic(topic.partitions(), wanted.count() - present);
         for (int number = present; number < wanted.count(); number++) {
             List<Integer> replicas = wanted.assignment().isEmpty()
-                    ? placement.next(replicationFactor)
+                    ? placement.next(replicationFactor, wishes)
                     : placement.chosen(wanted.assignment().get(number - present));
             records.add(new PartitionCreated(ReplicaLists.firstState(
                     image,
                     new PartitionId(topic.id(), number),
                     replicas,
                     !wanted.assignment().isEmpty(),
-                    image.topicConfig(topic.name(), ClusterImage.MIN_ISR_KEY))));
+                    wishes)));
         }
         added += wanted.count() - present;
         return new Topics.Result(wanted.name(), topic.id(), wanted.count(), replicationFactor, ErrorCode.NONE, "");

@@ -1,5 +1,6 @@
 package io.tidemark.quorum.core;
 
+import io.tidemark.model.metadata.RackSettings;
 import io.tidemark.quorum.core.balance.Load;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -20,6 +21,8 @@ final class PlacementPool {
         final int id;
         /** The racks are numbered from 0. */
         final int rack;
+        /** Empty if it has no rack. */
+        final String rackName;
 
         final boolean fenced;
         final boolean retiring;
@@ -31,9 +34,10 @@ final class PlacementPool {
         int topicLeaders;
         int topicFollowers;
 
-        Broker(int id, int rack, boolean fenced, boolean retiring) {
+        Broker(int id, int rack, String rackName, boolean fenced, boolean retiring) {
             this.id = id;
             this.rack = rack;
+            this.rackName = rackName;
             this.fenced = fenced;
             this.retiring = retiring;
         }
@@ -81,21 +85,33 @@ final class PlacementPool {
         return racks;
     }
 
+    /** Returns how many replicas of a partition share a rack, if they are spread as evenly as these brokers allow. */
+    int mostInOneRack(int replicationFactor) {
+        List<Broker> chosen = complete(new ArrayList<>(), replicationFactor, BY_REPLICAS, Double.POSITIVE_INFINITY);
+        return chosen.stream().mapToInt(broker -> inRack(chosen, broker)).max().orElse(0);
+    }
+
     /**
      * Returns the replicas of a partition, the leader first. Requires that many brokers, one of them unfenced.
      *
      * @param left the partitions of the topic that are still to be placed, this one included
+     * @param preferred the racks whose replicas come first, in this order (RK9)
      */
-    List<Broker> next(int replicationFactor, int left) {
+    List<Broker> next(int replicationFactor, int left, List<String> preferred) {
         if (untilShuffle-- == 0) {
             chance.shuffle(brokers);
             untilShuffle = unfenced - 1;
         }
         double replicaLimit = limit(Load.REPLICAS, broker -> broker.replicas);
         List<Broker> leaders = fittest(List.of());
+        ToIntFunction<Broker> rank = broker -> RackSettings.rank(preferred, broker.rackName);
+        int bestRank = leaders.stream().mapToInt(rank).min().orElseThrow();
+        leaders.removeIf(broker -> rank.applyAsInt(broker) > bestRank);
         if (replicaLimit < Double.POSITIVE_INFINITY) {
             List<Broker> lightest = complete(new ArrayList<>(), replicationFactor, BY_REPLICAS, replicaLimit);
-            leaders.removeIf(broker -> !canReplaceOne(broker, lightest, replicaLimit));
+            if (leaders.stream().anyMatch(broker -> canReplaceOne(broker, lightest, replicaLimit))) {
+                leaders.removeIf(broker -> !canReplaceOne(broker, lightest, replicaLimit));
+            }
         }
         // While every broker will get its turn, a random order keeps the same brokers from sharing all partitions.
         Broker leader = best(
@@ -109,6 +125,7 @@ final class PlacementPool {
         List<Broker> followers = replicas.subList(1, replicas.size());
         chance.shuffle(followers);
         followers.sort(Comparator.comparingInt(Broker::unfitness));
+        replicas.sort(Comparator.comparingInt(rank));
         return replicas;
     }
 

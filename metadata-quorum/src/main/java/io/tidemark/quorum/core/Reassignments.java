@@ -88,6 +88,16 @@ final class Reassignments {
                 return ReplicaLists.cordoned(replica);
             }
         }
+        String topic = image.anyTopic(state.id().topicId()).name();
+        String unmet = RackChecks.ofLists(
+                image,
+                topic,
+                state.id().partition(),
+                List.of(target),
+                state.racks().configured());
+        if (unmet != null) {
+            return ReplicaLists.invalid(unmet);
+        }
         return allowReplicationFactorChange || target.size() == state.targetReplicas()
                 ? null
                 : new Problem(
@@ -98,7 +108,8 @@ final class Reassignments {
     /**
      * R7.62: removes the replicas that were being added. Unless the unclean recovery strategy is aggressive, this is
      * refused where it would take the last member out of the ISR, or leave a leaderless partition without an ELR member
-     * to wait for. It is also refused where it would leave a single copy of the committed records (R7.66).
+     * to wait for. It is also refused where it would leave a single copy of the committed records (R7.66), or
+     * copies in too few racks (RK3).
      */
     private Problem cancel(PartitionState state) {
         if (!state.reassigning()) {
@@ -120,8 +131,19 @@ final class Reassignments {
                     + " that are being added, only one replica would have all committed records;"
                     + " cancel once another one is in sync, or reassign the partition to its former replicas");
         }
+        if (leavesTooFewRacks(state, isr, former)) {
+            return ReplicaLists.invalid("without the replicas " + state.adding()
+                    + " that are being added, the committed records would be in too few racks; cancel once a replica"
+                    + " in another rack is in sync, or reassign the partition to its former replicas");
+        }
         change(state, former).targetIsr(isr).mode(mode).build().ifPresent(records::add);
         return null;
+    }
+
+    private static boolean leavesTooFewRacks(PartitionState state, List<Integer> isr, Assignment former) {
+        boolean drops = state.adding().stream()
+                .anyMatch(added -> state.isr().contains(added) || state.elr().contains(added));
+        return drops && state.racks().following(state.isr(), former.size()).isLackedBy(isr);
     }
 
     private boolean leavesOneCopy(PartitionState state, Assignment former) {

@@ -6,6 +6,7 @@ import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.Placing;
+import io.tidemark.model.metadata.RackRule;
 import java.util.HashSet;
 import java.util.List;
 
@@ -39,7 +40,7 @@ final class ReplicaLists {
      * Returns what is wrong with the lists in this cluster, or null. All brokers must be registered, and every list
      * needs an active one that can lead.
      */
-    static Problem problem(ClusterImage image, List<List<Integer>> lists) {
+    private static Problem problem(ClusterImage image, List<List<Integer>> lists) {
         for (List<Integer> replicas : lists) {
             for (int replica : replicas) {
                 if (image.broker(replica) == null) {
@@ -55,19 +56,24 @@ final class ReplicaLists {
         return null;
     }
 
-    /**
-     * The active replicas are the ISR, and the first of them is the leader. At least one must be active.
-     *
-     * @param minIsr the value of the topic or the cluster; null if neither has one
-     */
+    /** Also checks the racks of the lists, which are for the partitions of a topic from number {@code first} on. */
+    static Problem problem(ClusterImage image, List<List<Integer>> lists, String topic, int first, TopicWishes wishes) {
+        Problem problem = problem(image, lists);
+        String unmet = problem == null ? RackChecks.ofLists(image, topic, first, lists, wishes.racks()) : null;
+        return unmet == null ? problem : invalid(unmet);
+    }
+
+    /** The active replicas are the ISR, and the first of them is the leader. At least one must be active. */
     static PartitionState firstState(
-            ClusterImage image, PartitionId id, List<Integer> replicas, boolean byClient, String minIsr) {
+            ClusterImage image, PartitionId id, List<Integer> replicas, boolean byClient, TopicWishes wishes) {
         List<Integer> isr = replicas.stream()
                 .filter(replica -> PartitionMoves.active(image, replica))
                 .toList();
         PartitionState first = PartitionState.created(id, replicas, isr, isr.get(0))
                 .withPlacing(byClient ? Placing.byClient(image.level()) : Placing.FREE);
-        return image.level() >= MetadataLevel.SEATS_AT_CREATION ? first.withFirstSeats(minIsr) : first;
+        return image.level() >= MetadataLevel.SEATS_AT_CREATION
+                ? first.withFirstSeats(wishes.minIsr(), RackRule.NONE.derived(wishes.racks(), first, image.brokers()))
+                : first;
     }
 
     static Problem cordoned(int broker) {

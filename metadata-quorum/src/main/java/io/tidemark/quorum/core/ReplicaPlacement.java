@@ -4,9 +4,11 @@ import io.tidemark.model.metadata.BalanceSettings;
 import io.tidemark.model.metadata.BrokerShares;
 import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.MoveReason;
 import io.tidemark.model.metadata.PartitionState;
+import io.tidemark.model.metadata.RackSettings;
 import io.tidemark.quorum.core.PlacementPool.Broker;
 import io.tidemark.quorum.core.balance.FullDisks;
 import java.util.ArrayList;
@@ -25,12 +27,26 @@ final class ReplicaPlacement {
     /** The brokers that are left out because all their directories are cordoned. */
     private final List<Integer> cordoned = new ArrayList<>();
 
-    private final PlacementPool all;
-    private final PlacementPool staying;
-    /** The staying brokers that are not full. */
-    private final PlacementPool roomy;
+    private final Pools anywhere;
+    /** Without the brokers that have no rack, for the partitions that must be in several (RK4). */
+    private final Pools inRacks;
 
     private int left;
+
+    /** @param roomy the staying brokers that are not full */
+    private record Pools(PlacementPool all, PlacementPool staying, PlacementPool roomy) {
+        private PlacementPool choice(int replicationFactor, int racks) {
+            if (roomy.unfenced() >= replicationFactor
+                    && roomy.racks() >= Math.max(racks, Math.min(replicationFactor, staying.racks()))
+                    // With three replicas in one site and one in the other, the loss of the first would stop the
+                    // writes.
+                    && (racks == 1
+                            || roomy.mostInOneRack(replicationFactor) <= staying.mostInOneRack(replicationFactor))) {
+                return roomy;
+            }
+            return staying.unfenced() >= replicationFactor && staying.racks() >= racks ? staying : all;
+        }
+    }
 
     private ReplicaPlacement(ClusterImage image, FullDisks full, Seeded chance) {
         Map<String, Integer> racks = new HashMap<>();
@@ -42,6 +58,7 @@ final class ReplicaPlacement {
                 Broker broker = new Broker(
                         state.id(),
                         racks.get(state.rack()),
+                        state.rack(),
                         !state.active(),
                         image.retiring().contains(state.id()));
                 BrokerShares.Share share = image.shares().of(state.id());
@@ -52,10 +69,17 @@ final class ReplicaPlacement {
             }
         }
         boolean avoidsGaps = avoidsGaps(image);
-        this.all = new PlacementPool(those(broker -> true), avoidsGaps, chance);
-        this.staying = new PlacementPool(those(broker -> !broker.retiring), avoidsGaps, chance);
-        this.roomy = new PlacementPool(
-                those(broker -> !broker.retiring && !full.crowded().contains(broker.id)), avoidsGaps, chance);
+        this.anywhere = pools(broker -> true, full, avoidsGaps, chance);
+        this.inRacks = pools(broker -> !broker.rackName.isEmpty(), full, avoidsGaps, chance);
+    }
+
+    private Pools pools(Predicate<Broker> wanted, FullDisks full, boolean avoidsGaps, Seeded chance) {
+        Predicate<Broker> staying = wanted.and(broker -> !broker.retiring);
+        return new Pools(
+                new PlacementPool(those(wanted), avoidsGaps, chance),
+                new PlacementPool(those(staying), avoidsGaps, chance),
+                new PlacementPool(
+                        those(staying.and(broker -> !full.crowded().contains(broker.id))), avoidsGaps, chance));
     }
 
     /**
@@ -81,8 +105,28 @@ final class ReplicaPlacement {
         return usable.values().stream().filter(wanted).toList();
     }
 
-    /** Returns why that many replicas cannot be placed, or null if they can. */
-    String problem(int replicationFactor) {
+    /**
+     * Returns why that many replicas cannot be placed, or null if they can.
+     *
+     * @param partition the name of the first new partition
+     */
+    Problem problem(int replicationFactor, TopicWishes wishes, String partition) {
+        String problem = problem(replicationFactor);
+        int racks = wishes.racksFor(replicationFactor);
+        PlacementPool pool = inRacks.all();
+        if (problem == null
+                && racks > 1
+                && (pool.racks() < racks || pool.size() < replicationFactor || pool.unfenced() == 0)) {
+            problem = RackSettings.MIN + "=" + wishes.racks() + " cannot be met by " + partition + ": it needs "
+                    + replicationFactor + " brokers in " + racks + " racks, one of them live, and " + pool.size()
+                    + " brokers in " + pool.racks() + (pool.racks() == 1 ? " rack" : " racks")
+                    + " can take it; start brokers with a broker.rack in the other racks, or lower the value";
+        }
+        return problem == null ? null : new Problem(ErrorCode.INVALID_REPLICATION_FACTOR, problem);
+    }
+
+    private String problem(int replicationFactor) {
+        PlacementPool all = anywhere.all();
         if (replicationFactor > all.size()) {
             // Programs compare this text with Kafka's.
             return "Unable to replicate the partition " + replicationFactor
@@ -108,14 +152,13 @@ final class ReplicaPlacement {
     }
 
     /**
-     * Returns the replicas of the next partition: all different, the first one unfenced. Call this only if {@link
-     * #problem} is null.
+     * Returns the replicas of the next partition: all different, the first one unfenced unless a preferred rack is
+     * down. Call this only if there is no {@code problem}.
      */
-    List<Integer> next(int replicationFactor) {
-        boolean roomySuffice =
-                roomy.unfenced() >= replicationFactor && roomy.racks() >= Math.min(replicationFactor, staying.racks());
-        PlacementPool pool = roomySuffice ? roomy : staying.unfenced() >= replicationFactor ? staying : all;
-        return chosen(pool.next(replicationFactor, left).stream()
+    List<Integer> next(int replicationFactor, TopicWishes wishes) {
+        int racks = wishes.racksFor(replicationFactor);
+        PlacementPool pool = (racks > 1 ? inRacks : anywhere).choice(replicationFactor, racks);
+        return chosen(pool.next(replicationFactor, left, wishes.preferred()).stream()
                 .map(broker -> broker.id)
                 .toList());
     }

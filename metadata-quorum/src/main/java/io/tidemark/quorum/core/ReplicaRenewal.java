@@ -41,9 +41,11 @@ final class ReplicaRenewal {
         if (!staying.contains(command.whole()) || !acceptable.test(command.whole())) {
             return refused(ErrorCode.INELIGIBLE_REPLICA, "broker " + command.whole() + " is no longer in sync", sender);
         }
-        if (staying.size() < state.minIsr()) {
-            return refused(
-                    ErrorCode.INELIGIBLE_REPLICA, "fewer in-sync replicas than the min ISR would remain", sender);
+        if (!state.isEnough(staying)) {
+            String lack = staying.size() < state.minIsr()
+                    ? "fewer in-sync replicas than the min ISR would remain"
+                    : "the remaining in-sync replicas would be in too few racks";
+            return refused(ErrorCode.INELIGIBLE_REPLICA, lack, sender);
         }
         boolean led = state.leader() == broker.id();
         Cause cause = Causes.broker(

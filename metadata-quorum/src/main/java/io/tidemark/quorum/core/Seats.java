@@ -30,7 +30,10 @@ import java.util.Set;
  *       floor's epoch has the exposed prefix ({@link SeatReport#holds}), even if it lost records in the meantime.
  * </ol>
  *
- * A broker that returns leaves the ISR. If its log is intact ({@link ReturnedLogs}), its seat stays as it was, proven
+ * The argument never counts replicas. It needs only that the leader and the controller judge one partition epoch alike,
+ * so it also holds where "min" includes a number of racks (RK1).
+ *
+ * <p>A broker that returns leaves the ISR. If its log is intact ({@link ReturnedLogs}), its seat stays as it was, proven
  * or not: a clean shutdown proves nothing that was not known before it (trap C7). If not, the seat is judged by the
  * floor <em>before</em> the change:
  *
@@ -102,8 +105,9 @@ final class Seats {
         forgotten = brokers;
     }
 
-    Beside beside(List<Integer> isr, List<Integer> replicas, int minIsr) {
-        if (isr.size() >= minIsr) {
+    /** @param enough true if records may commit with that ISR */
+    Beside beside(List<Integer> isr, List<Integer> replicas, boolean enough) {
+        if (enough) {
             return Beside.NONE;
         }
         boolean outdates = isr.isEmpty() && !before.isr().isEmpty() && level >= MetadataLevel.OUTDATED_REPORTS;

@@ -4,6 +4,7 @@ import io.tidemark.model.metadata.BrokerDefaults;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.Deletion;
 import io.tidemark.model.metadata.Protection;
+import io.tidemark.model.metadata.RackSettings;
 import io.tidemark.model.metadata.ThrottledReplicas;
 import io.tidemark.model.metadata.Tiering;
 import java.util.Arrays;
@@ -60,7 +61,10 @@ final class TopicConfigRules {
             Map.entry("min.cleanable.dirty.ratio", TopicConfigRules::ratio),
             asForBrokers(MIN_COMPACTION_LAG),
             Map.entry(ClusterImage.MIN_ISR_KEY, between(1, Integer.MAX_VALUE)),
+            asForBrokers(RackSettings.MIN),
+            asForBrokers(RackSettings.WAIVE),
             Map.entry("preallocate", BOOLEAN),
+            Map.entry(RackSettings.PREFERRED, value -> String.join(",", items(value))),
             asForBrokers("remote.copy.lag.bytes"),
             asForBrokers("remote.copy.lag.ms"),
             Map.entry(Tiering.COPY_DISABLE, BOOLEAN),

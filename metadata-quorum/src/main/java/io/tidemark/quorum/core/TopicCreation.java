@@ -1,7 +1,5 @@
 package io.tidemark.quorum.core;
 
-import static io.tidemark.model.metadata.ClusterImage.MIN_ISR_KEY;
-
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.ClusterImage;
@@ -36,8 +34,8 @@ final class TopicCreation {
     private final TopicNameRules names = new TopicNameRules();
     private final List<MetadataRecord> records;
 
-    /** The min ISR of each topic that this command creates; null if neither the topic nor the cluster sets one. */
-    private final Map<TopicId, String> minIsrs = new HashMap<>();
+    /** The settings of each topic that this command creates. */
+    private final Map<TopicId, TopicWishes> created = new HashMap<>();
 
     /** @param records receives the records of the new topics */
     TopicCreation(ClusterImage image, DecideContext context, List<MetadataRecord> records) {
@@ -97,15 +95,22 @@ final class TopicCreation {
         if (ofTier != null) {
             return ofTier;
         }
-        if (!topic.assignment().isEmpty()) {
-            return ReplicaLists.problem(image, topic.assignment());
+        Problem ofRacks = RackChecks.ofValues(image, Map.of(), topic.configs());
+        if (ofRacks != null) {
+            return ofRacks;
         }
-        return placementProblem(replicationFactor(topic));
+        TopicWishes wishes = TopicWishes.of(image, topic.configs());
+        return topic.assignment().isEmpty()
+                ? placement.problem(replicationFactor(topic), wishes, topic.name() + "-0")
+                : ReplicaLists.problem(image, topic.assignment(), topic.name(), 0, wishes);
     }
 
-    Problem placementProblem(int replicationFactor) {
-        String placing = placement.problem(replicationFactor);
-        return placing == null ? null : new Problem(ErrorCode.INVALID_REPLICATION_FACTOR, placing);
+    /** Checks whether a topic that exists can get more partitions. {@code name} is the one that its users know. */
+    Problem placementProblem(TopicState topic, String name, int replicationFactor) {
+        return placement.problem(
+                replicationFactor,
+                TopicWishes.of(image, topic),
+                name + "-" + topic.partitions().size());
     }
 
     private Topics.Result create(NewTopic topic, boolean validateOnly) {
@@ -123,12 +128,7 @@ final class TopicCreation {
     /** Adds the records of a topic that precede its partitions. */
     void addTopic(String name, TopicId id, Map<String, String> configs) {
         records.add(new TopicCreated(name, id));
-        String own = configs.get(MIN_ISR_KEY);
-        minIsrs.put(
-                id,
-                own != null
-                        ? TopicConfigRules.stored(MIN_ISR_KEY, own)
-                        : image.configs(ConfigResource.CLUSTER_DEFAULT).get(MIN_ISR_KEY));
+        created.put(id, TopicWishes.of(image, configs));
         new TreeMap<>(configs)
                 .forEach((key, value) -> records.add(
                         new ConfigSet(ConfigResource.topic(name), key, TopicConfigRules.stored(key, value))));
@@ -143,13 +143,14 @@ final class TopicCreation {
             List<List<Integer>> assignment) {
         List<PartitionState> states = new ArrayList<>();
         TopicState existing = image.anyTopic(id);
-        String minIsr = existing == null ? minIsrs.get(id) : image.topicConfig(existing.name(), MIN_ISR_KEY);
+        TopicWishes wishes = existing == null ? created.get(id) : TopicWishes.of(image, existing);
         placement.beginTopic(present, count);
         for (int i = 0; i < count; i++) {
-            List<Integer> replicas =
-                    assignment.isEmpty() ? placement.next(replicationFactor) : placement.chosen(assignment.get(i));
+            List<Integer> replicas = assignment.isEmpty()
+                    ? placement.next(replicationFactor, wishes)
+                    : placement.chosen(assignment.get(i));
             states.add(ReplicaLists.firstState(
-                    image, new PartitionId(id, present.size() + i), replicas, !assignment.isEmpty(), minIsr));
+                    image, new PartitionId(id, present.size() + i), replicas, !assignment.isEmpty(), wishes));
         }
         return states;
     }

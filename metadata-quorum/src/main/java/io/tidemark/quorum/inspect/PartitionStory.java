@@ -24,6 +24,8 @@ final class PartitionStory implements Story {
     private final Teller teller;
     private final Interval leaderless = new Interval();
     private final Interval underMinIsr = new Interval();
+    private final Interval lackingRacks = new Interval();
+    private final Interval waived = new Interval();
     private final Interval incomplete = new Interval();
     private final Interval reassigning = new Interval();
     private final TopicNames names = new TopicNames();
@@ -142,6 +144,8 @@ final class PartitionStory implements Story {
         if (after == null) {
             leaderless.since = -1;
             underMinIsr.since = -1;
+            lackingRacks.since = -1;
+            waived.since = -1;
             incomplete.since = -1;
             reassigning.since = -1;
             return cause;
@@ -157,7 +161,9 @@ final class PartitionStory implements Story {
     private String turns(PartitionState state, long nowMs) {
         List<String> ended = new ArrayList<>();
         long offline = leaderless.turn(!state.hasLeader(), nowMs);
-        long under = underMinIsr.turn(state.underMinIsr(), nowMs);
+        long under = underMinIsr.turn(state.isr().size() < state.minIsr(), nowMs);
+        long lacking = lackingRacks.turn(state.lacksRacks(), nowMs);
+        long waiver = waived.turn(state.racks().waived(), nowMs);
         long moved = reassigning.turn(state.reassigning(), nowMs);
         // A replica that a reassignment adds was never in sync.
         long missing = incomplete.turn(
@@ -167,6 +173,12 @@ final class PartitionStory implements Story {
         }
         if (under >= 0) {
             ended.add("its ISR was below the min ISR for " + Moments.duration(under));
+        }
+        if (lacking >= 0) {
+            ended.add("its ISR was in too few racks for " + Moments.duration(lacking));
+        }
+        if (waiver >= 0) {
+            ended.add("the waiver lasted " + Moments.duration(waiver));
         }
         if (missing >= 0) {
             ended.add("all replicas are in sync again, after " + Moments.duration(missing));

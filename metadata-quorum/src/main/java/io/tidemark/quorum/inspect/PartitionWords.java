@@ -4,6 +4,7 @@ import io.tidemark.model.metadata.CopyState;
 import io.tidemark.model.metadata.LeaderHistory;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.PartitionText;
+import io.tidemark.model.metadata.RackText;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -41,6 +42,7 @@ final class PartitionWords {
         words.list("replicas", before.replicas(), after.replicas());
         words.list("adding", before.adding(), after.adding());
         words.list("removing", before.removing(), after.removing());
+        words.waiver();
         return words.words.isEmpty() ? change(before, after) : String.join(", ", words.words);
     }
 
@@ -77,7 +79,17 @@ final class PartitionWords {
         }
     }
 
+    private void waiver() {
+        if (after.racks().waived() && after.racks().waivedTo() != before.racks().waivedTo()) {
+            words.add(RackText.waiver(after) + " from now on");
+        } else if (before.racks().waived() && !after.racks().waived()) {
+            words.add("the waiver ends");
+        }
+    }
+
     private void rest() {
+        waiver();
+        list("min racks", before.racks().wanted(), after.racks().wanted());
         list(
                 "mode",
                 MirrorWords.word(before.copy().mode()),

@@ -53,6 +53,9 @@ final class RecordFields {
         } else if (record instanceof MetadataRecord.BrokerRetiring retirement) {
             fields.put("broker", retirement.brokerId());
             fields.put("retiring", retirement.retiring());
+        } else if (record instanceof MetadataRecord.ControllerPlaced placed) {
+            fields.put("controller", placed.controllerId());
+            fields.put("rack", placed.rack());
         } else if (record instanceof MetadataRecord.BrokerRegistered registered) {
             registered(fields, registered, index);
         } else if (record instanceof MetadataRecord.BrokerFenced fenced) {
@@ -189,6 +192,7 @@ final class RecordFields {
             fields.put("move", change.placing().move().name());
         }
         put(fields, "longerLog", change.longerLog() ? true : null);
+        put(fields, "waivedTo", change.waivedTo() > 0 ? change.waivedTo() : null);
     }
 
     private static void put(Map<String, Object> fields, String name, Object value) {
@@ -205,6 +209,7 @@ final class RecordFields {
         Map<String, Object> fields = new LinkedHashMap<>();
         state(fields, state);
         fields.put("minIsr", state.minIsr());
+        fields.putAll(state.racks().json());
         return fields;
     }
 

@@ -4,6 +4,7 @@ import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ConfigResource;
 import io.tidemark.model.metadata.MetadataEntry;
 import io.tidemark.model.metadata.MetadataRecord;
+import io.tidemark.model.metadata.RackSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -45,6 +46,7 @@ final class StoryReduction implements UnaryOperator<MetadataEntry> {
         } else if (record instanceof MetadataRecord.ConfigSet set) {
             return set.resource().equals(ConfigResource.topic(topic))
                     || set.key().equals(ClusterImage.MIN_ISR_KEY)
+                    || set.key().equals(RackSettings.MIN)
                     || set.resource().equals(ConfigResource.CLUSTER_DEFAULT);
         }
         return EntryFilter.brokerOf(record) >= 0 && !(record instanceof MetadataRecord.ProducerIdsAllocated)

@@ -2,8 +2,10 @@ package io.tidemark.quorum.ratis;
 
 import io.tidemark.config.QuorumRpc;
 import io.tidemark.config.QuorumVoter;
+import io.tidemark.model.codec.CommandCodec;
 import io.tidemark.model.codec.QueryCodec;
 import io.tidemark.model.codec.QueryCodec.QueryFailedException;
+import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumQuery;
 import io.tidemark.model.metadata.QuorumQuery.MembersAnswer;
 import io.tidemark.node.OtherClusterException;
@@ -151,21 +153,30 @@ final class ActingController implements Closeable {
     }
 
     private MembersAnswer ask(QuorumVoter controller) throws IOException {
+        byte[] query = QueryCodec.encode(new QuorumQuery.Members());
+        return QueryCodec.decodeMembers(ask(controller.id(), query, RaftClientRequest.readRequestType(true)));
+    }
+
+    /** Makes one attempt; throws IOException if the command does not reach the log. */
+    void submit(int actingId, QuorumCommand command) throws IOException {
+        ask(actingId, CommandCodec.encode(command), RaftClientRequest.writeRequestType());
+    }
+
+    private byte[] ask(int controller, byte[] content, RaftClientRequest.Type type) throws IOException {
         RaftClientReply reply = questions
                 .getClientRpc()
                 .sendRequest(RaftClientRequest.newBuilder()
                         .setClientId(questions.getId())
-                        .setServerId(RatisProperties.peerId(controller.id()))
+                        .setServerId(peer(controller))
                         .setGroupId(questions.getGroupId())
                         .setCallId(CallId.getAndIncrement())
-                        .setMessage(Message.valueOf(
-                                UnsafeByteOperations.unsafeWrap(QueryCodec.encode(new QuorumQuery.Members()))))
-                        .setType(RaftClientRequest.readRequestType(true))
+                        .setMessage(Message.valueOf(UnsafeByteOperations.unsafeWrap(content)))
+                        .setType(type)
                         .build());
         if (!reply.isSuccess()) {
             throw reply.getException();
         }
-        return QueryCodec.decodeMembers(reply.getMessage().getContent().toByteArray());
+        return reply.getMessage().getContent().toByteArray();
     }
 
     /** Learns the address of the active controller from a failed request, if the answer names one. */

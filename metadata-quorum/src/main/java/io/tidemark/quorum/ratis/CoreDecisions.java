@@ -22,6 +22,7 @@ import io.tidemark.quorum.core.HeartbeatOutcome;
 import io.tidemark.quorum.core.LeadersMoved;
 import io.tidemark.quorum.core.OutOfService;
 import io.tidemark.quorum.core.ProcessWatch;
+import io.tidemark.quorum.core.RackWaivers;
 import io.tidemark.quorum.core.ReportWaits;
 import io.tidemark.quorum.core.RivalProcesses;
 import io.tidemark.quorum.core.StatelessChecks;
@@ -45,6 +46,7 @@ public final class CoreDecisions implements DecisionMaker {
     private final FenceRemainder fences = new FenceRemainder();
     private final ElectionRemainder elections = new ElectionRemainder();
     private final ReportWaits reports = new ReportWaits();
+    private final RackWaivers waivers = new RackWaivers();
     private final LeadersMoved moved = new LeadersMoved();
     private final RivalProcesses rivals = new RivalProcesses();
     private OutOfService outOfService = OutOfService.NONE;
@@ -117,6 +119,7 @@ public final class CoreDecisions implements DecisionMaker {
         synchronized (liveness) {
             elections.decided(command, decision, pending);
             reports.decided(command, monoNow);
+            waivers.decided(decision, pending);
             if (command instanceof QuorumCommand.RegisterBroker register) {
                 rivals.decided(register, decision, pending.broker(register.brokerId()), monoNow);
             }
@@ -179,6 +182,7 @@ public final class CoreDecisions implements DecisionMaker {
             elections.due(applied, outOfService).ifPresent(due::add);
             reports.due(applied, outOfService, broker -> sessionAlive(broker, now), now)
                     .ifPresent(due::add);
+            waivers.due(applied, outOfService, now).ifPresent(due::add);
             return due;
         }
     }
@@ -244,6 +248,7 @@ public final class CoreDecisions implements DecisionMaker {
             fences.activate(applied);
             elections.activate();
             reports.activate();
+            waivers.activate();
             rivals.activate();
             outOfService = OutOfService.NONE;
         }

@@ -60,7 +60,7 @@ public interface DecisionMaker {
     List<BrokerRef> expired(long term, ClusterImage applied, MonoTime now);
 
     /**
-     * Returns the other commands that are due now: periodic elections, and the rest of fences and elections too large
+     * Returns the other commands that are due now: periodic elections, waivers, and the rest of fences and elections too large
      * for one entry.
      */
     List<QuorumCommand> duties(long term, ClusterImage applied, MonoTime now);

@@ -18,7 +18,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Runs the periodic tasks of the active controller: writes the first entry of a new cluster, fences brokers whose
  * session expired, and writes an empty entry when it takes over and when the log is idle. On every controller it also
- * checks that the Ratis division is still alive. Checks the leadership in every tick, because Ratis does not always
+ * checks that the Ratis division is still alive, and looks after its rack.
+ * Checks the leadership in every tick, because Ratis does not always
  * report that it ended.
  */
 final class LeaderDuties implements AutoCloseable {
@@ -43,6 +44,7 @@ final class LeaderDuties implements AutoCloseable {
     private final NodeClock clock;
     private final long noOpIntervalMs;
     private final FirstEntry first;
+    private final ControllerPlace place;
     private final ScheduledThreadPoolExecutor thread;
     private long lastQuestionMs;
     private long ticks;
@@ -62,7 +64,8 @@ final class LeaderDuties implements AutoCloseable {
             InternalCommands commands,
             NodeClock clock,
             QuorumSettings settings,
-            FirstEntry first) {
+            FirstEntry first,
+            ControllerPlace place) {
         this.machine = machine;
         this.info = info;
         this.decisions = decisions;
@@ -71,6 +74,7 @@ final class LeaderDuties implements AutoCloseable {
         this.noOpIntervalMs = settings.noOpIntervalMs();
         this.lastQuestionMs = clock.mono().ms() - LEFT_OUT_QUESTION_MS;
         this.first = first;
+        this.place = place;
         this.thread = new ScheduledThreadPoolExecutor(
                 1,
                 Threads.daemon("controller-" + settings.nodeId() + "-duties"),
@@ -108,6 +112,9 @@ final class LeaderDuties implements AutoCloseable {
             } else if (machine.membership().leftOut() && clock.mono().ms() - lastQuestionMs >= LEFT_OUT_QUESTION_MS) {
                 lastQuestionMs = clock.mono().ms();
                 machine.membership().endIfRemoved();
+            }
+            if (info.isAlive() && info.getLeaderId() != null) {
+                place.tick(info.isLeader() && info.isLeaderReady());
             }
         } catch (RuntimeException e) {
             LOG.error("a task of the active controller failed, retrying", e);

@@ -2,6 +2,7 @@ package io.tidemark.quorum.ratis;
 
 import io.tidemark.config.QuorumRpc;
 import io.tidemark.config.QuorumVoter;
+import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumQuery.Member;
 import io.tidemark.model.metadata.QuorumQuery.MembersAnswer;
 import io.tidemark.tls.NodeIdentity;
@@ -84,6 +85,11 @@ public final class QuorumAdmin implements Closeable {
             members = members();
         }
         return members;
+    }
+
+    /** Sends a command to the active controller once. The metadata shows whether it has taken effect. */
+    void submit(QuorumCommand command) throws IOException {
+        acting.submit(members().leaderId(), command);
     }
 
     /** Waits until no change is in progress, then returns the members. */

@@ -107,7 +107,9 @@ public final class QuorumServer implements AutoCloseable {
             throw e;
         }
         commands = new InternalCommands(server, group.getGroupId(), decisions::finished);
-        duties = new LeaderDuties(machine, division.getInfo(), decisions, commands, clock, settings, first);
+        ControllerPlace place =
+                new ControllerPlace(settings, machine, clock, id -> handOver(RatisProperties.peerId(id)));
+        duties = new LeaderDuties(machine, division.getInfo(), decisions, commands, clock, settings, first, place);
         balancer = new BalancerThread(machine, division.getInfo(), decisions, commands, clock, settings.nodeId());
         machine.answers().balanceWith(balancer::answer);
         brokers = new BrokerConnections(machine, division.getInfo(), decisions, clock, duties::submit, settings);
@@ -296,9 +298,10 @@ public final class QuorumServer implements AutoCloseable {
      */
     boolean handOver() {
         RaftPeerId successor = furthestFollower();
-        if (successor == null) {
-            return false;
-        }
+        return successor != null && handOver(successor);
+    }
+
+    private boolean handOver(RaftPeerId successor) {
         try {
             return server.transferLeadershipAsync(new TransferLeadershipRequest(
                             ClientId.randomId(),

@@ -27,6 +27,7 @@ import java.util.Optional;
  * @param history how much of the log is kept for the metadata log tool
  * @param bootstrapConfigs the cluster's default configuration, written with the first entry of a new cluster
  * @param security how the controller secures its port and meets the brokers' listeners
+ * @param rack what this controller reports as its rack; empty for none
  */
 public record QuorumSettings(
         int nodeId,
@@ -44,7 +45,8 @@ public record QuorumSettings(
         long noOpIntervalMs,
         HistoryConfig history,
         Map<String, String> bootstrapConfigs,
-        Security security) {
+        Security security,
+        String rack) {
 
     /**
      * The security of a controller.
@@ -101,7 +103,8 @@ public record QuorumSettings(
                 noOpIntervalMs,
                 history,
                 bootstrapConfigs,
-                Security.NONE);
+                Security.NONE,
+                "");
     }
 
     private static QuorumVoter self(List<QuorumVoter> voters, int nodeId) {

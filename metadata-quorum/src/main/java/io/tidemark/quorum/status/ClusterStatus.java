@@ -257,6 +257,14 @@ public record ClusterStatus(
                 .count();
     }
 
+    /** Must not be called without an image. */
+    RackForecast racks() {
+        return RackForecast.of(
+                image,
+                image.topics().values(),
+                controllers.stream().collect(Collectors.toMap(Controller::id, Controller::reachable)));
+    }
+
     BackupStatus backups() {
         return new BackupStatus(image == null ? ClusterImage.EMPTY : image, System.currentTimeMillis());
     }
@@ -281,6 +289,9 @@ public record ClusterStatus(
     List<String> problems() {
         List<String> problems =
                 new ArrayList<>(impacts().stream().map(ImpactGroup::words).toList());
+        if (image != null) {
+            RackStatus.waivers(partitions, absences()).forEach(line -> problems.add(line.text()));
+        }
         // Nodes that already have a line.
         Set<Integer> told = new HashSet<>();
         for (Controller controller : controllers) {
@@ -343,6 +354,10 @@ public record ClusterStatus(
         List<String> warnings = new ArrayList<>(LossStatus.warnings(losses(), ZoneId.systemDefault()));
         if (image != null) {
             warnings.addAll(minIsrWarnings());
+            warnings.addAll(RackStatus.warnings(
+                    image,
+                    image.topics().values(),
+                    controllers.stream().map(Controller::id).toList()));
             warnings.addAll(IdleSettings.warnings(image, any -> true));
         }
         warnings.addAll(backups().warnings());

@@ -11,6 +11,7 @@ import io.tidemark.model.metadata.TopicState;
 import io.tidemark.node.NodeFacts;
 import io.tidemark.quorum.status.ClusterStatus.Partition;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -34,7 +35,7 @@ public final class Diagnosis {
             return new Line(text, severe, null, null, broker);
         }
 
-        private static Line about(Partition example, String text, boolean severe) {
+        static Line about(Partition example, String text, boolean severe) {
             return new Line(text, severe, example.topic(), example.state().id().partition(), null);
         }
     }
@@ -81,6 +82,7 @@ public final class Diagnosis {
         List<Line> lines = new ArrayList<>();
         ImpactGroup.of(ailing, absences)
                 .forEach(group -> lines.add(Line.about(group.partitions().get(0), group.words(), true)));
+        lines.addAll(RackStatus.waivers(partitions, absences));
         ailing.stream()
                 .filter(one -> !one.underMinIsr())
                 .findFirst()
@@ -117,6 +119,13 @@ public final class Diagnosis {
         Stream<Line> idle =
                 IdleSettings.warnings(image, readable).stream().map(text -> new Line(text, false, null, null, null));
         return Stream.concat(ofMinIsr, idle).toList();
+    }
+
+    /** Returns what keeps the topics with {@code min.insync.racks} from surviving a rack. */
+    public List<Line> ofRacks(Collection<Integer> controllers) {
+        return RackStatus.warnings(image, topics, controllers).stream()
+                .map(text -> Line.of(text, false, null))
+                .toList();
     }
 
     /** Describes the reassignments in progress. */

@@ -11,6 +11,7 @@ import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ConfigResource;
 import io.tidemark.model.metadata.Deletion;
 import io.tidemark.model.metadata.MetadataLevel;
+import io.tidemark.model.metadata.RackSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -76,6 +77,8 @@ final class IdleSettings {
             return "'" + value + "' is not a valid value";
         } else if (key.equals(Deletion.RETENTION) && !value.equals("0")) {
             return MetadataLevel.undoProblem(level);
+        } else if (RackSettings.KEYS.contains(key)) {
+            return MetadataLevel.racksProblem(level);
         } else if (key.equals(BalanceSettings.MODE) && value.equals("on")) {
             return MetadataLevel.balancerProblem(level);
         }

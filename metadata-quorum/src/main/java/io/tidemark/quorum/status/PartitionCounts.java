@@ -41,8 +41,7 @@ record PartitionCounts(
                         partitions,
                         partition -> partition.underReplicated()
                                 && !partition.offline()
-                                && partition.state().isr().size()
-                                        == partition.state().minIsr()),
+                                && partition.state().atMinIsr()),
                 those(partitions, Partition::offline),
                 those(
                         partitions,

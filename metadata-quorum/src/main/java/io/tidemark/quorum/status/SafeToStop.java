@@ -4,6 +4,8 @@ import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.QuorumQuery.Member;
 import io.tidemark.model.metadata.QuorumQuery.MembersAnswer;
+import io.tidemark.model.metadata.RackSettings;
+import io.tidemark.model.metadata.RackText;
 import io.tidemark.quorum.ratis.QuorumAdmin;
 import io.tidemark.quorum.status.ClusterStatus.Partition;
 import java.util.ArrayList;
@@ -18,8 +20,8 @@ import java.util.stream.Stream;
  * Tells whether a node can be stopped while every partition keeps a leader and accepts appends with acks=all, and the
  * controllers can still make decisions.
  *
- * <p>A partition tolerates the stop of a broker if the remaining in-sync replicas are at least one and at least its min
- * ISR. Only replicas on live brokers and online disks count.
+ * <p>A partition tolerates the stop of a broker if the remaining in-sync replicas are at least one, and enough for a commit
+ * without a further waiver (RK1). Only replicas on live brokers and online disks count.
  * The quorum tolerates the stop of a controller if a majority of all members
  * remains that is live and has the log.
  *
@@ -183,8 +185,11 @@ record SafeToStop(List<String> reasons, List<Answer> partitions, List<String> no
 
     /** Returns why the partition would refuse writes with acks=all; empty if it would accept them. */
     private static String whyRefusing(PartitionState state, List<Integer> brokers, List<Integer> left) {
-        if (!state.hasLeader() || left.size() >= state.minIsr()) {
+        if (!state.hasLeader() || state.isEnough(left)) {
             return "";
+        } else if (left.size() >= state.minIsr()) {
+            return "only " + left + " in " + RackText.names(state.racks().racksOf(left)) + " would be in sync, and "
+                    + RackSettings.MIN + " is " + state.racks().wanted();
         }
         return includesAny(state.isr(), brokers)
                 ? "only " + left + " would remain in sync, and the min ISR is " + state.minIsr()

@@ -176,6 +176,7 @@ final class StatusJson {
         row.put("isr", partition.state().isr());
         row.put("elr", partition.state().elr());
         row.put("minIsr", partition.state().minIsr());
+        row.putAll(partition.state().racks().json());
         return row;
     }
 }

@@ -44,8 +44,8 @@ import picocli.CommandLine.Spec;
         description = "Shows controllers, brokers, reassignments, and partitions that lack replicas.",
         exitCodeListHeading = "Exit status:%n",
         exitCodeList = {
-            "0:answered; with --health: healthy; with --safe-to-stop: safe",
-            "1:no controller answered; with --health: not healthy; with --safe-to-stop: not safe",
+            "0:answered; with --health: healthy; with --safe-to-stop or --racks: safe",
+            "1:no controller answered; with --health: not healthy; with --safe-to-stop or --racks: not safe",
             "2:usage"
         })
 public final class StatusMain implements Callable<Integer> {
@@ -118,6 +118,9 @@ public final class StatusMain implements Callable<Integer> {
             description = "only the order in which to restart those nodes, one id a line")
     private List<Integer> toRoll;
 
+    @Option(names = "--racks", description = "only show what the loss of each rack would cost")
+    private boolean racks;
+
     @Option(names = "--partitions", paramLabel = "TOPIC", description = "show the partitions of this topic instead")
     private String topic;
 
@@ -156,6 +159,9 @@ public final class StatusMain implements Callable<Integer> {
         }
         if (toStop != null) {
             return safeToStop();
+        }
+        if (racks) {
+            return racks(ClusterStatus.of(StatusProbe.ask(voters(), clusterId, transport())));
         }
         if (toRoll != null) {
             return rollOrder(ClusterStatus.of(StatusProbe.ask(voters(), clusterId, transport())));
@@ -331,6 +337,18 @@ public final class StatusMain implements Callable<Integer> {
                 + Quantities.count(status.controllers().size(), "controller") + ", "
                 + Quantities.count(status.brokers().size(), "broker") + ", "
                 + Quantities.count(status.partitions().size(), "partition"));
+    }
+
+    private int racks(ClusterStatus status) {
+        RackForecast forecast = status.image() == null
+                ? new RackForecast(List.of(), List.of("no controller answers, so the racks are unknown"))
+                : status.racks();
+        if (json) {
+            out.println(RackForecastText.json(forecast));
+        } else {
+            RackForecastText.print(out, forecast);
+        }
+        return forecast.safe() ? 0 : 1;
     }
 
     private int rollOrder(ClusterStatus status) {

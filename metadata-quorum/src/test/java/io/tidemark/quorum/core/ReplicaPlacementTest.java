@@ -19,6 +19,8 @@ import org.junit.jupiter.api.Test;
 /** R7.82. */
 @Tag("core")
 class ReplicaPlacementTest {
+    private static final TopicWishes NO_WISHES = TopicWishes.of(ClusterImage.EMPTY, Map.of());
+
     /** Brokers 1..n, broker i in rack names[i % names.length]; those in {@code fenced} stay fenced. */
     static TestCluster cluster(int brokers, Set<Integer> fenced, String... racks) {
         TestCluster c = TestCluster.bootstrapped(Map.of());
@@ -44,12 +46,17 @@ class ReplicaPlacementTest {
         return c;
     }
 
+    private static String problem(ReplicaPlacement placement, int replicationFactor) {
+        Problem problem = placement.problem(replicationFactor, NO_WISHES, "t-0");
+        return problem == null ? null : problem.message();
+    }
+
     static List<List<Integer>> place(ClusterImage image, int partitions, int replicationFactor, long seed) {
         ReplicaPlacement placement = ReplicaPlacement.over(image, FullDisks.NONE, new Seeded(seed));
-        assertThat(placement.problem(replicationFactor)).isNull();
+        assertThat(problem(placement, replicationFactor)).isNull();
         List<List<Integer>> result = new ArrayList<>();
         for (int i = 0; i < partitions; i++) {
-            result.add(placement.next(replicationFactor));
+            result.add(placement.next(replicationFactor, NO_WISHES));
         }
         return result;
     }
@@ -113,14 +120,13 @@ class ReplicaPlacementTest {
     void impossiblePlacementNamesTheReason() {
         TestCluster c = cluster(2, Set.of(), "");
         ReplicaPlacement two = ReplicaPlacement.over(c.image, FullDisks.NONE, new Seeded(1));
-        assertThat(two.problem(2)).isNull();
-        assertThat(two.problem(3)).contains("3").contains("2");
+        assertThat(problem(two, 2)).isNull();
+        assertThat(problem(two, 3)).contains("3").contains("2");
         c.shutDown(1);
         c.fence(2);
-        assertThat(ReplicaPlacement.over(c.image, FullDisks.NONE, new Seeded(1)).problem(1))
+        assertThat(problem(ReplicaPlacement.over(c.image, FullDisks.NONE, new Seeded(1)), 1))
                 .contains("fenced");
-        assertThat(ReplicaPlacement.over(ClusterImage.EMPTY, FullDisks.NONE, new Seeded(1))
-                        .problem(1))
+        assertThat(problem(ReplicaPlacement.over(ClusterImage.EMPTY, FullDisks.NONE, new Seeded(1)), 1))
                 .isNotNull();
     }
 

@@ -2,6 +2,7 @@ package io.tidemark.quorum.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.base.Splitter;
 import io.tidemark.model.EpochHistory;
 import io.tidemark.model.MonoTime;
 import io.tidemark.model.PartitionId;
@@ -70,6 +71,9 @@ final class TestCluster {
 
     ControllerSettings settings = SETTINGS;
 
+    /** The racks with which brokers register from now on. */
+    final Map<Integer, String> racks = new HashMap<>();
+
     private final Map<Integer, Integer> incarnations = new HashMap<>();
     private long random = 1;
 
@@ -95,6 +99,25 @@ final class TestCluster {
                 List.of(replicas),
                 Map.of("min.insync.replicas", "" + minIsr, "unclean.leader.election.enable", "" + unclean));
         return cluster;
+    }
+
+    /** Returns a cluster with one active broker for each word, which is its rack, and these defaults. */
+    static TestCluster inRacks(String racks, Map<String, String> defaults) {
+        TestCluster cluster = bootstrapped(defaults);
+        for (String rack : Splitter.on(' ').split(racks)) {
+            cluster.racks.put(cluster.racks.size() + 1, rack.equals("-") ? "" : rack);
+            cluster.start(cluster.racks.size());
+        }
+        return cluster;
+    }
+
+    /** Asks for a setting as a client does, and returns the answer. */
+    QuorumReply.Rows.Row configure(ConfigResource resource, String key, String value) {
+        QuorumCommand.ConfigEdit edit = new QuorumCommand.ConfigEdit(QuorumCommand.ConfigEdit.Kind.SET, key, value);
+        QuorumCommand.ConfigChange change = new QuorumCommand.ConfigChange(resource, false, List.of(edit));
+        return ((QuorumReply.Rows) run(new QuorumCommand.AlterConfigs(List.of(change), false, "test")))
+                .rows()
+                .get(0);
     }
 
     QuorumReply run(QuorumCommand command) {
@@ -194,7 +217,8 @@ final class TestCluster {
                         List.of("dir-" + id),
                         how == Return.CLEAN ? epoch(id) : -1,
                         boot,
-                        true),
+                        true,
+                        racks.getOrDefault(id, "")),
                 how == Return.UNCLEAN ? List.of() : whole(id),
                 new DirectoryState(epoch(id), List.of()));
     }
@@ -213,13 +237,24 @@ final class TestCluster {
 
     static QuorumCommand.RegisterBroker registration(
             int id, String incarnation, List<String> dirs, long previousEpoch, String boot, boolean nothingCut) {
+        return registration(id, incarnation, dirs, previousEpoch, boot, nothingCut, "");
+    }
+
+    private static QuorumCommand.RegisterBroker registration(
+            int id,
+            String incarnation,
+            List<String> dirs,
+            long previousEpoch,
+            String boot,
+            boolean nothingCut,
+            String rack) {
         return new QuorumCommand.RegisterBroker(
                 CLUSTER_ID,
                 id,
                 incarnation,
                 dirs,
                 List.of(new Endpoint("PLAINTEXT", "localhost", 9000 + id)),
-                "",
+                rack,
                 previousEpoch,
                 boot,
                 nothingCut,

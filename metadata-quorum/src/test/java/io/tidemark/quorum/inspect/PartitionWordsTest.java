@@ -30,7 +30,7 @@ class PartitionWordsTest {
 
     private PartitionState change(Integer leader, List<Integer> isr, boolean longerLog) {
         return fold(new MetadataRecord.PartitionChanged(
-                ID, leader, isr, null, null, null, null, null, null, null, null, longerLog, null));
+                ID, leader, isr, null, null, null, null, null, null, null, null, longerLog, null, 0));
     }
 
     /** A leader gives way to a longer log (B26). An entry's cause has the reasons of its first partitions only. */

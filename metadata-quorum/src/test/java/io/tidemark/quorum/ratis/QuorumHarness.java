@@ -158,7 +158,8 @@ public final class QuorumHarness implements AutoCloseable {
                 usual.noOpIntervalMs(),
                 usual.history(),
                 usual.bootstrapConfigs(),
-                security.apply(usual.nodeId()));
+                security.apply(usual.nodeId()),
+                usual.rack());
     }
 
     static Function<String, DecisionMaker> core(long sessionMs) {

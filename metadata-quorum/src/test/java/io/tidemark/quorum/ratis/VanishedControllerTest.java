@@ -55,7 +55,8 @@ class VanishedControllerTest {
                 usual.noOpIntervalMs(),
                 usual.history(),
                 usual.bootstrapConfigs(),
-                usual.security());
+                usual.security(),
+                usual.rack());
     }
 
     @AfterEach

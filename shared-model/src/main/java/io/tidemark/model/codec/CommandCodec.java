@@ -172,6 +172,10 @@ public final class CommandCodec {
             builder.setReportLogs(LogReportCodec.of(report));
         } else if (command instanceof QuorumCommand.ElectFromReports elect) {
             builder.setElectFromReports(LogReportCodec.of(elect));
+        } else if (command instanceof QuorumCommand.WaiveRacks waive) {
+            builder.setWaiveRacks(RackCodec.of(waive));
+        } else if (command instanceof QuorumCommand.PlaceController place) {
+            builder.setPlaceController(RackCodec.of(place.controllerId(), place.rack()));
         } else if (command instanceof QuorumCommand.DismissLosses dismiss) {
             builder.setDismissLosses(LossCodec.of(dismiss));
         } else if (command instanceof QuorumCommand.FinalizeLevel raise) {
@@ -246,6 +250,8 @@ public final class CommandCodec {
                         command.getRenewReplica().getReason());
             case REPORT_OUT_OF_SERVICE -> reportOutOfService(command.getReportOutOfService());
             case REPORT_LOGS -> LogReportCodec.reportLogs(command.getReportLogs());
+            case WAIVE_RACKS -> RackCodec.waive(command.getWaiveRacks());
+            case PLACE_CONTROLLER -> RackCodec.place(command.getPlaceController());
             case ELECT_FROM_REPORTS -> LogReportCodec.electFromReports(command.getElectFromReports());
             case DISMISS_LOSSES -> LossCodec.command(command.getDismissLosses());
             case FINALIZE_LEVEL -> AdminCodec.finalizeLevel(command.getFinalizeLevel());

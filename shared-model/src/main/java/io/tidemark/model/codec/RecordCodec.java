@@ -25,6 +25,7 @@ import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.Placing;
+import io.tidemark.model.metadata.RackRule;
 import io.tidemark.model.metadata.SeatReport;
 import java.util.ArrayList;
 import java.util.List;
@@ -147,6 +148,8 @@ public final class RecordCodec {
         } else if (record instanceof MetadataRecord.BrokerRetiring retirement) {
             builder.setBrokerRetiring(
                     RetirementP.newBuilder().setBroker(retirement.brokerId()).setRetiring(retirement.retiring()));
+        } else if (record instanceof MetadataRecord.ControllerPlaced placed) {
+            builder.setControllerPlaced(RackCodec.of(placed.controllerId(), placed.rack()));
         } else {
             builder.setAccess(AccessCodec.of(record));
         }
@@ -203,6 +206,7 @@ public final class RecordCodec {
                 new MetadataRecord.BrokerRetiring(
                         record.getBrokerRetiring().getBroker(),
                         record.getBrokerRetiring().getRetiring());
+            case CONTROLLER_PLACED -> RackCodec.placed(record.getControllerPlaced());
             case ACCESS -> AccessCodec.record(record.getAccess());
             case KIND_NOT_SET ->
                 throw new UnreadableException("a metadata record has a kind that this version does not know");
@@ -316,7 +320,9 @@ public final class RecordCodec {
                 .setRecovering(state.recovering())
                 .addAllAdding(state.adding())
                 .addAllRemoving(state.removing())
-                .setFloor(Protos.of(state.floor()));
+                .setFloor(Protos.of(state.floor()))
+                .setWaivedTo(state.racks().waivedTo())
+                .setWaivedMs(state.racks().waivedMs());
         state.unproven().forEach(report -> builder.addUnproven(Protos.of(report)));
         state.history().elections().forEach(election -> builder.addElections(Protos.of(election)));
         if (state.placing().pinned() || state.placing().moving()) {
@@ -361,12 +367,17 @@ public final class RecordCodec {
                         state.hasEarlierLoss() ? state.getEarlierLoss() : -1,
                         state.hasEarlierUnclean() ? state.getEarlierUnclean() : -1),
                 state.hasPlacing() ? BalanceCodec.placing(state.getPlacing()) : Placing.FREE,
-                state.hasCopy() ? MirrorCodec.copy(state.getCopy()) : CopyState.NONE);
+                state.hasCopy() ? MirrorCodec.copy(state.getCopy()) : CopyState.NONE,
+                state.getWaivedTo() == 0
+                        ? RackRule.NONE
+                        : RackRule.NONE.withWaiver(state.getWaivedTo(), state.getWaivedMs()));
     }
 
     private static PartitionChangedP of(MetadataRecord.PartitionChanged change) {
-        PartitionChangedP.Builder builder =
-                PartitionChangedP.newBuilder().setId(Protos.of(change.id())).setLongerLog(change.longerLog());
+        PartitionChangedP.Builder builder = PartitionChangedP.newBuilder()
+                .setId(Protos.of(change.id()))
+                .setLongerLog(change.longerLog())
+                .setWaivedTo(change.waivedTo());
         if (change.leader() != null) {
             builder.setLeader(change.leader());
         }
@@ -425,7 +436,8 @@ public final class RecordCodec {
                 change.hasFloor() ? Protos.floor(change.getFloor()) : null,
                 unproven,
                 change.getLongerLog(),
-                change.hasPlacing() ? BalanceCodec.placing(change.getPlacing()) : null);
+                change.hasPlacing() ? BalanceCodec.placing(change.getPlacing()) : null,
+                change.getWaivedTo());
     }
 
     static ConfigSetP of(ConfigResource resource, String key, String value) {

@@ -78,6 +78,7 @@ public final class SnapshotCodec {
                 .forEach((topic, timeMs) -> builder.addErasedTopics(
                         ErasedTopicP.newBuilder().setTopic(Protos.of(topic)).setTimeMs(timeMs)));
         image.losses().all().forEach(notice -> builder.addLosses(LossCodec.of(notice)));
+        image.controllerRacks().forEach((id, rack) -> builder.addControllerRacks(RackCodec.of(id, rack)));
         image.retiring().forEach(builder::addRetiring);
         image.disks().asRecords(record -> builder.addDisks(DiskCodec.of(record)));
         image.access().asRecords(record -> builder.addAccess(AccessCodec.of(record)));
@@ -124,6 +125,7 @@ public final class SnapshotCodec {
         snapshot.getErasedTopicsList()
                 .forEach(one -> builder.restoreErased(Protos.topicId(one.getTopic()), one.getTimeMs()));
         snapshot.getLossesList().forEach(notice -> builder.restore(LossCodec.notice(notice)));
+        snapshot.getControllerRacksList().forEach(placed -> builder.restore(RackCodec.placed(placed)));
         builder.restoreCountedIds(snapshot.getCountedIds());
         snapshot.getRetiringList().forEach(builder::restoreRetiring);
         snapshot.getDisksList().forEach(record -> builder.restore(DiskCodec.record(record)));

@@ -63,6 +63,11 @@ public final class Absences {
                 .toList();
     }
 
+    /** Formats an earlier wall-clock time as in the other texts. */
+    public String time(long timeMs) {
+        return Departure.time(timeMs, zone, image.timestampMs());
+    }
+
     private long leftMs(int broker) {
         Departure departure = departure(broker);
         return departure == null ? Long.MIN_VALUE : departure.timeMs();

@@ -31,9 +31,7 @@ public record ClientImpact(Kind kind, String why) {
                     "no leader; " + (cause.isEmpty() ? "" : cause + "; ") + end(state, absences)));
         }
         return state.underMinIsr()
-                ? Optional.of(new ClientImpact(
-                        Kind.ACKS_ALL,
-                        state.isr().size() + " in sync, min ISR " + state.minIsr() + "; " + missing(state, absences)))
+                ? Optional.of(new ClientImpact(Kind.ACKS_ALL, RackText.lack(state) + "; " + missing(state, absences)))
                 : Optional.empty();
     }
 

@@ -46,6 +46,7 @@ public final class ClusterImage {
             Mirrors.EMPTY,
             TierState.EMPTY,
             LossNotices.EMPTY,
+            PersistentHashMap.empty(),
             0);
 
     private final long index;
@@ -75,6 +76,7 @@ public final class ClusterImage {
     private final Mirrors mirrors;
     private final TierState tier;
     private final LossNotices losses;
+    private final ImMap<Integer, String> controllerRacks;
     /** Sum of the digests of all brokers, topics, partitions, configuration values and levels of other features. */
     private final long valueDigest;
 
@@ -101,6 +103,7 @@ public final class ClusterImage {
             Mirrors mirrors,
             TierState tier,
             LossNotices losses,
+            ImMap<Integer, String> controllerRacks,
             long valueDigest) {
         this.index = index;
         this.tip = tip;
@@ -124,6 +127,7 @@ public final class ClusterImage {
         this.mirrors = mirrors;
         this.tier = tier;
         this.losses = losses;
+        this.controllerRacks = controllerRacks;
         this.valueDigest = valueDigest;
     }
 
@@ -166,6 +170,7 @@ public final class ClusterImage {
                 EMPTY.mirrors,
                 EMPTY.tier,
                 EMPTY.losses,
+                controllerRacks,
                 0);
     }
 
@@ -182,6 +187,7 @@ public final class ClusterImage {
                 && mirrors == earlier.mirrors
                 && tier == earlier.tier
                 && losses == earlier.losses
+                && controllerRacks == earlier.controllerRacks
                 && level == earlier.level
                 && featureLevels == earlier.featureLevels;
     }
@@ -327,6 +333,17 @@ public final class ClusterImage {
         return disks;
     }
 
+    /** The racks that controllers have reported, by their ids. It may still have controllers that were removed. */
+    public ImMap<Integer, String> controllerRacks() {
+        return controllerRacks;
+    }
+
+    /** Returns the rack of a controller, or an empty text. A node with both roles has the rack of its broker. */
+    public String rackOfController(int id) {
+        BrokerState broker = brokers.get(id);
+        return controllerRacks.getOrElse(id, broker == null ? "" : broker.rack());
+    }
+
     /** The brokers that the balancer empties. */
     public ImSet<Integer> retiring() {
         return retiring;
@@ -395,6 +412,11 @@ public final class ClusterImage {
     /** Partitions with a reassignment in progress (R7.60). */
     public Set<PartitionId> reassigning() {
         return partitionIndex.reassigning();
+    }
+
+    /** Partitions whose ISR spans fewer racks than a commit needs (RK1). */
+    public Set<PartitionId> lackingRacks() {
+        return partitionIndex.lackingRacks();
     }
 
     /** The ACLs, SCRAM credentials and client quotas; the same instance until one of them changes. */

@@ -41,7 +41,7 @@ public record Departure(int broker, How how, long timeMs, String reason) {
      * of {@code nowMs}.
      */
     public String words(ZoneId zone, long nowMs) {
-        String time = time(zone, nowMs);
+        String time = time(timeMs, zone, nowMs);
         return switch (how) {
             case SHUTTING_DOWN -> "began to shut down at " + time;
             case STOPPED -> "stopped in order at " + time;
@@ -51,7 +51,8 @@ public record Departure(int broker, How how, long timeMs, String reason) {
         };
     }
 
-    private String time(ZoneId zone, long nowMs) {
+    /** Returns the time of day, behind the day unless that is the day of {@code nowMs}. */
+    static String time(long timeMs, ZoneId zone, long nowMs) {
         Instant then = Instant.ofEpochMilli(timeMs);
         String day = DAY.format(then.atZone(zone));
         boolean today = day.equals(DAY.format(Instant.ofEpochMilli(nowMs).atZone(zone)));

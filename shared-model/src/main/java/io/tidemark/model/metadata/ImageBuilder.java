@@ -34,6 +34,7 @@ public final class ImageBuilder {
     private Mirrors mirrors;
     private TierState tier;
     private LossNotices losses;
+    private ImMap<Integer, String> controllerRacks;
     private long valueDigest;
 
     public ImageBuilder(ClusterImage image, long index) {
@@ -59,6 +60,7 @@ public final class ImageBuilder {
         this.mirrors = image.mirrors();
         this.tier = image.tier();
         this.losses = image.losses();
+        this.controllerRacks = image.controllerRacks();
         this.valueDigest = image.valueDigest();
     }
 
@@ -92,10 +94,11 @@ public final class ImageBuilder {
                 mirrors,
                 tier,
                 losses,
+                controllerRacks,
                 valueDigest);
     }
 
-    // ---- reading a snapshot: values as they were stored; only the min ISR is derived ----
+    // ---- reading a snapshot: values as they were stored; only the minimums are derived ----
 
     public void restore(
             long storedTip, long storedTimestampMs, long storedHistoryId, int storedLevel, long storedNextProducerId) {
@@ -118,9 +121,17 @@ public final class ImageBuilder {
         createTopic(name, id);
     }
 
-    /** Requires that the configuration is restored already, because the effective min ISR depends on it. */
+    /** Requires that the brokers and the configuration are restored already, because the minimums depend on them. */
     public void restore(PartitionState partition) {
-        put(partition.withMinIsr(minIsrOf(partition)));
+        put(partition.withMinimum(minIsrOf(partition), racksOf(partition)));
+    }
+
+    public void restore(MetadataRecord.ControllerPlaced placed) {
+        int id = placed.controllerId();
+        valueDigest += StateDigest.ofController(id, placed.rack())
+                - StateDigest.ofController(id, controllerRacks.getOrElse(id, ""));
+        controllerRacks =
+                placed.rack().isEmpty() ? controllerRacks.without(id) : controllerRacks.assoc(id, placed.rack());
     }
 
     public void restore(ConfigResource resource, String key, String value) {
@@ -186,7 +197,7 @@ public final class ImageBuilder {
         if (record instanceof MetadataRecord.PartitionChanged changed) {
             change(changed);
         } else if (record instanceof MetadataRecord.PartitionCreated created) {
-            put(created.state().withMinIsr(minIsrOf(created.state())));
+            restore(created.state());
         } else if (record instanceof MetadataRecord.TopicCreated created) {
             createTopic(created.name(), created.topicId());
         } else if (record instanceof MetadataRecord.TopicDeleted deleted) {
@@ -203,7 +214,7 @@ public final class ImageBuilder {
             unregister(require(gone.brokerId(), gone.brokerEpoch()));
         } else if (record instanceof MetadataRecord.ConfigSet set) {
             setConfig(set.resource(), set.key(), set.value());
-            minIsrMayHaveChanged(set);
+            minimumMayHaveChanged(set);
         } else if (record instanceof MetadataRecord.ProducerIdsAllocated allocated) {
             Check.that(
                     allocated.nextProducerId() > nextProducerId,
@@ -235,6 +246,8 @@ public final class ImageBuilder {
             }
         } else if (record instanceof MetadataRecord.BrokerRetiring retirement) {
             retire(retirement.brokerId(), retirement.retiring());
+        } else if (record instanceof MetadataRecord.ControllerPlaced placed) {
+            restore(placed);
         } else {
             access = access.with(record);
         }
@@ -371,17 +384,22 @@ public final class ImageBuilder {
         PartitionState after = before.with(changed);
         // The records of a copied partition have the source's epochs, which say nothing about elections here (M10).
         if (level >= MetadataLevel.LOG_COMPARISON && !before.copy().copied()) {
-            ImMap<String, String> cluster = configs.get(ConfigResource.CLUSTER_DEFAULT);
-            boolean isShort = level >= MetadataLevel.LASTING_LOSS
-                    && cluster != null
-                    && cluster.containsKey(LeaderHistory.SHORT_KEY);
+            boolean isShort = level >= MetadataLevel.LASTING_LOSS && clusterDefault(LeaderHistory.SHORT_KEY) != null;
             after = after.withHistory(before.history().after(before, after, changed.longerLog(), level, isShort));
         }
         CopyState copy = after.copy();
         if (copy.cutAt() != CopyState.NO_TRUNCATION && !after.recovering()) {
             after = after.withCopy(copy.rewound(copy.rewoundEpoch(), CopyState.NO_TRUNCATION), after.leaderEpoch());
         }
-        return after.withMinIsr(minIsrOf(after));
+        RackRule racks = after.racks();
+        if (changed.replicas() != null) {
+            racks = racks.derived(racks.configured(), after, brokers);
+        }
+        if (changed.waivedTo() > 0) {
+            Check.that(changed.waivedTo() < racks.required(), "a waiver lowers the required racks (RK5): %s", after);
+            racks = racks.withWaiver(changed.waivedTo(), timestampMs);
+        }
+        return after.withMinimum(minIsrOf(after), racks);
     }
 
     private void finalizeLevel(String feature, int newLevel) {
@@ -390,6 +408,10 @@ public final class ImageBuilder {
                 backups = backups.withCountedIds(nextProducerId);
             }
             level = newLevel;
+            // An earlier version may have stored the key, which it did not know.
+            if (clusterDefault(RackSettings.MIN) != null) {
+                deriveAllMinimums();
+            }
             return;
         }
         Integer old = featureLevels.get(feature);
@@ -413,6 +435,9 @@ public final class ImageBuilder {
                 record.fenced(),
                 newIncarnation || old == null ? -1 : old.shutdownIndex(),
                 record.fileDefaults()));
+        if (!record.rack().equals(old == null ? "" : old.rack())) {
+            rackChanged(record.brokerId());
+        }
     }
 
     private void unregister(BrokerState broker) {
@@ -420,6 +445,7 @@ public final class ImageBuilder {
         brokers = brokers.without(broker.id());
         retire(broker.id(), false);
         disks = disks.without(broker.id());
+        rackChanged(broker.id());
     }
 
     private void createTopic(String name, TopicId id) {
@@ -540,7 +566,7 @@ public final class ImageBuilder {
                             + " while the ISR is empty (R7.73): %s, %s",
                     state,
                     report);
-            Check.that(state.underMinIsr(), "nobody is doubted while the ISR reaches its min (B1): %s", state);
+            Check.that(state.underMinIsr(), "nobody is doubted while the ISR is enough (B1): %s", state);
         }
         Check.that(
                 !state.hasLeader() || state.isr().contains(state.leader()),
@@ -568,42 +594,65 @@ public final class ImageBuilder {
         configs = after.isEmpty() ? configs.without(resource) : configs.assoc(resource, after);
     }
 
-    /** B3: a change of the effective min ISR changes every partition that it applies to. */
-    private void minIsrMayHaveChanged(MetadataRecord.ConfigSet set) {
-        if (!set.key().equals(ClusterImage.MIN_ISR_KEY)) {
+    /** B3, RK2: a change of either minimum changes every partition that it applies to. */
+    private void minimumMayHaveChanged(MetadataRecord.ConfigSet set) {
+        if (!set.key().equals(ClusterImage.MIN_ISR_KEY) && !set.key().equals(RackSettings.MIN)) {
             return;
         }
         if (set.resource().type() == ConfigResource.Type.TOPIC) {
             TopicId id = topicIds.get(set.resource().name());
             if (id != null) {
-                deriveMinIsr(topic(id));
+                topic(id).partitions().forEach(this::deriveMinimums);
             }
         } else if (set.resource().equals(ConfigResource.CLUSTER_DEFAULT)) {
-            for (Map.Entry<TopicId, TopicState> topic : Iterables.concat(topics, hidden)) {
-                deriveMinIsr(topic.getValue());
+            deriveAllMinimums();
+        }
+    }
+
+    /** RK2: a partition that counts racks changes with the rack of each of its replicas. */
+    private void rackChanged(int broker) {
+        for (PartitionId id : partitionIndex.of(broker)) {
+            if (require(id).racks().configured() > 1) {
+                deriveMinimums(require(id));
             }
         }
     }
 
-    private void deriveMinIsr(TopicState topic) {
-        for (PartitionState partition : topic.partitions()) {
-            int minIsr = minIsrOf(partition);
-            if (minIsr != partition.minIsr()) {
-                put(partition.minIsrChanged(minIsr));
-            }
+    private void deriveAllMinimums() {
+        for (Map.Entry<TopicId, TopicState> topic : Iterables.concat(topics, hidden)) {
+            topic.getValue().partitions().forEach(this::deriveMinimums);
+        }
+    }
+
+    private void deriveMinimums(PartitionState partition) {
+        int minIsr = minIsrOf(partition);
+        RackRule racks = racksOf(partition);
+        if (minIsr != partition.minIsr() || !racks.equals(partition.racks())) {
+            put(partition.minimumChanged(minIsr, racks));
         }
     }
 
     private int minIsrOf(PartitionState partition) {
+        return ClusterImage.minIsr(setting(partition, ClusterImage.MIN_ISR_KEY), partition.targetReplicas());
+    }
+
+    private RackRule racksOf(PartitionState partition) {
+        int configured = level < MetadataLevel.RACKS ? 1 : RackSettings.min(setting(partition, RackSettings.MIN));
+        return partition.racks().derived(configured, partition, brokers);
+    }
+
+    /** Returns the value of the partition's topic, else the cluster's default, else null. */
+    private String setting(PartitionState partition, String key) {
         TopicState topic = topic(partition.id().topicId());
         Check.that(topic != null, "partition %s of an unknown topic", partition.id());
         ImMap<String, String> own = configs.get(ConfigResource.topic(topic.name()));
-        String configured = own == null ? null : own.get(ClusterImage.MIN_ISR_KEY);
-        if (configured == null) {
-            ImMap<String, String> cluster = configs.get(ConfigResource.CLUSTER_DEFAULT);
-            configured = cluster == null ? null : cluster.get(ClusterImage.MIN_ISR_KEY);
-        }
-        return ClusterImage.minIsr(configured, partition.targetReplicas());
+        String configured = own == null ? null : own.get(key);
+        return configured != null ? configured : clusterDefault(key);
+    }
+
+    private String clusterDefault(String key) {
+        ImMap<String, String> cluster = configs.get(ConfigResource.CLUSTER_DEFAULT);
+        return cluster == null ? null : cluster.get(key);
     }
 
     private BrokerState require(int brokerId, long brokerEpoch) {

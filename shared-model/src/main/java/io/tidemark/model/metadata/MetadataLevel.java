@@ -140,7 +140,15 @@ public final class MetadataLevel {
     /** Notices of elections that may have lost records, and reports of logs that were never written (R7.74). */
     public static final int LOSS_NOTICES = 6;
 
+    /** The settings of {@link RackSettings}, waivers, and the racks of controllers. */
+    public static final int RACKS = 6;
+
     private MetadataLevel() {}
+
+    /** Explains why a cluster of that level has no settings about racks; null if it has. */
+    public static String racksProblem(int level) {
+        return lacks("the settings about racks", RACKS, level);
+    }
 
     /** Explains why a cluster of that level can be neither backed up nor restored into; null if it can. */
     public static String backupProblem(int level) {

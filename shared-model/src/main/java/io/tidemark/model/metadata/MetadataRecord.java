@@ -102,6 +102,7 @@ public sealed interface MetadataRecord {
      * set.
      *
      * @param longerLog true if the leader hands the partition to a replica that has records which it lacks (B26)
+     * @param waivedTo 0, or the number of racks that suffices from now on, until the others are back in the ISR (RK5)
      */
     record PartitionChanged(
             PartitionId id,
@@ -116,7 +117,8 @@ public sealed interface MetadataRecord {
             Floor floor,
             List<SeatReport> unproven,
             boolean longerLog,
-            Placing placing)
+            Placing placing,
+            int waivedTo)
             implements MetadataRecord {
         public PartitionChanged(
                 PartitionId id,
@@ -143,7 +145,8 @@ public sealed interface MetadataRecord {
                     floor,
                     unproven,
                     false,
-                    null);
+                    null,
+                    0);
         }
     }
 
@@ -177,6 +180,9 @@ public sealed interface MetadataRecord {
 
     /** Begins or ends the retirement of a broker. Needs {@link MetadataLevel#BALANCER}. */
     record BrokerRetiring(int brokerId, boolean retiring) implements MetadataRecord {}
+
+    /** Notes the {@code broker.rack} of a controller; an empty rack removes the note. Needs {@link MetadataLevel#RACKS}. */
+    record ControllerPlaced(int controllerId, String rack) implements MetadataRecord {}
 
     /** The records that need {@link MetadataLevel#UNDO}. */
     sealed interface OfUndo extends MetadataRecord {

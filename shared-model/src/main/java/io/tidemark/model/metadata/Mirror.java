@@ -150,6 +150,7 @@ public record Mirror(
         public boolean isLocal(String key, Map<String, String> ofCopy) {
             return configs.containsKey(key)
                     || key.equals(ClusterImage.MIN_ISR_KEY)
+                    || RackSettings.KEYS.contains(key)
                     || key.endsWith(".throttled.replicas")
                     || key.startsWith("remote.")
                     || key.startsWith("local.retention.")

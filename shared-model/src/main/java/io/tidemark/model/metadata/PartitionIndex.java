@@ -13,34 +13,41 @@ import org.organicdesign.fp.collections.PersistentHashSet;
  * @param byBroker the partitions of which each broker has a replica
  */
 record PartitionIndex(
-        ImMap<Integer, ImSet<PartitionId>> byBroker, ImSet<PartitionId> leaderless, ImSet<PartitionId> reassigning) {
-    static final PartitionIndex EMPTY =
-            new PartitionIndex(PersistentHashMap.empty(), PersistentHashSet.empty(), PersistentHashSet.empty());
+        ImMap<Integer, ImSet<PartitionId>> byBroker,
+        ImSet<PartitionId> leaderless,
+        ImSet<PartitionId> reassigning,
+        ImSet<PartitionId> lackingRacks) {
+    static final PartitionIndex EMPTY = new PartitionIndex(
+            PersistentHashMap.empty(), PersistentHashSet.empty(), PersistentHashSet.empty(), PersistentHashSet.empty());
 
     ImSet<PartitionId> of(int broker) {
         return byBroker.getOrElse(broker, PersistentHashSet.empty());
     }
 
     PartitionIndex withReplica(int broker, PartitionId id) {
-        return new PartitionIndex(byBroker.assoc(broker, of(broker).put(id)), leaderless, reassigning);
+        return new PartitionIndex(byBroker.assoc(broker, of(broker).put(id)), leaderless, reassigning, lackingRacks);
     }
 
     PartitionIndex withoutReplica(int broker, PartitionId id) {
         ImSet<PartitionId> left = of(broker).without(id);
         return new PartitionIndex(
-                left.isEmpty() ? byBroker.without(broker) : byBroker.assoc(broker, left), leaderless, reassigning);
+                left.isEmpty() ? byBroker.without(broker) : byBroker.assoc(broker, left),
+                leaderless,
+                reassigning,
+                lackingRacks);
     }
 
-    /** Records whether the partition has a leader, and whether it is being reassigned. */
+    /** Records whether the partition has a leader, is being reassigned, and lacks racks. */
     PartitionIndex withStatus(PartitionState state) {
         PartitionId id = state.id();
         return new PartitionIndex(
                 byBroker,
                 state.hasLeader() ? leaderless.without(id) : leaderless.put(id),
-                state.reassigning() ? reassigning.put(id) : reassigning.without(id));
+                state.reassigning() ? reassigning.put(id) : reassigning.without(id),
+                state.lacksRacks() ? lackingRacks.put(id) : lackingRacks.without(id));
     }
 
     PartitionIndex withoutStatus(PartitionId id) {
-        return new PartitionIndex(byBroker, leaderless.without(id), reassigning.without(id));
+        return new PartitionIndex(byBroker, leaderless.without(id), reassigning.without(id), lackingRacks.without(id));
     }
 }

@@ -10,7 +10,7 @@ import java.util.List;
  * @param isr committed in-sync replicas, in stored order; contains the leader if there is one (I11)
  * @param elr eligible leader replicas; disjoint from the ISR and, like it, a subset of the replicas (I5, B2). The place
  *     of a replica in the ELR is called its seat
- * @param lastKnownElr while the partition has no leader, the last one it had (R7.44). While |ISR| < minIsr, also the
+ * @param lastKnownElr while the partition has no leader, the last one it had (R7.44). While the ISR is not enough, also the
  *     replicas that lost their seat because their logs miss records below the floor (B1)
  * @param leader broker id, or -1
  * @param leaderEpoch LE: +1 exactly when a change sets a leader (R1.7)
@@ -18,13 +18,14 @@ import java.util.List;
  * @param recovering set by an unclean election until the leader has declared itself recovered (R1.10)
  * @param adding the replicas that a reassignment in progress has added; {@code removing} those that it will remove.
  *     Both are empty if there is none (R7.60)
- * @param floor see {@link Floor}; NONE exactly when |ISR| >= minIsr
+ * @param floor see {@link Floor}; NONE exactly when the ISR {@link #isEnough}
  * @param unproven reports of replicas that had a seat and are not known to hold all exposed records. Those in the ELR
  *     wait for the floor; the others have lost their seat and are in {@code lastKnownElr} (B1). While an unclean
  *     election is due, also the reports of the replicas that had no seat (R7.73)
  * @param minIsr effective min ISR, which the fold derives from the topic's and the cluster's configuration and the
  *     number of target replicas; never stored in records (B3)
  * @param history the newest elections, which the fold derives too; only snapshots store them
+ * @param racks what a commit asks of racks, which the fold derives like the min ISR
  */
 public record PartitionState(
         PartitionId id,
@@ -43,7 +44,8 @@ public record PartitionState(
         int minIsr,
         LeaderHistory history,
         Placing placing,
-        CopyState copy) {
+        CopyState copy,
+        RackRule racks) {
 
     public static final int NO_LEADER = -1;
 
@@ -90,7 +92,8 @@ public record PartitionState(
                 minIsr,
                 LeaderHistory.NONE,
                 Placing.FREE,
-                CopyState.NONE);
+                CopyState.NONE,
+                RackRule.NONE);
     }
 
     /** A new partition: LE 0, PE 0, not recovering, empty ELR (R7.46, R7.80). */
@@ -144,8 +147,44 @@ public record PartitionState(
         return Math.max(2, minIsr);
     }
 
+    /** True if records may commit while these replicas are the ISR: they reach the min ISR and the required racks (RK1). */
+    public boolean isEnough(List<Integer> members) {
+        return racks.isEnough(members, minIsr);
+    }
+
+    /** True if a replica may leave these behind by choice: they are enough, and more than a single copy (B24, B25). */
+    public boolean isEnoughByChoice(List<Integer> members) {
+        return members.size() > 1 && isEnough(members);
+    }
+
+    /** True if the ISR is not enough, for lack of replicas or of racks. Nothing commits then. */
     public boolean underMinIsr() {
-        return isr.size() < minIsr;
+        return !isEnough(isr);
+    }
+
+    /** True if the ISR is just enough: some member cannot leave without stopping the commits. */
+    public boolean atMinIsr() {
+        return isEnough(isr)
+                && (isr.size() == minIsr
+                        || racks.applies()
+                                && isr.stream()
+                                        .anyMatch(member -> racks.isLackedBy(isr.stream()
+                                                .filter(other -> !other.equals(member))
+                                                .toList())));
+    }
+
+    /** True if the ISR spans fewer racks than a commit needs. */
+    public boolean lacksRacks() {
+        return racks.isLackedBy(isr);
+    }
+
+    /** The replicas that the partition has, or will have after the reassignment in progress. */
+    public List<Integer> target() {
+        return removing.isEmpty()
+                ? replicas
+                : replicas.stream()
+                        .filter(replica -> !removing.contains(replica))
+                        .toList();
     }
 
     /** The report on that replica's log if it is not known to hold all exposed records; else null. */
@@ -200,9 +239,11 @@ public record PartitionState(
 
     /**
      * Returns the state after {@code change}: PE + 1, and LE + 1 if it sets a leader. Keeps the min ISR and the
-     * history, which the fold sets.
+     * history, and begins no waiver: the fold does that.
      */
     public PartitionState with(MetadataRecord.PartitionChanged change) {
+        int targets = orElse(change.replicas(), replicas).size()
+                - orElse(change.removing(), removing).size();
         return new PartitionState(
                 id,
                 orElse(change.replicas(), replicas),
@@ -220,7 +261,8 @@ public record PartitionState(
                 minIsr,
                 history,
                 orElse(change.placing(), placing),
-                copy);
+                copy,
+                racks.following(orElse(change.isr(), isr), targets));
     }
 
     public PartitionState withPlacing(Placing value) {
@@ -255,14 +297,16 @@ public record PartitionState(
                 minIsr,
                 newHistory,
                 newPlacing,
-                newCopy);
+                newCopy,
+                racks);
     }
 
-    /** Returns the state with that effective min ISR and the matching floor (B1 rule 1) and history. */
-    PartitionState withMinIsr(int value) {
-        Floor kept = isr.size() >= value ? Floor.NONE : floor.kind() == Floor.Kind.NONE ? Floor.UNKNOWN : floor;
-        LeaderHistory leaders = isr.size() >= value ? history.committing() : history;
-        return value == minIsr && kept.equals(floor) && leaders == history
+    /** Returns the state with that effective min ISR and rule of racks, and the matching floor (B1 rule 1) and history. */
+    PartitionState withMinimum(int value, RackRule rule) {
+        boolean enough = rule.isEnough(isr, value);
+        Floor kept = enough ? Floor.NONE : floor.kind() == Floor.Kind.NONE ? Floor.UNKNOWN : floor;
+        LeaderHistory leaders = enough ? history.committing() : history;
+        return value == minIsr && rule == racks && kept.equals(floor) && leaders == history
                 ? this
                 : new PartitionState(
                         id,
@@ -281,18 +325,19 @@ public record PartitionState(
                         value,
                         leaders,
                         placing,
-                        copy);
+                        copy,
+                        rule);
     }
 
     /**
-     * Returns the first state of a partition with its ELR. Below the min ISR nothing is committed, so the replicas
+     * Returns the first state of a partition with its ELR. Nothing commits while the ISR is not enough, so the replicas
      * whose brokers are away have all committed records, and need no unclean election if the leader loses its log
      * (R7.46).
      *
      * @param configuredMinIsr the value of the topic or the cluster; null if neither has one
      */
-    public PartitionState withFirstSeats(String configuredMinIsr) {
-        if (isr.size() >= ClusterImage.minIsr(configuredMinIsr, replicas.size())) {
+    public PartitionState withFirstSeats(String configuredMinIsr, RackRule rule) {
+        if (rule.isEnough(isr, ClusterImage.minIsr(configuredMinIsr, replicas.size()))) {
             return this;
         }
         return new PartitionState(
@@ -312,11 +357,12 @@ public record PartitionState(
                 minIsr,
                 history,
                 placing,
-                copy);
+                copy,
+                racks);
     }
 
     /**
-     * Returns the state after a change of the effective min ISR, which counts as a change of the partition: PE + 1.
+     * Returns the state after a change of the effective min ISR or of the rule of racks, which counts as a change of the partition: PE + 1.
      * The ELR and the reports are cleared, and the floor starts anew (B3, B1 rule 8).
      *
      * <p>An empty ISR is the exception: the ELR, the reports and the floor stay. Without them no replica could be
@@ -324,15 +370,19 @@ public record PartitionState(
      * one. There is no leader, so neither min exposes any record. A former leader is bound by earlier states, whose min
      * and seats do not change. The next leader has a proven seat, so it has all exposed records, and it applies the new
      * min from the start.
+     *
+     * <p>A partition that wants several racks also keeps them if its ISR is not enough before and after. The high
+     * watermark stands all the while, and the seats may be the only proven copies in the other site (RK2).
      */
-    PartitionState minIsrChanged(int value) {
-        boolean waits = isr.isEmpty();
+    PartitionState minimumChanged(int value, RackRule rule) {
+        boolean waits =
+                isr.isEmpty() || (racks.applies() || rule.applies()) && underMinIsr() && !rule.isEnough(isr, value);
         return new PartitionState(
                         id,
                         replicas,
                         isr,
                         waits ? elr : List.of(),
-                        hasLeader() ? List.of() : lastKnownElr,
+                        hasLeader() && !waits ? List.of() : lastKnownElr,
                         leader,
                         leaderEpoch,
                         partitionEpoch + 1,
@@ -344,8 +394,9 @@ public record PartitionState(
                         value,
                         history,
                         placing,
-                        copy)
-                .withMinIsr(value);
+                        copy,
+                        rule)
+                .withMinimum(value, rule);
     }
 
     private static <T> T orElse(T changed, T unchanged) {
@@ -356,6 +407,7 @@ public record PartitionState(
     public String toString() {
         return "M{L=" + leader + " LE=" + leaderEpoch + " PE=" + partitionEpoch + " ISR=" + isr + " ELR=" + elr
                 + " LKE=" + lastKnownElr + (waiting().isEmpty() ? "" : " UNPROVEN=" + waiting())
-                + (recovering ? " RECOVERING" : "") + (copy.writable() ? "" : " " + copy.mode()) + "}";
+                + (recovering ? " RECOVERING" : "") + (racks.waived() ? " WAIVED=" + racks.waivedTo() : "")
+                + (copy.writable() ? "" : " " + copy.mode()) + "}";
     }
 }

@@ -37,7 +37,13 @@ public final class PartitionText {
 
     /** Describes the replication: {@code ISR [2, 3, 1], ELR [], min ISR 2}. */
     public static String inSync(PartitionState state) {
-        return "ISR " + state.isr() + ", ELR " + state.elr() + ", min ISR " + state.minIsr();
+        return "ISR " + state.isr() + ", ELR " + state.elr() + ", min ISR " + state.minIsr() + racks(state.racks());
+    }
+
+    private static String racks(RackRule rule) {
+        return !rule.applies()
+                ? ""
+                : ", min racks " + rule.wanted() + (rule.waived() ? " (waived to " + rule.waivedTo() + ")" : "");
     }
 
     /** The broker id, or "none". */

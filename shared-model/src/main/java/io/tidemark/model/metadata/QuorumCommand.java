@@ -555,6 +555,12 @@ public sealed interface QuorumCommand {
     /** Elects the leaders of these partitions without waiting for further reports (R7.73). */
     record ElectFromReports(List<PartitionId> partitions) implements QuorumCommand, Duty {}
 
+    /** Lets these partitions commit without the racks that they have lacked for their waiver's time (RK5). */
+    record WaiveRacks(List<PartitionId> partitions) implements QuorumCommand, Duty {}
+
+    /** Reports the {@code broker.rack} of a controller; the rack is empty if it has none any more (RK7). */
+    record PlaceController(int controllerId, String rack) implements QuorumCommand {}
+
     /**
      * Reports all data directories of a running broker. One that is missing is gone for good, with its logs.
      *

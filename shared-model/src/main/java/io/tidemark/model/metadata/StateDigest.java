@@ -102,6 +102,14 @@ final class StateDigest {
         if (copy.mirrored()) {
             hasher.putInt(copy.rewoundEpoch()).putLong(copy.cutAt()).putLong(copy.countedIds());
         }
+        RackRule rule = partition.racks();
+        if (rule.configured() > 1) {
+            hasher.putChar('r')
+                    .putInt(rule.configured())
+                    .putInt(rule.waivedTo())
+                    .putLong(rule.waivedMs());
+            partition.replicas().forEach(replica -> put(hasher, rule.racks().getOrDefault(replica, "")));
+        }
         if (partition.history().uncommittedFrom() >= 0) {
             hasher.putInt(partition.history().uncommittedFrom());
         }
@@ -190,6 +198,11 @@ final class StateDigest {
                 .putLong(pointer.droppedTo());
         put(hasher, pointer.manifest());
         return hasher.hash().asLong();
+    }
+
+    /** 0 without a rack. */
+    static long ofController(int id, String rack) {
+        return rack.isEmpty() ? 0 : ofTexts('c', id, rack);
     }
 
     /** 0 without a time. */

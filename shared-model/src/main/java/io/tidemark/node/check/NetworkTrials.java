@@ -49,8 +49,8 @@ public final class NetworkTrials {
     }
 
     /**
-     * Receives bytes from another node's health port. The transfers double in size until one takes a quarter of a second, so they keep
-     * a slow link busy only briefly.
+     * Receives bytes from another node's health port. The transfers double in size until one takes a quarter of a second
+     * longer than an empty one, so they keep a slow link busy only briefly.
      */
     static LinkSpeed speed(HostPort from, Operator caller) {
         try {
@@ -59,12 +59,11 @@ public final class NetworkTrials {
                 overhead = Math.min(overhead, transfer(from, 0, caller));
             }
             long rate = 0;
-            long nanos = 0;
-            for (int bytes = FIRST_BYTES; bytes <= MOST_BYTES && nanos < ENOUGH_NANOS; bytes *= 2) {
-                long took = transfer(from, bytes, caller);
+            long took = 0;
+            for (int bytes = FIRST_BYTES; bytes <= MOST_BYTES && took - overhead < ENOUGH_NANOS; bytes *= 2) {
+                took = transfer(from, bytes, caller);
                 // The overhead varies, so it may take away half of the time at most.
-                nanos = Math.max(took - overhead, took / 2);
-                rate = Math.max(rate, (long) (bytes * 1e9 / nanos));
+                rate = Math.max(rate, (long) (bytes * 1e9 / Math.max(took - overhead, took / 2)));
             }
             return new LinkSpeed(rate, "");
         } catch (IOException e) {

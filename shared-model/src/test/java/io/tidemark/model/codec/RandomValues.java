@@ -10,6 +10,7 @@ import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuotaEntity;
+import io.tidemark.model.metadata.RackRule;
 import io.tidemark.model.metadata.ScramKeys;
 import io.tidemark.model.metadata.ScramUser;
 import io.tidemark.model.metadata.Secret;
@@ -108,7 +109,10 @@ final class RandomValues {
                     0,
                     state.history(),
                     state.placing(),
-                    state.copy());
+                    state.copy(),
+                    RackRule.NONE.withWaiver(
+                            state.racks().waivedTo(),
+                            state.racks().waivedTo() != 0 ? state.racks().waivedMs() : 0));
         } else if (raw.isSealed()) {
             Class<?>[] kinds = raw.getPermittedSubclasses();
             return value(kinds[random.nextInt(kinds.length)], owner);

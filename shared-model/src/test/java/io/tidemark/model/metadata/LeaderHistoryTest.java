@@ -42,7 +42,8 @@ class LeaderHistoryTest {
     }
 
     private void change(Integer leader, List<Integer> isr, boolean unclean, boolean longerLog) {
-        fold(new PartitionChanged(ID, leader, isr, null, null, unclean, null, null, null, null, null, longerLog, null));
+        fold(new PartitionChanged(
+                ID, leader, isr, null, null, unclean, null, null, null, null, null, longerLog, null, 0));
     }
 
     private void elect(Integer leader, Integer... isr) {

@@ -16,7 +16,7 @@ class PartitionTextTest {
     @Test
     void healthyPartitionHasAShortText() {
         PartitionState state = PartitionState.created(ID, List.of(2, 3, 1), List.of(2, 3, 1), 2)
-                .withMinIsr(2);
+                .withMinimum(2, RackRule.NONE);
         assertThat(PartitionText.of(state))
                 .isEqualTo("leader 2, leader epoch 0, ISR [2, 3, 1], ELR [], min ISR 2, replicas [2, 3, 1],"
                         + " partition epoch 0");

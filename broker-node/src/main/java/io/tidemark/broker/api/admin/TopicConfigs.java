@@ -12,6 +12,7 @@ import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ConfigResource;
 import io.tidemark.model.metadata.Deletion;
 import io.tidemark.model.metadata.Protection;
+import io.tidemark.model.metadata.RackSettings;
 import io.tidemark.model.metadata.Tiering;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -42,7 +43,13 @@ public final class TopicConfigs {
             Protection.KEY,
             ConfigDef.Type.BOOLEAN,
             Deletion.RETENTION,
-            ConfigDef.Type.LONG);
+            ConfigDef.Type.LONG,
+            RackSettings.MIN,
+            ConfigDef.Type.INT,
+            RackSettings.WAIVE,
+            ConfigDef.Type.LONG,
+            RackSettings.PREFERRED,
+            ConfigDef.Type.LIST);
 
     private static final String POLICY = TopicConfig.CLEANUP_POLICY_CONFIG;
 

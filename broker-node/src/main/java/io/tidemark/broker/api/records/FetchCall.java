@@ -488,6 +488,11 @@ final class FetchCall {
         }
         home.tally().add(Counted.REASSIGNMENT_BYTES_OUT, answer.bytesForAdded());
         home.tally().add(session.isFollower() ? Counted.REPLICATION_BYTES_OUT : Counted.BYTES_OUT, answer.bytes());
+        if (session.isFollower()) {
+            home.tally().racks().toFollower(reader.image(), request.replicaId(), answer.bytes());
+        } else {
+            home.tally().racks().toConsumer(reader.image(), request.rackId(), answer.bytes());
+        }
         boolean wide = answer.rows() > WIDE_ROWS;
         FetchResponse response = answer.take(session);
         if (lacksColdRecords() && StoreWaits.areAskedFor(request.data())) {

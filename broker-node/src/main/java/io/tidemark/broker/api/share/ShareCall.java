@@ -10,6 +10,7 @@ import io.tidemark.broker.net.Call;
 import io.tidemark.broker.partition.EarliestTimer;
 import io.tidemark.broker.partition.loop.PartitionLoop;
 import io.tidemark.broker.partition.traffic.Counted;
+import io.tidemark.broker.partition.traffic.RackBytes;
 import io.tidemark.broker.security.access.Rights;
 import io.tidemark.model.metadata.TopicState;
 import io.tidemark.node.KafkaIds;
@@ -315,6 +316,7 @@ final class ShareCall {
         if (request.fetches()) {
             session.report(answer::row);
             home.tally().add(Counted.BYTES_OUT, answer.bytes());
+            home.tally().racks().toConsumer(queues.context().image().get(), RackBytes.UNKNOWN, answer.bytes());
             call.allowance().chargeAcquired(answer.bytes());
         }
         session.finished(this);

@@ -254,7 +254,7 @@ final class IsrProposals {
     }
 
     private Proposal propose(List<Integer> wanted, QuorumCommand.IsrProposal.Kind kind, String reason, long nowMs) {
-        if (wanted.size() < leader.partition().minIsr()) {
+        if (!leader.partition().isEnough(wanted)) {
             mark.holdAt(proposals.floorOffset());
         }
         return proposals.make(wanted, kind, reason, nowMs);

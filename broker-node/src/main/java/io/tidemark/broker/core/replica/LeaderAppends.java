@@ -2,6 +2,9 @@ package io.tidemark.broker.core.replica;
 
 import io.tidemark.model.ProducerVerdict;
 import io.tidemark.model.metadata.ErrorCode;
+import io.tidemark.model.metadata.PartitionState;
+import io.tidemark.model.metadata.RackText;
+import java.util.List;
 
 /**
  * Decides at the leader of one epoch which produce requests are appended, at which offset, and when they are
@@ -32,12 +35,7 @@ final class LeaderAppends {
         boolean all = request.acks() == -1;
         if (all && leader.underMinIsr()) {
             overtaking.refused(nowMs);
-            refuse(
-                    request.token(),
-                    ErrorCode.NOT_ENOUGH_REPLICAS,
-                    "ISR " + leader.isr().isr() + " is below the min ISR of "
-                            + leader.partition().minIsr(),
-                    effects);
+            refuse(request.token(), ErrorCode.NOT_ENOUGH_REPLICAS, lack(), effects);
         } else if (leader.comparison().waitsForSecond()
                 && request.acks() != ReplicaEvent.ProduceRequested.ACKS_NOBODY) {
             // After another election, nobody could tell that a record of this epoch was never committed.
@@ -77,6 +75,14 @@ final class LeaderAppends {
             effects.add(new Effect.Stage(request.token(), base, leader.leaderEpoch()));
             await(request, base + request.offsets(), base, nowMs, effects);
         }
+    }
+
+    private String lack() {
+        PartitionState partition = leader.partition();
+        List<Integer> isr = leader.isr().isr();
+        return isr.size() < partition.minIsr()
+                ? "ISR " + isr + " is below the min ISR of " + partition.minIsr()
+                : "ISR " + isr + " is " + RackText.lack(partition);
     }
 
     private static ErrorCode error(ProducerVerdict.Refused refused) {
@@ -123,6 +129,7 @@ final class LeaderAppends {
      */
     void markReached(Effects effects) {
         ErrorCode verdict = leader.partition().minIsr() <= leader.isr().maximalSize()
+                        && !leader.partition().lacksRacks()
                 ? ErrorCode.NONE
                 : ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND;
         waiters.markReached(log.highWatermark(), log.logStart(), verdict, effects);

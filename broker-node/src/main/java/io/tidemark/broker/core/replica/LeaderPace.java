@@ -26,8 +26,9 @@ final class LeaderPace {
         this.pauses = new Pauses(limits, nowMs);
     }
 
-    void observe(long fastestFollower, long end, long nowMs) {
-        long toleranceMs = Math.max(2 * limits.leastToleranceMs(), (long) (8 * usualMs));
+    /** @param distanceMs the allowance of the farthest follower, which is the fastest once the near ones have left */
+    void observe(long fastestFollower, long end, long distanceMs, long nowMs) {
+        long toleranceMs = Math.max(2 * limits.leastToleranceMs(), (long) (8 * usualMs)) + distanceMs;
         long sample = fastest.follow(fastestFollower, end, toleranceMs, nowMs);
         if (sample != Lateness.NO_SAMPLE && fastest.row() == 0) {
             if (inTime == 0) {

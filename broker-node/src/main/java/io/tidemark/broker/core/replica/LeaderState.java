@@ -173,7 +173,7 @@ final class LeaderState {
     }
 
     boolean underMinIsr() {
-        return isr.isr().size() < partition.minIsr();
+        return !partition.isEnough(isr.isr());
     }
 
     LogComparison comparison() {
@@ -213,6 +213,11 @@ final class LeaderState {
         if (nowMs >= handOverEndsMs()) {
             handOver = null;
         }
+    }
+
+    /** RK8: how much later than the others this replica may be for its distance; milliseconds. */
+    long distanceAllowanceMs(Integer replica) {
+        return settings.distances().allowanceMs(partition.racks(), replica);
     }
 
     /** B24: true if the ISR can do without this replica. */

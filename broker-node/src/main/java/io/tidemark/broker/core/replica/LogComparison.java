@@ -118,8 +118,7 @@ final class LogComparison {
      * it.
      */
     private boolean harmless(int replica, long logStart) {
-        return leader.isr().isr().size() < leader.partition().smallestVoluntaryIsr()
-                && keepsNothingDeleted(replica, logStart);
+        return !leader.partition().isEnoughByChoice(leader.isr().isr()) && keepsNothingDeleted(replica, logStart);
     }
 
     /** True if no record was committed since the loss of the ISR, and none is about to be. */

@@ -96,7 +96,7 @@ final class MoveTrial {
             reachedMs = nowMs;
             lateMs = nowMs;
         }
-        if (awaitedMs < nowMs - toleranceMs) {
+        if (awaitedMs < nowMs - toleranceMs - leader.distanceAllowanceMs(target)) {
             lateMs = nowMs;
         }
         boolean near = false;

@@ -11,6 +11,7 @@ package io.tidemark.broker.core.replica;
  * @param fetchBackoffMs pause of a follower after an error (R6.12), milliseconds
  * @param fetchRetryMs pause of a follower whose leader does not have its epoch yet, milliseconds
  * @param lease of the broker, shared by its replicas (B6)
+ * @param distances from this broker to the other racks, shared likewise (RK8)
  */
 public record ReplicaSettings(
         int self,
@@ -20,8 +21,8 @@ public record ReplicaSettings(
         long refusedRetryMs,
         long fetchBackoffMs,
         long fetchRetryMs,
-        LeaderLease lease) {
-
+        LeaderLease lease,
+        RackDistances distances) {
     private static final long ALTER_RETRY_MS = 50;
     private static final long REFUSED_RETRY_MS = 500;
     private static final long FETCH_RETRY_MS = 20;
@@ -37,7 +38,8 @@ public record ReplicaSettings(
                 REFUSED_RETRY_MS,
                 fetchBackoffMs,
                 FETCH_RETRY_MS,
-                lease);
+                lease,
+                new RackDistances());
     }
 
     /** The default settings of broker {@code self}, with an endless lease and no search for slow replicas. */

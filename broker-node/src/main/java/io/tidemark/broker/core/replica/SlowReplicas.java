@@ -66,7 +66,7 @@ final class SlowReplicas {
         Slow slow = known.get(replica);
         boolean fallen = slow != null && others.size() == fewest && fewest < slow.others;
         BrokerView own = brokers.get(replica);
-        if (own == null || !own.active() || others.size() < fewest || fallen || partition.reassigning()) {
+        if (own == null || !own.active() || !partition.isEnoughByChoice(others) || fallen || partition.reassigning()) {
             return false;
         }
         Set<String> racks = others.stream()

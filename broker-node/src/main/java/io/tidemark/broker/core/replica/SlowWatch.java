@@ -18,7 +18,7 @@ final class SlowWatch {
     private static final long ASK_AGAIN_MS = 60_000;
 
     /** @param follower null for the leader itself */
-    private record Watched(int id, FollowerProgress follower, boolean member, boolean dispensable, Delays delays) {}
+    private record Watched(Integer id, FollowerProgress follower, boolean member, boolean dispensable, Delays delays) {}
 
     private final LeaderState leader;
     private final LogView log;
@@ -98,6 +98,7 @@ final class SlowWatch {
         long second = Long.MAX_VALUE;
         long fastest = FollowerProgress.UNKNOWN;
         int members = 0;
+        long farthestMs = 0;
         for (Watched replica : replicas) {
             if (replica.member) {
                 long end = end(replica);
@@ -105,6 +106,7 @@ final class SlowWatch {
                 lowest = Math.min(lowest, end);
                 fastest = replica.follower == null ? fastest : Math.max(fastest, end);
                 members++;
+                farthestMs = Math.max(farthestMs, leader.distanceAllowanceMs(replica.id));
             }
         }
         long sample = rest.follow(members > 2 ? second : lowest, log.writtenEnd(), Long.MAX_VALUE, nowMs);
@@ -112,7 +114,7 @@ final class SlowWatch {
             usual.add(sample);
             common.add(sample, nowMs);
         }
-        pace.observe(fastest, log.end(), nowMs);
+        pace.observe(fastest, log.end(), farthestMs, nowMs);
         boolean look = log.writtenEnd() > lookedTo;
         for (Watched replica : replicas) {
             observe(replica, replica.member && end(replica) == lowest ? second : lowest, nowMs);
@@ -125,7 +127,7 @@ final class SlowWatch {
 
     private void observe(Watched replica, long others, long nowMs) {
         Lateness lateness = replica.delays.lateness();
-        long sample = lateness.follow(end(replica), others, usual.toleranceMs(), nowMs);
+        long sample = lateness.follow(end(replica), others, toleranceMs(replica), nowMs);
         if (leader.slow().keepsOut(replica.id)) {
             observeOutside(replica, sample != Lateness.NO_SAMPLE, nowMs);
         } else if (!holdsMark(replica, nowMs)) {
@@ -143,9 +145,14 @@ final class SlowWatch {
         } else if (moved && lateness.row() == 0) {
             slow.inTime(replica.id);
         } else if ((moved || lateness.open())
-                && replica.delays.totalMs(usual.toleranceMs(), noiseMs(replica, nowMs), nowMs) > limits.relapseMs()) {
+                && replica.delays.totalMs(toleranceMs(replica), noiseMs(replica, nowMs), nowMs) > limits.relapseMs()) {
             slow.late(replica.id, nowMs);
         }
+    }
+
+    /** This replica is late with a record if it is further behind the others than this. */
+    private long toleranceMs(Watched replica) {
+        return usual.toleranceMs() + leader.distanceAllowanceMs(replica.id);
     }
 
     /** True if the high watermark waits for this replica. */
@@ -222,7 +229,7 @@ final class SlowWatch {
 
     private void judge(Watched replica, long nowMs) {
         long noiseMs = noiseMs(replica, nowMs);
-        Delays.Verdict verdict = replica.delays.verdict(usual.toleranceMs(), noiseMs, nowMs);
+        Delays.Verdict verdict = replica.delays.verdict(toleranceMs(replica), noiseMs, nowMs);
         if (verdict == Delays.Verdict.NONE) {
             return;
         }

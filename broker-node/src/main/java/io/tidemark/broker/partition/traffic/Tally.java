@@ -5,6 +5,8 @@ public final class Tally {
     private static final Counted[] ALL = Counted.values();
 
     private final long[] counts = new long[ALL.length];
+    /** Null until it is first used: each topic has a tally too. */
+    private RackBytes racks;
 
     public void add(Counted what, long number) {
         counts[what.ordinal()] += number;
@@ -12,6 +14,13 @@ public final class Tally {
 
     public long of(Counted what) {
         return counts[what.ordinal()];
+    }
+
+    public RackBytes racks() {
+        if (racks == null) {
+            racks = new RackBytes();
+        }
+        return racks;
     }
 
     /** Returns the sum of several tallies. */
@@ -33,6 +42,9 @@ public final class Tally {
     private void addAll(Tally other) {
         for (int i = 0; i < counts.length; i++) {
             counts[i] += other.counts[i];
+        }
+        if (other.racks != null) {
+            racks().addAll(other.racks);
         }
     }
 }

@@ -9,6 +9,7 @@ import { Table, paging } from "../parts/table.js";
 import { UNKNOWN, bytes, count, duration, number, quoted, rate, time } from "../parts/words.js";
 import { Balance, Balancer, Retirement } from "./balance.js";
 import { PLACEMENT } from "./partitions.js";
+import { Racks } from "./racks.js";
 import { Settings } from "./settings.js";
 
 const state = ({ broker, load }) =>
@@ -106,6 +107,7 @@ export function Brokers() {
     h(Title, { name: "Brokers" }),
     h(Card, null, loaded(result, brokerTable)),
     result.data && [
+      result.data.brokers.some(({ broker }) => broker.rack) && h(Racks),
       h(Balancer),
       h(Balance),
       h(

@@ -442,7 +442,8 @@ class FetchHandlerTest extends HandDrivenBroker {
                     null,
                     null,
                     false,
-                    null));
+                    null,
+                    0));
             publisher.publish(quorum.get());
             settle();
         }

@@ -11,6 +11,7 @@ import io.tidemark.model.metadata.LeaderHistory;
 import io.tidemark.model.metadata.LeaderHistory.Basis;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.Placing;
+import io.tidemark.model.metadata.RackRule;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -48,7 +49,8 @@ class DepartingLogTest {
                 1,
                 history,
                 Placing.FREE,
-                CopyState.NONE);
+                CopyState.NONE,
+                RackRule.NONE);
     }
 
     private static PartitionState after(Basis basis) {

@@ -61,6 +61,7 @@ class LogComparisonTest {
                 1,
                 history,
                 base.placing(),
-                base.copy());
+                base.copy(),
+                base.racks());
     }
 }

@@ -26,6 +26,7 @@ public final class Moves {
                 null,
                 null,
                 false,
-                new Placing(false, reason));
+                new Placing(false, reason),
+                0);
     }
 }

@@ -18,6 +18,7 @@ final class Node {
     final ModelLog log;
     final Replica replica;
     final ReplicaSettings settings;
+    final RackDistances distances = new RackDistances();
     /** Broker epoch of this incarnation. */
     final long brokerEpoch;
 
@@ -59,7 +60,8 @@ final class Node {
                 usual.refusedRetryMs(),
                 usual.fetchBackoffMs(),
                 usual.fetchRetryMs(),
-                lease);
+                lease,
+                distances);
         this.replica = new Replica(partition, settings, log.start(), log.end(), highWatermark, log.epochs());
     }
 

@@ -2,15 +2,20 @@ package io.tidemark.broker.core.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Maps;
 import io.tidemark.model.EpochHistory;
 import io.tidemark.model.MonoTime;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.ProducerVerdict;
 import io.tidemark.model.TopicId;
+import io.tidemark.model.metadata.CopyState;
 import io.tidemark.model.metadata.Floor;
+import io.tidemark.model.metadata.LeaderHistory;
 import io.tidemark.model.metadata.MoveReason;
 import io.tidemark.model.metadata.PartitionState;
+import io.tidemark.model.metadata.Placing;
 import io.tidemark.model.metadata.QuorumCommand.IsrProposal;
+import io.tidemark.model.metadata.RackRule;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -43,7 +48,9 @@ class SlowReplicasTest {
     /** Until when each follower stands still, by broker id. */
     private final int[] stillUntilMs = new int[5];
 
+    private Map<String, Long> roundTripsMs = Map.of();
     private Replica leader;
+    private int minRacks = 1;
     private int minIsr = 2;
     private boolean moving;
     private int slowMs = 100;
@@ -57,8 +64,9 @@ class SlowReplicasTest {
             brokers.put(id, new BrokerView(id, id, true, racks[id - 1]));
             sessions.put(id, new SessionClock());
         }
-        leader = new Replica(
-                ID, ReplicaSettings.of(1, 30_000, slowMs, 1000, LeaderLease.endless()), 0, 0, 0, EpochHistory.EMPTY);
+        ReplicaSettings settings = ReplicaSettings.of(1, 30_000, slowMs, 1000, LeaderLease.endless());
+        settings.distances().set(roundTripsMs);
+        leader = new Replica(ID, settings, 0, 0, 0, EpochHistory.EMPTY);
         commit(1, 0, List.copyOf(brokers.keySet()));
         run(20_000);
     }
@@ -78,7 +86,13 @@ class SlowReplicasTest {
                 List.of(),
                 Floor.NONE,
                 List.of(),
-                minIsr);
+                minIsr,
+                LeaderHistory.NONE,
+                Placing.FREE,
+                CopyState.NONE,
+                minRacks == 1
+                        ? RackRule.NONE
+                        : new RackRule(minRacks, minRacks, Maps.transformValues(brokers, BrokerView::rack), 0, 0));
         if (moving) {
             state = state.with(Moves.begun(ID, null, 3, 4, MoveReason.EVEN));
         }
@@ -138,6 +152,17 @@ class SlowReplicasTest {
         leader.read(
                 new MonoTime(nowMs), new Fetch.OfFollower(id, -1, reached[id], -1, 0, sessions.get(id), true), effects);
         obey(effects);
+    }
+
+    /** RK8. The near replicas are in two racks, so the ISR could do without the far one. */
+    @ParameterizedTest
+    @CsvSource({"2, 100, false", "2, 1000, true", "1, 100, true"})
+    void farReplicaIsSlowOnlyBeyondItsDistance(int racks, int farMs, boolean leaves) {
+        minRacks = racks;
+        roundTripsMs = Map.of("b", 1L, "c", 100L);
+        delayMs[3] = farMs;
+        start("a", "b", "c");
+        assertThat(changes.contains("[1, 2]")).isEqualTo(leaves);
     }
 
     private void stall(int id, int ms) {

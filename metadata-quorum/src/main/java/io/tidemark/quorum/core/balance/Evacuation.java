@@ -138,7 +138,11 @@ final class Evacuation {
     void spreadOverRacks() {
         long racks = layout.targets.stream().map(node -> node.rack).distinct().count();
         List<PlannedPartition> narrow = layout.parts.stream()
-                .filter(part -> racks > 1 && part.isFree() && racksOf(part) < Math.min(racks, part.replicas.length))
+                .filter(part -> racks > 1
+                        && part.isFree()
+                        && (part.state.racks().applies()
+                                ? isLopsided(part)
+                                : racksOf(part) < Math.min(racks, part.replicas.length)))
                 .sorted(LARGEST)
                 .toList();
         PlannedPartition stuck = null;
@@ -160,6 +164,22 @@ final class Evacuation {
         }
     }
 
+    /**
+     * True if a partition has two replicas more in one rack than in another with a free broker. With three and one, the
+     * loss of the larger site would leave a single replica.
+     */
+    private boolean isLopsided(PlannedPartition part) {
+        return Stream.of(part.replicas)
+                .anyMatch(from ->
+                        layout.targets.stream().anyMatch(to -> part.placeOf(to) < 0 && spreads(part, from, to)));
+    }
+
+    private static boolean spreads(PlannedPartition part, Node from, Node to) {
+        return part.state.racks().applies()
+                ? !to.rack.isEmpty() && part.replicasIn(to.rack) + 1 < part.replicasIn(from.rack)
+                : part.replicasIn(to.rack) == 0;
+    }
+
     private static long racksOf(PlannedPartition part) {
         double racks = 0;
         for (Node node : part.replicas) {
@@ -179,7 +199,7 @@ final class Evacuation {
                         .filter(to ->
                                 to.hasRoom(part, limit(reason)) && part.placeOf(to) < 0 && !timers.hasStalled(part, to))
                         .filter(to -> reason == MoveReason.RACKS
-                                ? part.replicasIn(to.rack) == 0
+                                ? spreads(part, from, to)
                                 : layout.racksAllow(part, from, to))
                         .min(Comparator.comparingInt(neighbours)
                                 .thenComparingDouble(to -> layout.growth(WEIGHED, to, part, 1)));

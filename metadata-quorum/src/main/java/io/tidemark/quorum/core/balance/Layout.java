@@ -7,6 +7,7 @@ import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.MoveReason;
 import io.tidemark.model.metadata.Obstacle;
 import io.tidemark.model.metadata.PartitionState;
+import io.tidemark.model.metadata.RackSettings;
 import io.tidemark.model.metadata.TopicState;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -50,8 +51,9 @@ final class Layout {
         Function<Integer, Node> create = id -> new Node(id, image, loads.of(image.broker(id), now));
         image.brokers().keySet().forEach(id -> nodes.computeIfAbsent(id, create));
         for (TopicState topic : image.allTopics()) {
+            List<String> preferred = RackSettings.preferred(image, topic.name());
             for (PartitionState state : topic.partitions()) {
-                add(new PlannedPartition(topic, state, loads), create);
+                add(new PlannedPartition(topic, state, preferred, loads), create);
             }
         }
         nodes.values().forEach(node -> node.room.shareOut(node.report == null ? Map.of() : node.report.bytes()));
@@ -115,8 +117,9 @@ final class Layout {
         Node from = move.from();
         part.replicas[0].count(Load.OF_LEADERS, part, -1);
         if (move.reason() == MoveReason.LEADERS) {
+            int place = part.placeOf(from);
             part.replicas[part.placeOf(move.to())] = from;
-            part.replicas[0] = move.to();
+            part.replicas[place] = move.to();
         } else {
             topicsOf(from).merge(part.topic.id(), -1, Integer::sum);
             topicsOf(move.to()).merge(part.topic.id(), 1, Integer::sum);
@@ -133,7 +136,8 @@ final class Layout {
     }
 
     boolean racksAllow(PlannedPartition part, Node from, Node to) {
-        return part.keepsSpread(from.rack, to.rack) || !lasting.contains(from.rack);
+        return part.keepsWantedRacks(from, to)
+                && (part.keepsSpread(from.rack, to.rack) || !lasting.contains(from.rack));
     }
 
     boolean isFull() {

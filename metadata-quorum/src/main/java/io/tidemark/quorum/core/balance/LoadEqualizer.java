@@ -146,8 +146,13 @@ final class LoadEqualizer {
 
     private boolean fits(PlannedPartition part, Gap gap) {
         return reason == MoveReason.LEADERS
-                ? part.replicas[0] == gap.high() && part.placeOf(gap.low()) > 0
-                : part.placeOf(gap.low()) < 0 && part.keepsSpread(gap.high().rack, gap.low().rack);
+                ? part.replicas[0] == gap.high()
+                        && part.placeOf(gap.low()) > 0
+                        && part.rank(gap.low()) <= part.rank(gap.high())
+                : part.placeOf(gap.low()) < 0
+                        && part.keepsSpread(gap.high().rack, gap.low().rack)
+                        && part.keepsWantedRacks(gap.high(), gap.low())
+                        && part.keepsLeadingRack(gap.high(), gap.low());
     }
 
     /** Returns the partition that closes most of the gap for its cost, or null. */

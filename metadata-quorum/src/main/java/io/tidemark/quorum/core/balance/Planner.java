@@ -20,8 +20,9 @@ import java.util.stream.Collectors;
 
 /**
  * Runs one pass of the {@link Balancer}, and returns its commands and a report. It plans in this order: replace lost
- * brokers, empty retiring ones, relieve full disks, spread over racks, even out replicas, even out leaders (R7.110). It
- * changes none of its inputs, so it also serves to show a plan without acting.
+ * brokers, empty retiring ones, relieve full disks, sort replicas by the preferred racks, spread over racks, even out
+ * replicas, even out leaders (R7.110). It changes none of its inputs,
+ * so it also serves to show a plan without acting.
  */
 final class Planner {
     /** Nothing is evened out for this long after a broker has returned. */
@@ -132,6 +133,7 @@ final class Planner {
                 layout.nodes.values().stream().filter(node -> node.retiring).toList(), MoveReason.RETIRE);
         evacuation.evacuate(acts ? List.of() : repaired, MoveReason.REPAIR);
         evacuation.relieveDisks();
+        PreferredRacks.plan(layout);
         if (!isCalm()) {
             timers.wideSince.clear();
             // New topics must not make a broker that waits to be filled look old.

@@ -140,7 +140,10 @@ public final class RunningMoves {
     private Optional<Move> freed(Move move) {
         PlannedPartition part = move.part();
         if (part.state.isr().contains(move.to().id)) {
-            if (part.state.isr().size() > part.state.minIsr()) {
+            List<Integer> staying = new ArrayList<>(part.state.isr());
+            staying.removeAll(part.state.removing());
+            if (part.state.isr().size() > part.state.minIsr()
+                    && !part.state.racks().isLackedBy(staying)) {
                 return Optional.of(move);
             }
             for (Node other : part.replicas) {
@@ -160,12 +163,15 @@ public final class RunningMoves {
         return Optional.empty();
     }
 
-    /** True if the broker is in the ELR, and may only be restarting or has the only second copy (R7.66). */
+    /**
+     * True if the broker is in the ELR, and may only be restarting, has the only second copy (R7.66), or may stand for a
+     * missing rack (RK3).
+     */
     private boolean keepsSeat(PlannedPartition part, Node node) {
         long keptMs = Math.min(SEAT_KEPT_MS, BalanceSettings.of(layout.image).replaceAfterMs());
         boolean secondCopy = part.state.isr().size() + part.state.elr().size() <= 2;
         return part.state.elr().contains(node.id)
-                && (secondCopy || node.present || timers.absentMs(node, nowMs) < keptMs);
+                && (secondCopy || part.state.lacksRacks() || node.present || timers.absentMs(node, nowMs) < keptMs);
     }
 
     /** True if the racks allow the source to stay in the place of that replica, or a next move can restore them. */

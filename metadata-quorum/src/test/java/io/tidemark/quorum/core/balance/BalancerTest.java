@@ -8,6 +8,7 @@ import io.tidemark.model.TopicId;
 import io.tidemark.model.WallTime;
 import io.tidemark.model.metadata.BalanceReport;
 import io.tidemark.model.metadata.BrokerState;
+import io.tidemark.model.metadata.ConfigResource;
 import io.tidemark.model.metadata.Deletion;
 import io.tidemark.model.metadata.DiskReport;
 import io.tidemark.model.metadata.DiskState;
@@ -17,6 +18,7 @@ import io.tidemark.model.metadata.Placing;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumQuery;
 import io.tidemark.model.metadata.QuorumReply;
+import io.tidemark.model.metadata.RackSettings;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntFunction;
@@ -229,6 +231,49 @@ class BalancerTest {
         assertThat(c.moves).as("the new topic has avoided it").isEqualTo(30);
         assertThat(retire(2).toString()).contains("replication factor of 3");
         assertThat(retire(9).toString()).contains("not registered");
+    }
+
+    private void set(String key, String value) {
+        QuorumCommand.ConfigEdit edit = new QuorumCommand.ConfigEdit(QuorumCommand.ConfigEdit.Kind.SET, key, value);
+        c.run(new QuorumCommand.AlterConfigs(
+                List.of(new QuorumCommand.ConfigChange(ConfigResource.CLUSTER_DEFAULT, false, List.of(edit))),
+                false,
+                ""));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, 2", "1, 1"})
+    void threeAndOneBecomeTwoAndTwoIfTheTopicWantsRacks(String racks, long inSecondRack) {
+        brokers("aaabb");
+        c.topic("t", 1, 1, 1, 2, 3, 4);
+        c.run(new QuorumCommand.Unpin("", ""));
+        set(RackSettings.MIN, racks);
+        c.settle();
+        assertThat(first().replicas().stream().filter(id -> id > 3).count()).isEqualTo(inSecondRack);
+    }
+
+    @Test
+    void retirementTakesNoRackThatTheTopicWants() {
+        brokers("aaab");
+        c.topic("t", 4, 1);
+        set(RackSettings.MIN, "2");
+        retire(4);
+        c.minutes(60);
+        assertThat(c.moves).isZero();
+        assertObstacle("add a broker to the rack b");
+    }
+
+    @Test
+    void leadersMoveToThePreferredRackAndShareItExceptPinnedOnes() {
+        brokers("aabb");
+        c.emptyTopic("t", 40, 4);
+        c.topic("pinned", 1, 0, 1, 2, 3, 4);
+        set(RackSettings.PREFERRED, "b");
+        c.minutes(60);
+        assertThat(c.report().brokers()).map(broker -> broker.leaders()).containsExactly(1, 0, 20, 20);
+        assertThat(c.image.topic("t").partitions())
+                .allMatch(state -> state.replicas().get(1) > 2);
+        assertThat(c.movedBytes).isZero();
     }
 
     @Test

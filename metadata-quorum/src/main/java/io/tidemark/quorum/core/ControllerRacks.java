@@ -1,0 +1,89 @@
+package io.tidemark.quorum.core;
+
+import io.tidemark.model.MonoTime;
+import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.ErrorCode;
+import io.tidemark.model.metadata.MetadataEntry;
+import io.tidemark.model.metadata.MetadataLevel;
+import io.tidemark.model.metadata.MetadataRecord;
+import io.tidemark.model.metadata.QuorumCommand;
+import io.tidemark.model.metadata.QuorumReply;
+import io.tidemark.model.metadata.RackSettings;
+import java.util.Comparator;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.function.Supplier;
+
+/**
+ * Notes the racks of the controllers, and keeps the active controller in a rack with brokers (RK7). A controller in a
+ * third place would hear both sites while they are cut apart, and so would fence neither. An instance remembers the last
+ * hand-over of this controller. Not thread-safe. Times are monotonic.
+ */
+public final class ControllerRacks {
+    /** The least time between two hand-overs, so that one that keeps failing costs few elections; milliseconds. */
+    static final long PAUSE_MS = 60_000;
+
+    private static final int LONGEST_RACK = 1_000;
+
+    /** Null before the first hand-over. */
+    private MonoTime handedOver;
+
+    /** True if the controller has to report that rack, because the image has another. */
+    public static boolean isNews(ClusterImage image, int controller, String rack) {
+        return image.level() >= MetadataLevel.RACKS
+                && !image.controllerRacks().getOrElse(controller, "").equals(rack);
+    }
+
+    static Decision decide(ClusterImage image, QuorumCommand.PlaceController command) {
+        int id = command.controllerId();
+        MetadataEntry.Cause cause = Causes.controller(
+                "PlaceController",
+                "controller " + id + (command.rack().isEmpty() ? " has no rack" : " reports its rack"));
+        if (image.level() < MetadataLevel.RACKS) {
+            return Decision.refused(ErrorCode.UNSUPPORTED_VERSION, MetadataLevel.racksProblem(image.level()), cause);
+        } else if (id < 0 || command.rack().length() > LONGEST_RACK) {
+            String message =
+                    "a controller has an id of 0 or more, and a rack of at most " + LONGEST_RACK + " characters";
+            return Decision.refused(ErrorCode.INVALID_REQUEST, message, cause);
+        }
+        return Decision.of(
+                isNews(image, id, command.rack())
+                        ? List.of(new MetadataRecord.ControllerPlaced(id, command.rack()))
+                        : List.of(),
+                new QuorumReply.Done(),
+                cause);
+    }
+
+    /**
+     * Returns the controller to which the active one should hand over now, if there is one.
+     *
+     * @param rack of the active controller
+     * @param able supplies the other controllers that are live and have the log
+     */
+    public OptionalInt successor(ClusterImage image, String rack, Supplier<List<Integer>> able, MonoTime now) {
+        if (rack.isEmpty()
+                || handedOver != null && now.since(handedOver) < PAUSE_MS
+                || image.brokers().values().stream()
+                        .anyMatch(broker -> broker.rack().equals(rack))
+                || !RackSettings.areUsed(image)) {
+            return OptionalInt.empty();
+        }
+        List<String> preferred = RackSettings.preferred(image, "");
+        OptionalInt successor = able.get().stream()
+                .filter(id -> hasActiveBroker(image, image.rackOfController(id)))
+                .sorted(Comparator.<Integer>comparingInt(id -> RackSettings.rank(preferred, image.rackOfController(id)))
+                        .thenComparing(Comparator.naturalOrder()))
+                .mapToInt(Integer::intValue)
+                .findFirst();
+        if (successor.isPresent()) {
+            handedOver = now;
+        }
+        return successor;
+    }
+
+    private static boolean hasActiveBroker(ClusterImage image, String rack) {
+        return !rack.isEmpty()
+                && image.brokers().values().stream()
+                        .anyMatch(broker -> broker.active() && broker.rack().equals(rack));
+    }
+}

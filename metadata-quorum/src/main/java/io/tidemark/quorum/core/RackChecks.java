@@ -1,0 +1,137 @@
+package io.tidemark.quorum.core;
+
+import io.tidemark.model.metadata.BrokerState;
+import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.ConfigResource;
+import io.tidemark.model.metadata.ErrorCode;
+import io.tidemark.model.metadata.MetadataLevel;
+import io.tidemark.model.metadata.PartitionState;
+import io.tidemark.model.metadata.RackRule;
+import io.tidemark.model.metadata.RackSettings;
+import io.tidemark.model.metadata.RackText;
+import io.tidemark.model.metadata.TopicState;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+
+/**
+ * Refuses the settings, assignments and targets that the racks of the replicas cannot meet (RK4). Such a partition would
+ * never commit a record. Each method returns null if there is no problem.
+ */
+final class RackChecks {
+    private RackChecks() {}
+
+    /** Checks the new settings of a topic or of the cluster. A lower {@code min.insync.racks} is always accepted. */
+    static Problem ofChange(
+            ClusterImage image, ConfigResource resource, Map<String, String> before, Map<String, String> after) {
+        Problem problem = ofValues(image, before, after);
+        if (problem != null) {
+            return problem;
+        } else if (resource.equals(ConfigResource.CLUSTER_DEFAULT)) {
+            int value = RackSettings.min(after.get(RackSettings.MIN));
+            return value > RackSettings.min(before.get(RackSettings.MIN)) ? invalid(ofDefault(image, value)) : null;
+        } else if (resource.type() != ConfigResource.Type.TOPIC) {
+            return null;
+        }
+        TopicState topic = image.topic(resource.name());
+        int value = min(image, after);
+        String unmet = value > min(image, before) ? ofTopic(image, topic, value) : null;
+        String preferred = after.get(RackSettings.PREFERRED);
+        if (unmet == null && !Objects.equals(preferred, before.get(RackSettings.PREFERRED))) {
+            unmet = ofPreferred(image, topic, RackSettings.preferred(preferred));
+        }
+        return invalid(unmet);
+    }
+
+    /** Checks the values that differ: the metadata level must allow them, and a preferred rack must have a broker. */
+    static Problem ofValues(ClusterImage image, Map<String, String> before, Map<String, String> after) {
+        List<String> set = RackSettings.KEYS.stream()
+                .filter(key -> after.get(key) != null && !after.get(key).equals(before.get(key)))
+                .toList();
+        if (set.isEmpty() || image.level() < MetadataLevel.RACKS) {
+            return set.isEmpty() ? null : invalid(MetadataLevel.racksProblem(image.level()));
+        }
+        Set<String> known = RackSettings.racksOfBrokers(image);
+        return RackSettings.preferred(after.get(RackSettings.PREFERRED)).stream()
+                .filter(rack -> set.contains(RackSettings.PREFERRED) && !known.contains(rack))
+                .findFirst()
+                .map(rack -> invalid(RackSettings.PREFERRED + " names the rack " + rack + ", which has no broker; the"
+                        + " brokers are in " + RackText.names(List.copyOf(known))))
+                .orElse(null);
+    }
+
+    /** Returns the {@code min.insync.racks} of a topic with these settings of its own. */
+    static int min(ClusterImage image, Map<String, String> own) {
+        String value = own.get(RackSettings.MIN);
+        return value != null ? RackSettings.min(value) : RackSettings.min(image, "");
+    }
+
+    /** Names the first partition that follows the cluster's default and cannot meet that value. */
+    static String ofDefault(ClusterImage image, int value) {
+        return image.topics().values().stream()
+                .filter(topic ->
+                        !image.configs(ConfigResource.topic(topic.name())).containsKey(RackSettings.MIN))
+                .sorted(Comparator.comparing(TopicState::name))
+                .map(topic -> ofTopic(image, topic, value))
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null);
+    }
+
+    private static String ofTopic(ClusterImage image, TopicState topic, int value) {
+        List<List<Integer>> targets =
+                topic.partitions().stream().map(PartitionState::target).toList();
+        return ofLists(image, topic.name(), 0, targets, value);
+    }
+
+    /** Names the first of these lists of replicas that is in too few racks. They begin at partition {@code first}. */
+    static String ofLists(ClusterImage image, String topic, int first, List<List<Integer>> lists, int value) {
+        for (int i = 0; value > 1 && i < lists.size(); i++) {
+            List<Integer> replicas = lists.get(i);
+            List<String> racks = racksOf(image, replicas);
+            int wanted = Math.min(value, replicas.size());
+            if (wanted > 1 && racks.size() < wanted) {
+                return RackSettings.MIN + "=" + value + " cannot be met by " + topic + "-" + (first + i)
+                        + ": its replicas " + replicas + " are in " + RackText.names(racks) + "; give it replicas in "
+                        + wanted + " racks, or lower the value";
+            }
+        }
+        return null;
+    }
+
+    /** A pinned partition keeps its order, so the setting asks nothing of it. */
+    private static String ofPreferred(ClusterImage image, TopicState topic, List<String> preferred) {
+        return topic.partitions().stream()
+                .filter(state -> !preferred.isEmpty()
+                        && !state.placing().pinned()
+                        && Collections.disjoint(racksOf(image, state.target()), preferred))
+                .findFirst()
+                .map(state -> RackSettings.PREFERRED + " cannot be met by " + topic.name() + "-"
+                        + state.id().partition() + ": none of its replicas " + state.target() + " is in "
+                        + String.join(" or ", preferred) + "; reassign it, or name a further rack")
+                .orElse(null);
+    }
+
+    /** True if the partition is in as many of its wanted racks with these replicas as with its present target. */
+    static boolean keepsRacks(ClusterImage image, PartitionState state, List<Integer> replicas) {
+        RackRule rule = state.racks();
+        return !rule.applies() || racksOf(image, replicas).size() >= Math.min(rule.wanted(), rule.span(state.target()));
+    }
+
+    private static List<String> racksOf(ClusterImage image, List<Integer> replicas) {
+        return replicas.stream()
+                .map(image::broker)
+                .filter(broker -> broker != null && !broker.rack().isEmpty())
+                .map(BrokerState::rack)
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    private static Problem invalid(String message) {
+        return message == null ? null : new Problem(ErrorCode.INVALID_CONFIG, message);
+    }
+}
