@@ -30,14 +30,16 @@
 #                   mirrors (13000000000)           such a cluster mirrors a model of Kafka (even seeds) or a twin (odd)
 #                   tier (14000000000)              such a cluster has a cold tier, and some have backups or mirrors
 #                   everything (15000000000)        each cluster has all these features together
-#                 With --strict or --loss, it runs only their seeds that have this feature, such as queues or tier
+#                 With --strict, --loss or --sites, it runs only their seeds that have this feature, such as tier
 #   --from N      the first seed (1); with --with NAME, N may also count from 0 within that range
 #   --strict      the same as --from 16000000000: one machine may lose power, disks and files, and a judge that knows only
 #                 what clients sent and were answered accepts no loss (docs/internals/simulation-strict.md)
 #   --loss        the same as --from 17000000000: in each seed a log loses its committed end
+#   --sites       the same as --from 18000000000: like --strict, but the topics want several racks, and one whole site
+#                 may lose its data
 #   --judge-alone ignores the violations that other checks than that judge find
 #   --schedule S  runs the saved schedule of faults with this name, or this file, with its own seed and the next ones
-#   --shrink NAME shrinks the failure of one --seed of --strict or --loss, or of a --schedule, and saves it as a test
+#   --shrink NAME shrinks the failure of a --schedule, or of a --seed from 16000000000 on, and saves it as a test
 #   --transactions  the same as --with transactions
 #   --mixed       the same as --with mixed
 #   --threads N   runs N seeds at a time (1); that is faster than N commands, which each compile the product
@@ -95,6 +97,7 @@ while [[ $# -gt 0 ]]; do
     --mixed) options+=(--from 7000000000) ;;
     --strict) options+=(--from 16000000000) ;;
     --loss) options+=(--from 17000000000) ;;
+    --sites) options+=(--from 18000000000) ;;
     --each | --judge-alone) options+=("$1" true) ;;
     --schedule | --shrink | --with)
       [[ -n ${2:-} ]] || die "$1 needs a name"

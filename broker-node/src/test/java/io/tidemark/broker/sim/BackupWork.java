@@ -288,7 +288,7 @@ final class BackupWork {
                 restoring,
                 List.of(new RestoredTopic(
                         source,
-                        source.copy(name, 3, source.topic().settings()),
+                        source.copy(name, sim.replicas(), source.topic().settings()),
                         source.topic().offsets())),
                 true,
                 new Meter(ports::nowMs));

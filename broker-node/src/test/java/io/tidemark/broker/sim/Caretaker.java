@@ -156,7 +156,7 @@ final class Caretaker {
         } else if (draw == 11 && !hidden.isEmpty()) {
             quorum.submit(
                     new QuorumCommand.PurgeTopics(List.of(chance.of(hidden).ref()), "", "operator"));
-        } else if (draw == 12) {
+        } else if (draw == 12 && sim.sites().mayRetire(broker)) {
             quorum.submit(new QuorumCommand.RetireBroker(
                     Iterables.getFirst(image.retiring(), broker),
                     image.retiring().isEmpty(),

@@ -46,6 +46,7 @@ final class Checks implements Controllers.Observer {
     private final RestoreChecks restores;
     private final ElectionChecks elections;
     final NoticeChecks notices;
+    final SiteChecks sites;
     final KeptFolders keptFolders = new KeptFolders();
     private final Map<PartitionId, PartitionHistory> histories = new TreeMap<>();
     private final Map<PartitionHost, ReplicaChecks.Before> before = new HashMap<>();
@@ -61,6 +62,7 @@ final class Checks implements Controllers.Observer {
         this.restores = new RestoreChecks(sim);
         this.elections = new ElectionChecks(sim);
         this.notices = new NoticeChecks(sim);
+        this.sites = new SiteChecks(sim);
     }
 
     RestoreChecks restores() {
@@ -230,6 +232,7 @@ final class Checks implements Controllers.Observer {
                 }
                 if (effective) {
                     care.applied(imageBefore, after, entry);
+                    sites.applied(entry);
                 }
                 boolean requested = entry.cause().kind().equals("ElectLeaders");
                 changed.forEach(id -> elections.changed(imageBefore.partition(id), after, requested));
@@ -278,7 +281,7 @@ final class Checks implements Controllers.Observer {
                         .find()) {
             return;
         }
-        if (state.isr().size() < Math.max(2, state.minIsr())) {
+        if (state.isr().size() < Math.max(2, state.minIsr()) || state.lacksRacks()) {
             throw new Violation("B24", state + " is left after " + reasons);
         }
         if (old.leader() == state.leader()) {
@@ -341,6 +344,9 @@ final class Checks implements Controllers.Observer {
         sim.trace().note("partition", state.id().partition(), state.toString());
         PartitionHistory history = history(state.id());
         history.committed(state, sim.queue().now());
+        if (sites.committed(state)) {
+            history.lacksRacks(state.partitionEpoch());
+        }
         state.isr().stream()
                 .filter(member -> member != state.leader() && !replicas.lossy(member))
                 .forEach(history::joined);

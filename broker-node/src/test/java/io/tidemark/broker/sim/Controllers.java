@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 
 /**
@@ -132,8 +133,14 @@ final class Controllers {
             }
             long wall = wallMs(id);
             ClusterImage image = pending.forTerm(term, () -> applied);
-            Decision decided =
-                    decisions.decide(term, image, applied, command, new WallTime(wall), queue.mono(), chance.bits());
+            Decision decided = decisions.decide(
+                    term,
+                    image,
+                    applied,
+                    allowed.apply(command, image),
+                    new WallTime(wall),
+                    queue.mono(),
+                    chance.bits());
             MetadataEntry entry = new MetadataEntry(
                     image.tip(),
                     Math.max(image.timestampMs(), wall),
@@ -204,6 +211,7 @@ final class Controllers {
     private final Observer observer;
     private final String clusterId;
     private final QuorumCommand.Bootstrap bootstrap;
+    private final BiFunction<QuorumCommand, ClusterImage, QuorumCommand> allowed;
     private final List<Controller> all = new ArrayList<>();
     private final List<Entry> log = new ArrayList<>();
     private final Map<Integer, Long> wallOffsetMs = new HashMap<>();
@@ -217,14 +225,19 @@ final class Controllers {
     private long slowApply = 4_000;
     private boolean paused;
 
-    /** @param bootstrap has the metadata level at which the cluster begins and stays */
+    /**
+     * @param bootstrap has the metadata level at which the cluster begins and stays
+     * @param allowed returns the part of a command that is decided on that image
+     */
     Controllers(
             EventQueue queue,
             Trace trace,
             Chance chance,
             Observer observer,
             String clusterId,
-            QuorumCommand.Bootstrap bootstrap) {
+            QuorumCommand.Bootstrap bootstrap,
+            BiFunction<QuorumCommand, ClusterImage, QuorumCommand> allowed) {
+        this.allowed = allowed;
         this.clusterId = clusterId;
         this.bootstrap = bootstrap;
         this.queue = queue;

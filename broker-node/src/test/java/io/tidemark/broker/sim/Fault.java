@@ -79,7 +79,16 @@ enum Fault {
             10_000,
             Feature.BACKUPS),
     LATE_COMPLETION("the operator switches, and the order that completes the switch arrives late", Feature.MIRROR),
-    SHARED_EPOCH("the operator forces a switch, and the old source reaches the leader epoch of its twin", Feature.TWIN);
+    SHARED_EPOCH("the operator forces a switch, and the old source reaches the leader epoch of its twin", Feature.TWIN),
+
+    SITE_KILLED("the site of broker {broker} is killed, and starts after {time}", 500, 8_000),
+    SITE_POWER("the site of broker {broker} loses power for {time}", 100, 8_000),
+    SITE_DESTROYED("the site of broker {broker} is destroyed with its disks, and is rebuilt after {time}", 100, 8_000),
+    SITE_CUT("the site of broker {broker} is cut off from all other nodes for {time}", 500, 10_000),
+    SITE_MUTE("the site of broker {broker} cannot reach the other brokers for {time}", 500, 10_000),
+    HIGHER_MIN_ISR("the operator raises the min ISR for {time}", 200, 4_000),
+    RACK_CHANGE("broker {broker} is killed, and starts in another rack after {time}", 100, 3_000),
+    SITE_DESTROYED_FOR_GOOD("the site of broker {broker} is destroyed with its disks for good");
 
     final String sentence;
 
@@ -112,14 +121,14 @@ enum Fault {
 
     /** True if the fault takes unsynced data from its broker. */
     boolean losesPower() {
-        return this == POWER_LOSS || this == CRASH_IN_OPERATION;
+        return this == POWER_LOSS || this == CRASH_IN_OPERATION || this == SITE_POWER;
     }
 
     /** True if the fault may take synced data from its broker too, or make the broker doubt that data. */
     boolean losesFiles() {
         return switch (this) {
             case DISK_ERROR, DISK_FULL, OLDER_COPY, CUT_LOG, LOST_DISK, LOST_FILE, LOST_SEGMENT -> true;
-            case SNAPSHOT, DISK_HANGS, DISK_DIES, BROKEN_MOVE -> true;
+            case SNAPSHOT, DISK_HANGS, DISK_DIES, BROKEN_MOVE, SITE_DESTROYED -> true;
             default -> false;
         };
     }
@@ -127,6 +136,11 @@ enum Fault {
     /** True if the fault takes the committed end of a log, as a {@link LossPlot}. */
     boolean losesRecords() {
         return compareTo(POWER_OF_THE_ISR) >= 0 && compareTo(TWO_SNAPSHOTS) <= 0;
+    }
+
+    /** True if only the mode {@link Schedule.Mode#SITES} has the fault. */
+    boolean isOfSites() {
+        return compareTo(SITE_KILLED) >= 0;
     }
 
     /** True if no seed draws the fault, so that only a schedule written by hand has it. */

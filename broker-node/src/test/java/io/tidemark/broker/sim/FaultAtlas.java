@@ -15,7 +15,7 @@ import java.util.Set;
  * data is acknowledged, unsynced data may be lost at any time, on all machines at once.
  *
  * <p>A cluster with a {@link Schedule} has a simpler rule, which does not ask the cluster: one machine may lose its
- * data at any time, and no other.
+ * data at any time, or those of one site, and no other.
  */
 final class FaultAtlas {
     private final Simulation sim;
@@ -39,7 +39,7 @@ final class FaultAtlas {
             return false;
         }
         if (sim.scheduled()) {
-            return broker == sim.plan().get(Setting.VICTIM);
+            return Sites.victims(sim.plan().schedule()).contains(broker);
         }
         ClusterImage image = sim.controllers().newest();
         suspects.keySet().removeIf(other -> registeredSince(image, other));

@@ -37,8 +37,12 @@ enum Feature {
      * show most beside other features, so a third of the seeds get them in addition.
      */
     static Set<Feature> draw(Schedule.Mode mode, Chance chance) {
+        if (mode == Schedule.Mode.SITES && !chance.oneIn(3)) {
+            // The commit rule needs a rare order of faults, and a cluster without features meets more faults a minute.
+            return EnumSet.noneOf(Feature.class);
+        }
         List<Feature> candidates = new ArrayList<>(EnumSet.complementOf(EnumSet.of(FULL_DISKS, TWIN, QUEUES)));
-        if (mode == Schedule.Mode.STRICT) {
+        if (mode != Schedule.Mode.LOSS) {
             // The manual says that a restored snapshot can take records back.
             candidates.remove(SNAPSHOTS);
         }

@@ -93,7 +93,7 @@ final class MetadataChecks {
         if (state.hasLeader() && !state.isr().contains(state.leader())) {
             throw new Violation("I11", "the leader is not in its ISR: " + state);
         }
-        if (state.isr().size() >= state.minIsr() && !state.elr().isEmpty()) {
+        if (!state.underMinIsr() && !state.elr().isEmpty()) {
             throw new Violation("B21", "an ISR at the min ISR of " + state.minIsr() + " has an ELR: " + state);
         }
         if (before != null

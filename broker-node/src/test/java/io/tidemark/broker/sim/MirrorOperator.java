@@ -228,7 +228,7 @@ final class MirrorOperator {
                 name,
                 MirrorWork.TOPICS,
                 0,
-                3,
+                sim.replicas(),
                 Map.of(ClusterImage.MIN_ISR_KEY, String.valueOf(sim.profile().minIsr())),
                 true);
         run("start", (local, source, patience) -> local.give(new MirrorOrder.Start(name, local.version(), settings)));

@@ -59,7 +59,7 @@ final class MirrorWork {
         this.first = first;
         this.running = first;
         this.chance = chance;
-        this.network = new Network(chance.fork());
+        this.network = new Network(chance.fork(), (from, to) -> 0);
         // A copy that is late for its tombstones needs a rewind, and a rewind is an unclean election.
         this.tombstonesMs = first.strict() ? 600_000 : chance.of(List.of(2_500, 4_000, 60_000));
         this.segmentBytes = chance.between(3, 16) << 7;

@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.ToLongBiFunction;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
@@ -34,6 +35,9 @@ final class Network {
     private record Way(int from, int to) {}
 
     private final Chance chance;
+    /** Gives the microseconds that the distance between two nodes adds to a message. */
+    private final ToLongBiFunction<Integer, Integer> distance;
+
     private final Set<Way> cuts = new HashSet<>();
     /** The cuts that outlast {@link #heal}. */
     private final Set<Way> severed = new HashSet<>();
@@ -43,7 +47,8 @@ final class Network {
     private final Map<Way, Long> slow = new HashMap<>();
     private final Map<ApiKeys, Fate> doomed = new EnumMap<>(ApiKeys.class);
 
-    Network(Chance chance) {
+    Network(Chance chance, ToLongBiFunction<Integer, Integer> distance) {
+        this.distance = distance;
         this.chance = chance;
     }
 
@@ -141,7 +146,9 @@ final class Network {
     /** Returns the time that a message takes, in microseconds. */
     long delay(int from, int to) {
         long extra = slow.getOrDefault(new Way(from, to), 0L);
-        return chance.delay(150, 3_000) + (extra == 0 ? 0 : chance.delay(extra / 4, extra));
+        return chance.delay(150, 3_000)
+                + distance.applyAsLong(from, to)
+                + (extra == 0 ? 0 : chance.delay(extra / 4, extra));
     }
 
     /** Returns how long after the sender's timeout a late message arrives, in microseconds. */

@@ -78,11 +78,7 @@ final class Operator {
     void createTopic() {
         List<List<Integer>> assignment = new ArrayList<>();
         for (int i = 0; i < sim.profile().partitions(); i++) {
-            List<Integer> replicas = new ArrayList<>();
-            for (int j = 0; j < 3; j++) {
-                replicas.add(1 + (i + j) % sim.profile().brokers());
-            }
-            assignment.add(replicas);
+            assignment.add(sim.sites().replicasFrom(i, sim.replicas()));
         }
         Map<String, String> settings = new HashMap<>();
         settings.put(ClusterImage.MIN_ISR_KEY, String.valueOf(sim.profile().minIsr()));

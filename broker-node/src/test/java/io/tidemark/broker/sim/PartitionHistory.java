@@ -254,7 +254,7 @@ final class PartitionHistory {
     }
 
     void committed(PartitionState newer, long now) {
-        underMinIsr.put(newer.partitionEpoch(), newer.underMinIsr());
+        underMinIsr.put(newer.partitionEpoch(), newer.isr().size() < newer.minIsr());
         if (state == null) {
             throughout.addAll(newer.replicas());
         }
@@ -574,5 +574,10 @@ final class PartitionHistory {
 
     private String at(Batch batch) {
         return "partition " + id.partition() + " " + batch;
+    }
+
+    /** Notes that nothing may commit in this partition epoch, because its ISR is in too few racks (RK1). */
+    void lacksRacks(int partitionEpoch) {
+        underMinIsr.put(partitionEpoch, true);
     }
 }

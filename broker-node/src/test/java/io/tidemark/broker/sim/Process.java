@@ -389,6 +389,7 @@ public final class Process {
                 sim.compacts() ? "compact,delete" : "delete");
         ReplicaSettings replicas =
                 ReplicaSettings.of(id(), sim.profile().lagTimeMaxMs(), sim.slows() ? 30 : 0, 200, lease);
+        replicas.distances().set(sim.sites().roundTripsMs(id()));
         for (int i = 0; i < found.size(); i++) {
             PartitionId partition = found.get(i).id();
             partitions.loopOf(partition).recovered(partition, found.get(i).name(), topics, replicas, recovered.get(i));
@@ -472,14 +473,19 @@ public final class Process {
         quorum.submit(
                         drives != null
                                 ? QuorumCommand.RegisterBroker.of(
-                                        sim.clusterId(), id(), incarnation, endpoints, sim.rackOf(id()), drives.found())
+                                        sim.clusterId(),
+                                        id(),
+                                        incarnation,
+                                        endpoints,
+                                        sim.sites().rackOf(id()),
+                                        drives.found())
                                 : new QuorumCommand.RegisterBroker(
                                         sim.clusterId(),
                                         id(),
                                         incarnation,
                                         List.of(machine.directoryId()),
                                         endpoints,
-                                        sim.rackOf(id()),
+                                        sim.sites().rackOf(id()),
                                         previousEpoch,
                                         directory.evidence(
                                                 sim.profile().log().disk().synced()),

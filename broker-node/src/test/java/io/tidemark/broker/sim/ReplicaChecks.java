@@ -377,6 +377,7 @@ final class ReplicaChecks {
                 }
             }
             epochStored(process, host, replica);
+            checks.sites.belowFloor(host.id());
         }
     }
 

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * A run of the simulation as data: its features, its settings and its faults. Its text can be read, edited and saved,
@@ -32,13 +33,20 @@ record Schedule(
         /** Only one machine loses data, and the judge accepts no loss. */
         STRICT(16_000_000_000L),
         /** A log loses its committed end. */
-        LOSS(17_000_000_000L);
+        LOSS(17_000_000_000L),
+        /** Like {@link #STRICT}, but the topics want several racks, and a whole site may lose data ({@link Sites}). */
+        SITES(18_000_000_000L);
 
         /** The seeds from this one on draw schedules of this mode. */
         final long firstSeed;
 
         Mode(long firstSeed) {
             this.firstSeed = firstSeed;
+        }
+
+        /** Returns null for the seeds that draw their faults while they run. */
+        static Mode of(long seed) {
+            return Stream.of(values()).filter(mode -> seed >= mode.firstSeed).reduce(null, (earlier, later) -> later);
         }
     }
 
@@ -85,6 +93,8 @@ record Schedule(
                 return "the cluster lacks a feature for the step " + step;
             } else if ((step.fault().losesRecords() || step.fault() == Fault.SHARED_EPOCH) && mode != Mode.LOSS) {
                 return "only the mode loss has the step " + step;
+            } else if (step.fault().isOfSites() && mode != Mode.SITES) {
+                return "only the mode sites has the step " + step;
             } else if (step.fault().losesRecords() && TellingMoment.of(step.subject()) == null) {
                 return "\"" + step.subject() + "\" is unknown; the class TellingMoment lists the moments";
             }

@@ -20,14 +20,14 @@ final class ScheduleDraw {
 
     /** Returns null for the seeds that draw their faults while they run. */
     static Schedule of(long seed) {
-        if (seed < Schedule.Mode.STRICT.firstSeed) {
+        Schedule.Mode mode = Schedule.Mode.of(seed);
+        if (mode == null) {
             return null;
         }
-        Schedule.Mode mode = seed < Schedule.Mode.LOSS.firstSeed ? Schedule.Mode.STRICT : Schedule.Mode.LOSS;
         Chance chance = new Chance(seed * 0xD1B54A32D192ED03L).fork();
         Set<Feature> features = Feature.draw(mode, chance.fork());
         Schedule cluster =
-                new Schedule(mode, seed, features, Setting.draw(features, chance.fork()), List.of(), List.of());
+                new Schedule(mode, seed, features, Setting.draw(mode, features, chance.fork()), List.of(), List.of());
         return cluster.withSteps(new ScheduleDraw(chance, cluster).steps());
     }
 
@@ -42,9 +42,15 @@ final class ScheduleDraw {
             // No fault stays for good here, because an unclean election waits for all former members.
             steps.add(loss(chance.between(4_000, 8_000)));
             steps.add(loss(chance.between(8_000, 12_000)));
+        } else if (hasSites()) {
+            if (Sites.outlivesVictim(cluster) && chance.oneIn(3)) {
+                int atMs = chance.between(8_000, Schedule.FAULTS_UNTIL_MS - 1);
+                steps.add(step(atMs, false, Fault.SITE_DESTROYED_FOR_GOOD));
+            }
         } else if (chance.oneIn(6)) {
-            List<Fault> lasting =
-                    Stream.of(Fault.values()).filter(Fault::staysForGood).toList();
+            List<Fault> lasting = Stream.of(Fault.values())
+                    .filter(fault -> fault.staysForGood() && !fault.isOfSites())
+                    .toList();
             steps.add(step(chance.between(8_000, Schedule.FAULTS_UNTIL_MS - 1), false, chance.of(lasting)));
         }
         steps.sort(Comparator.comparingInt(Step::atMs));
@@ -55,7 +61,8 @@ final class ScheduleDraw {
         List<Fault> kinds = new ArrayList<>(List.of(Fault.POWER_LOSS, Fault.PROCESS_CRASH));
         for (Fault fault : Fault.values()) {
             // The faults of a feature are drawn more often, because few seeds have that feature.
-            for (int i = fault.needs == null ? 1 : fault == Fault.TRANSACTION_PLOT ? 8 : 3; i > 0; i--) {
+            int chances = fault.needs == null ? 1 : fault == Fault.TRANSACTION_PLOT ? 8 : 3;
+            for (int i = hasSites() && (fault.isOfSites() || fault == Fault.REASSIGNMENT) ? 4 : chances; i > 0; i--) {
                 if (fits(fault, twin) && chance.oneIn(2)) {
                     kinds.add(fault);
                 }
@@ -76,6 +83,7 @@ final class ScheduleDraw {
         if (fault.isOnlyByHand()
                 || fault.staysForGood()
                 || fault.losesRecords()
+                || (fault.isOfSites() && !hasSites())
                 || (fault.needs != null && !has(fault.needs))) {
             return false;
         }
@@ -88,7 +96,10 @@ final class ScheduleDraw {
             case CUT_LOG -> !syncs();
             case LOST_DISK -> twin || !has(Feature.DISKS);
             // After a loss of records, no other replica may have what the repair needs.
-            case LOST_SEGMENT -> cluster.mode() == Schedule.Mode.STRICT;
+            case LOST_SEGMENT -> cluster.mode() != Schedule.Mode.LOSS;
+            case SITE_DESTROYED -> cluster.get(Setting.WHOLE_SITE) == 1;
+            case SITE_POWER -> cluster.get(Setting.WHOLE_SITE) == 1 || syncs();
+            case RACK_CHANGE -> cluster.get(Setting.MOVER) > 0;
             case DISK_HANGS, DISK_DIES, BROKEN_MOVE, MIRROR_CUT -> !twin;
             case TROUBLED_QUEUE_STATES, WORKERS_AWAY, QUEUE_RESET -> !twin;
             // The slow application of a seed with mirrors seldom reaches the moment of a plot.
@@ -100,7 +111,9 @@ final class ScheduleDraw {
     private Step step(int atMs, boolean twin, Fault fault) {
         int brokers = cluster.get(Setting.BROKERS);
         boolean ofVictim = fault.losesFiles() || fault.staysForGood() || (fault.losesPower() && !syncs());
-        int broker = ofVictim ? cluster.get(Setting.VICTIM) : chance.between(1, brokers);
+        int broker = ofVictim
+                ? victim()
+                : fault == Fault.RACK_CHANGE ? cluster.get(Setting.MOVER) : chance.between(1, brokers);
         int other = fault.sentence.contains("node {other}") && chance.oneIn(2)
                 ? Controllers.FIRST_ID + chance.between(0, Controllers.COUNT - 1)
                 : (broker + chance.between(0, brokers - 2)) % brokers + 1;
@@ -112,6 +125,14 @@ final class ScheduleDraw {
                 fault.sentence.contains("{other}") ? other : 0,
                 (int) chance.delay(fault.shortestMs, fault.longestMs),
                 subject(fault));
+    }
+
+    private int victim() {
+        return hasSites() ? chance.of(Sites.victims(cluster)) : cluster.get(Setting.VICTIM);
+    }
+
+    private boolean hasSites() {
+        return cluster.mode() == Schedule.Mode.SITES;
     }
 
     private String subject(Fault fault) {

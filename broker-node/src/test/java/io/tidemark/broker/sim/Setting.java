@@ -58,7 +58,21 @@ enum Setting {
     /** The loops of a broker move to one thread and apart again, about once in this time; 0 for never. */
     REGROUP_MS(0, chance -> chance.of(List.of(0, 300, 3_000))),
     /** The newest writes that a loop keeps in memory for readers; 0 for none. */
-    RECENT_BYTES(0, chance -> chance.of(List.of(0, 2 << 10, 64 << 10)));
+    RECENT_BYTES(0, chance -> chance.of(List.of(0, 2 << 10, 64 << 10))),
+
+    // Only the mode of sites draws the rest (Sites).
+    REPLICAS(3, chance -> 3),
+    MIN_RACKS(1, chance -> 1),
+    /** The waiver's time; -1 for never. */
+    WAIVE_MS(-1, chance -> -1),
+    /** The round trip between brokers of different racks. */
+    DISTANCE_MS(0, chance -> 0),
+    /** The leaders should be in the rack of this broker; 0 for anywhere. */
+    PREFERRED(0, chance -> 0),
+    /** All machines in the rack of the victim may lose data, and no waiver leaves the commits to them. */
+    WHOLE_SITE(0, chance -> 0),
+    /** The broker of the victim's rack that may move to another one, and loses nothing; 0 for none. */
+    MOVER(0, chance -> 0);
 
     final int usual;
 
@@ -75,7 +89,7 @@ enum Setting {
     }
 
     /** Draws all settings, and adapts them to the features. Returns those that differ from their usual values. */
-    static Map<Setting, Integer> draw(Set<Feature> features, Chance chance) {
+    static Map<Setting, Integer> draw(Schedule.Mode mode, Set<Feature> features, Chance chance) {
         Map<Setting, Integer> drawn = new EnumMap<>(Setting.class);
         for (Setting setting : values()) {
             drawn.put(setting, setting.draw.applyAsInt(chance.fork()));
@@ -83,6 +97,9 @@ enum Setting {
         if (features.contains(Feature.BALANCER)) {
             // The balancer needs a spare broker.
             drawn.put(BROKERS, 4);
+        }
+        if (mode == Schedule.Mode.SITES) {
+            Sites.draw(drawn, features, chance.fork());
         }
         if (features.contains(Feature.MIRROR)) {
             // The mirrored topics have clients of their own.

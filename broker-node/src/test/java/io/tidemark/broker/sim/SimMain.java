@@ -86,7 +86,7 @@ public final class SimMain {
         }
         nextSeed = first;
         if (shrinkTo != null && scheduleOf(first) == null) {
-            throw new IllegalArgumentException("--shrink needs --schedule, or a --seed of --strict or --loss");
+            throw new IllegalArgumentException("--shrink needs --schedule, or a --seed of --strict, --loss or --sites");
         }
     }
 

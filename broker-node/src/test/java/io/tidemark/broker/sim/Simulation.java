@@ -8,6 +8,7 @@ import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.TopicState;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -113,6 +114,7 @@ final class Simulation {
     /** The only kind of crash to try; null for all kinds of faults. */
     private final Trial trial;
 
+    private final Sites sites = new Sites(this);
     private final Network network;
     private final Checks checks;
     private final Witness witness;
@@ -182,18 +184,21 @@ final class Simulation {
                 ? new TransactionalWork(this, plan.transactions(chance), chance.fork())
                 : null;
         this.profile = change.apply(plan.profile(chance, compacts()));
-        this.network = new Network(chance.fork());
+        this.network = new Network(chance.fork(), sites::distanceMicros);
         this.checks = new Checks(this);
         this.witness = new Witness(this, first == null ? null : first.witness);
-        Map<String, String> limits =
-                plan.get(Setting.SHORT_HISTORY) == 1 ? Map.of(LeaderHistory.SHORT_KEY, "true") : Map.of();
+        Map<String, String> defaults = new HashMap<>(sites.defaults());
+        if (plan.get(Setting.SHORT_HISTORY) == 1) {
+            defaults.put(LeaderHistory.SHORT_KEY, "true");
+        }
         this.controllers = new Controllers(
                 queue,
                 trace,
                 chance.fork(),
                 checks,
                 clusterId,
-                new QuorumCommand.Bootstrap(plan.metadataLevel(), limits));
+                new QuorumCommand.Bootstrap(plan.metadataLevel(), defaults),
+                sites::allowed);
         for (int id = 1; id <= profile.brokers(); id++) {
             machines.add(new Machine(this, id, chance.fork()));
         }
@@ -217,9 +222,9 @@ final class Simulation {
         return plan.schedule() != null;
     }
 
-    /** True if only one machine may lose data, and the judge accepts no loss. */
+    /** True if only one machine or one site may lose data, and the judge accepts no loss. */
     boolean strict() {
-        return scheduled() && plan.schedule().mode() == Schedule.Mode.STRICT;
+        return scheduled() && plan.schedule().mode() != Schedule.Mode.LOSS;
     }
 
     /** Returns the steps of the schedule that hit this cluster. */
@@ -249,10 +254,13 @@ final class Simulation {
         return consumers;
     }
 
-    /** Returns the rack of a broker; "" if the cluster has no racks. */
-    String rackOf(int broker) {
-        int racks = plan.get(Setting.RACKS);
-        return racks == 0 ? "" : "rack-" + broker % racks;
+    Sites sites() {
+        return sites;
+    }
+
+    /** The replication factor of all topics. */
+    int replicas() {
+        return plan.get(Setting.REPLICAS);
     }
 
     /** Returns the names of the situations that this run has reached so far, in any of its clusters. */
@@ -544,7 +552,7 @@ final class Simulation {
             }
             until(queue.now() + LOOK_EVERY);
         }
-        checks.care.seen.add("progress without one broker");
+        checks.care.seen.add(lasting.isOfSites() ? "progress without one site" : "progress without one broker");
         for (Simulation one : clusters) {
             one.repairedAt = queue.now();
             one.operator.endLastingFault();

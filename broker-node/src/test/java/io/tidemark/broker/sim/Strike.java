@@ -55,6 +55,9 @@ record Strike(Simulation sim, Step step, Chance chance) {
             case QUEUE_RESET -> () -> chance.of(sim.queues().groups).reset();
             case POWER_OF_THE_ISR, CUT_COPIES, LAGGARD_WINS, TWO_SNAPSHOTS ->
                 () -> sim.lossPlots().start(step);
+            case SITE_KILLED, SITE_POWER, SITE_DESTROYED, SITE_CUT, SITE_MUTE, HIGHER_MIN_ISR, RACK_CHANGE ->
+                () -> sim.sites().hit(step, micros());
+            case SITE_DESTROYED_FOR_GOOD -> () -> sim.sites().hit(step, 0);
         };
         fault.run();
     }
@@ -290,7 +293,7 @@ record Strike(Simulation sim, Step step, Chance chance) {
     private void reassign(PartitionId id) {
         List<Integer> shuffled = new ArrayList<>();
         brokers().forEach(broker -> shuffled.add(chance.between(0, shuffled.size()), broker));
-        List<Integer> target = chance.oneIn(5) ? null : List.copyOf(shuffled.subList(0, 3));
+        List<Integer> target = chance.oneIn(5) ? null : sim.sites().replicasOf(shuffled, sim.replicas());
         operator()
                 .submit(new QuorumCommand.AlterReassignments(
                         List.of(new QuorumCommand.Reassignment(id, target)), false, "operator"));

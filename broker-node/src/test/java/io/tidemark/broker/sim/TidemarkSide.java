@@ -160,7 +160,9 @@ final class TidemarkSide implements Side {
         Map<String, String> settings = sim.mirrors().settings(topic);
         settings.put(ClusterImage.MIN_ISR_KEY, String.valueOf(sim.profile().minIsr()));
         quorum.submit(new QuorumCommand.CreateTopics(
-                List.of(new QuorumCommand.NewTopic(topic, partitions, 3, List.of(), settings)), false, "operator"));
+                List.of(new QuorumCommand.NewTopic(topic, partitions, sim.replicas(), List.of(), settings)),
+                false,
+                "operator"));
     }
 
     @Override

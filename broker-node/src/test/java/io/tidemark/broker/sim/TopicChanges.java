@@ -11,7 +11,6 @@ import java.util.Map;
 /** Creates and deletes a second topic again and again, under the same name but each time with a new id. */
 final class TopicChanges {
     static final String NAME = "u";
-    private static final int REPLICAS = 3;
 
     private final Simulation sim;
     private final Chance chance;
@@ -56,7 +55,7 @@ final class TopicChanges {
                 List.of(new QuorumCommand.NewTopic(
                         NAME,
                         placed ? partitions : -1,
-                        placed ? REPLICAS : -1,
+                        placed ? sim.replicas() : -1,
                         assignment,
                         Map.of(
                                 ClusterImage.MIN_ISR_KEY,
@@ -72,7 +71,7 @@ final class TopicChanges {
             for (int id = 1; id <= sim.profile().brokers(); id++) {
                 brokers.add(chance.between(0, brokers.size()), id);
             }
-            assignment.add(List.copyOf(brokers.subList(0, REPLICAS)));
+            assignment.add(sim.sites().replicasOf(brokers, sim.replicas()));
         }
         return assignment;
     }

@@ -89,8 +89,8 @@ final class TransactionalWork {
                 "internal.segment.bytes",
                 String.valueOf(chance.between(1, 8) << 10));
         List<QuorumCommand.NewTopic> topics = new ArrayList<>(List.of(
-                topic(TransactionContext.TOPIC, profile.coordinators(), 3, internal),
-                topic(GroupStandIn.TOPIC, 1, 3, internal)));
+                topic(TransactionContext.TOPIC, profile.coordinators(), sim.replicas(), internal),
+                topic(GroupStandIn.TOPIC, 1, sim.replicas(), internal)));
         if (profile.singleReplica()) {
             topics.add(topic(SINGLE, 1, 1, Map.of(ClusterImage.MIN_ISR_KEY, "1")));
         }
@@ -100,9 +100,7 @@ final class TransactionalWork {
     private QuorumCommand.NewTopic topic(String name, int partitions, int replicas, Map<String, String> settings) {
         int first = chance.between(0, sim.profile().brokers() - 1);
         List<List<Integer>> assignment = IntStream.range(first, first + partitions)
-                .mapToObj(leader -> IntStream.range(leader, leader + replicas)
-                        .mapToObj(broker -> 1 + broker % sim.profile().brokers())
-                        .toList())
+                .mapToObj(leader -> sim.sites().replicasFrom(leader, replicas))
                 .toList();
         return new QuorumCommand.NewTopic(name, -1, -1, assignment, settings);
     }
