@@ -2,7 +2,7 @@
 # Runs a real Kafka cluster on this machine, three controllers and three brokers as processes, to compare with.
 #
 # usage: scripts/dev/kafka-cluster.sh [--data DIR] [--port PORT] [--address N=HOST]... [--set [N:]KEY=VALUE]...
-#                                     [--equal] COMMAND
+#                                     [--brokers N] [--equal] COMMAND
 #
 #   format [N]        prepares the data directories of all nodes, once, before the first start; or only that of node N,
 #                     which has lost its directory
@@ -15,7 +15,7 @@
 # The brokers 1, 2, 3 listen on PORT (26192), PORT+1, PORT+2; the controllers 101, 102, 103 on PORT+10 and on. DIR
 # (default data/kafka) holds the nodes' properties, process ids, logs and data. --set goes to every node's properties
 # at format, with N: only to those of node N. --address is where node N listens (127.0.0.1), and has to be given with
-# every command.
+# every command, as has --brokers, which runs up to nine brokers in place of three.
 #
 # Without --equal the nodes have Kafka's defaults: a broker is fenced 9 s after its last heartbeat, and the JVM's
 # options are those of Kafka's start scripts. With --equal they have Tidemark's settings: session and heartbeats of
@@ -28,7 +28,7 @@ set -euo pipefail
 # shellcheck source-path=SCRIPTDIR source=../lib.sh
 source "$(dirname "$(readlink -f "$0")")/../lib.sh"
 
-IDS=(101 102 103 1 2 3)
+BROKERS=(1 2 3)
 data=$ROOT/data/kafka
 port=26192
 settings=()
@@ -45,12 +45,14 @@ while [[ $# -gt 0 ]]; do
       shift 2
       ;;
     --set) [[ $# -ge 2 && $2 == *=* ]] || die "$1 needs KEY=VALUE"; settings+=("$2"); shift 2 ;;
+    --brokers) [[ ${2:-} =~ ^[1-9]$ ]] || die "$1 needs a number from 1 to 9"; mapfile -t BROKERS < <(seq "$2"); shift 2 ;;
     --equal) equal=yes; shift ;;
     -*) die "unknown option $1 (--help explains)" ;;
     *) break ;;
   esac
 done
 [[ $# -gt 0 ]] || { usage >&2; exit 1; }
+IDS=(101 102 103 "${BROKERS[@]}")
 command=$1
 shift
 
@@ -70,7 +72,7 @@ properties_of() { echo "$data/config/node-$1.properties"; }
 log_directory_of() { echo "$data/logs/node-$1"; }
 pid_file_of() { echo "$data/run/node-$1.pid"; }
 
-bootstrap() { echo "$(endpoint_of 1),$(endpoint_of 2),$(endpoint_of 3)"; }
+bootstrap() { for id in "${BROKERS[@]}"; do endpoint_of "$id"; done | paste -sd,; }
 
 write_properties() {
   local id=$1 setting
@@ -192,11 +194,11 @@ all_gone() {
 # Brokers first: a controlled shutdown needs controllers.
 stop_nodes() {
   local id pid
-  for id in 1 2 3 101 102 103; do
+  for id in "${BROKERS[@]}" 101 102 103; do
     if pid=$(pid_of "$id"); then
       kill -TERM "$pid" 2>/dev/null || true
       kill -CONT "$pid" 2>/dev/null || true
-      ! [[ $id == 3 ]] || wait_for 20 brokers_gone || true
+      ! [[ $id == "${#BROKERS[@]}" ]] || wait_for 20 brokers_gone || true
     fi
   done
   wait_for 20 all_gone && return
@@ -207,7 +209,10 @@ stop_nodes() {
 }
 
 brokers_gone() {
-  ! pid_of 1 >/dev/null && ! pid_of 2 >/dev/null && ! pid_of 3 >/dev/null
+  local id
+  for id in "${BROKERS[@]}"; do
+    ! pid_of "$id" >/dev/null || return 1
+  done
 }
 
 mkdir -p "$data"

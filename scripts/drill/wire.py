@@ -1,17 +1,20 @@
 #!/usr/bin/env python3
 """A bad line: carries frames between two network interfaces, delays them, and loses some of them.
 
-usage: wire.py --in DELAY_MS,LOSS --out DELAY_MS,LOSS --ready FILE [--spare ADDRESS] NODE SWITCH
+usage: wire.py --in DELAY_MS,LOSS --out DELAY_MS,LOSS --ready FILE [--spare ADDRESS] [--peer ADDRESS IN OUT]... NODE SWITCH
 
 --in is for what goes to the interface NODE, --out for what comes from it. LOSS is a percentage of frames, drawn for each;
 100 is a cut in one direction. What comes from or goes to ADDRESS (IPv4) passes as on a good line. FILE is made when the line works. Ends with SIGTERM. Linux and root only; needs nothing but
 Python 3, in particular none of the kernel's traffic control.
 
+--peer gives the frames from and to one address a DELAY_MS,LOSS of their own, as if that machine were in another site.
+
 What a sender hands over in one piece is one frame, up to 64 KB of a stream: it is lost or comes as a whole. Address resolution
 is never lost: it needs both ways, and a cut in one direction would soon be one in both.
 """
 import argparse
-import collections
+import heapq
+import itertools
 import random
 import select
 import socket
@@ -31,11 +34,18 @@ MOST = 10 + 18 + 65536
 
 
 class Direction:
-    """Frames from one interface to the other, in their order."""
+    """Frames from one interface to the other. Those of one address stay in their order."""
 
     def __init__(self, source, sink, delay_s, loss, spared):
         self.source, self.sink, self.delay_s, self.loss, self.spared = source, sink, delay_s, loss, spared
-        self.waiting = collections.deque()
+        self.waiting = []
+        self.numbers = itertools.count()
+        self.peers = {}
+        self.peer_field = IP_SOURCE
+
+    def quality_of(self, frame: bytes, kind: int) -> "tuple[float, int]":
+        usual = self.delay_s, self.loss
+        return self.peers.get(frame[self.peer_field], usual) if kind == ETH_P_IP else usual
 
     def is_spared(self, frame, kind):
         return self.spared is not None and kind == ETH_P_IP and self.spared in (frame[IP_SOURCE], frame[IP_TARGET])
@@ -48,15 +58,16 @@ class Direction:
                 return
             if address[2] == PACKET_OUTGOING:
                 continue
+            delay_s, loss = self.quality_of(frame, address[1])
             if self.is_spared(frame, address[1]):
                 self.forward(frame)
-            elif address[1] == ETH_P_ARP or random.random() * 100 >= self.loss:
-                self.waiting.append((time.monotonic() + self.delay_s, frame))
+            elif address[1] == ETH_P_ARP or random.random() * 100 >= loss:
+                heapq.heappush(self.waiting, (time.monotonic() + delay_s, next(self.numbers), frame))
 
     def send_due(self):
         now = time.monotonic()
         while self.waiting and self.waiting[0][0] <= now:
-            self.forward(self.waiting.popleft()[1])
+            self.forward(heapq.heappop(self.waiting)[2])
 
     def forward(self, frame):
         try:
@@ -90,12 +101,17 @@ def main():
     parser.add_argument("--out", dest="outward", type=quality, required=True)
     parser.add_argument("--ready", required=True)
     parser.add_argument("--spare", type=socket.inet_aton)
+    parser.add_argument("--peer", nargs=3, action="append", default=[])
     parser.add_argument("node")
     parser.add_argument("switch")
     arguments = parser.parse_args()
     node, switch = attach(arguments.node), attach(arguments.switch)
     directions = [Direction(switch, node, *arguments.inward, arguments.spare),
                   Direction(node, switch, *arguments.outward, arguments.spare)]
+    directions[1].peer_field = IP_TARGET
+    for peer, *qualities in arguments.peer:
+        for direction, text in zip(directions, qualities):
+            direction.peers[socket.inet_aton(peer)] = quality(text)
     open(arguments.ready, "w").close()
     while True:
         waits = [wait for wait in (direction.due_in() for direction in directions) if wait is not None]

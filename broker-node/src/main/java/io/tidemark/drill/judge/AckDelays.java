@@ -45,7 +45,7 @@ public final class AckDelays {
                 Measure.OUTAGE_P99_PERCENT, Math.round(100.0 * during.getAsLong() / usual.getAsLong()));
     }
 
-    private static OptionalLong percentile(List<AckLedger.Delay> delays, long fromMs, long toMs, int percent) {
+    static OptionalLong percentile(List<AckLedger.Delay> delays, long fromMs, long toMs, int percent) {
         long[] sorted = delays.stream()
                 .filter(delay -> delay.sentMs() >= fromMs && delay.sentMs() < toMs)
                 .mapToLong(AckLedger.Delay::micros)

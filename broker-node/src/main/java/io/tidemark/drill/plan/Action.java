@@ -25,7 +25,7 @@ public enum Action {
     UNPLUG(
             "unplug",
             Nodes.NEEDED,
-            "cuts a node from everything, from the controllers, from brokers and clients, or from the other brokers",
+            "cuts a node from everything, the controllers, brokers and clients, the other brokers, or a rack",
             "from"),
     CUT(
             "cut",
@@ -50,6 +50,7 @@ public enum Action {
     RENEW_CERTIFICATE("renew-certificate", Nodes.NEEDED, "undoes expire-certificate, without a restart"),
     ROTATE_CERTIFICATES("rotate-certificates", Nodes.NONE, "renews the certificates of all nodes again and again"),
     CHANGE_ACLS("change-acls", Nodes.NONE, "lets a guest read a topic and forbids it, again and again", "topic"),
+    ACTIVATE("activate", Nodes.NEEDED, "makes a controller the active one"),
     CONFIGURE("configure", Nodes.NONE, "changes a topic's configuration", "topic", "set"),
     REASSIGN("reassign", Nodes.NONE, "moves a partition to other replicas", "partition", "to"),
     ELECT("elect", Nodes.NONE, "starts an election, preferred or unclean", "partition", "type"),
@@ -170,7 +171,7 @@ public enum Action {
 
     /** True if the action only sets the scene, and is no fault. */
     public boolean prepares() {
-        return this == NOTE || this == JOIN || this == BALLAST;
+        return this == NOTE || this == JOIN || this == BALLAST || this == ACTIVATE;
     }
 
     /** True if the action belongs to the balancer or to undo, and so to a cluster of Tidemark that the drill has started. */

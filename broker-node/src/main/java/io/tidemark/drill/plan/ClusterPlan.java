@@ -9,6 +9,7 @@ import java.util.stream.Stream;
  * The cluster and topics that a drill needs.
  *
  * @param layout the nodes; in a cluster that the drill starts, brokers are 1, 2, ... and controllers 101, 102, ...
+ * @param distanceMs the round trip between nodes in different racks; 0 for none
  * @param prefix precedes the names that the file gives to topics, so that they are unique in a running cluster
  * @param settings properties by role: all, broker, controller
  * @param diskMb size in MiB of the small disks that some brokers get, by node id
@@ -16,6 +17,7 @@ import java.util.stream.Stream;
  */
 public record ClusterPlan(
         Layout layout,
+        long distanceMs,
         String prefix,
         Map<String, Map<String, String>> settings,
         Map<Integer, Integer> diskMb,

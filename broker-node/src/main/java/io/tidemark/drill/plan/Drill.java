@@ -42,8 +42,7 @@ public record Drill(
                 continue;
             }
             Bound own = bounds.ofAll().getOrDefault(measure, measure.usual());
-            if (kafka && (measure == Measure.METADATA_DIFFERS || measure == Measure.TAKE_OVERS)) {
-                // The drill runner cannot read Kafka's metadata log.
+            if (kafka && measure.isOfTidemark()) {
                 own = Bound.ANY;
             }
             expected.put(measure, kafka ? kafkaBounds.ofAll().getOrDefault(measure, own) : own);
@@ -64,6 +63,7 @@ public record Drill(
     /** True if the nodes need networks of their own. */
     public boolean cutsNetworks() {
         return soak.isPresent()
+                || cluster.distanceMs() > 0
                 || steps.stream()
                         .map(Step::action)
                         .anyMatch(Set.of(Action.UNPLUG, Action.CUT, Action.IMPAIR)::contains);

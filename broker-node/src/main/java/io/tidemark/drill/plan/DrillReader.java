@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 /** Reads a drill from YAML; docs/reference/drill-files.md describes the format. Throws PlanException with the line of the mistake. */
 public final class DrillReader {
     private static final int MOST_NODES = 9;
+    private static final long MOST_DISTANCE_MS = 1_000;
 
     private DrillReader() {}
 
@@ -75,6 +76,9 @@ public final class DrillReader {
             throw required(root, fields, "cluster").wrong("slow-disk is for brokers with one directory");
         }
         for (Measure measure : drill.bounds().ofAll().keySet()) {
+            if (measure == Measure.DISTANCE_PERCENT && cluster.distanceMs() == 0) {
+                throw fields.get("expect").wrong(measure.key() + " is measured only with cluster.distance");
+            }
             if (measure.isOfAllowedLoss() && !drill.allowsLoss()) {
                 throw fields.get("expect").wrong(measure.key() + " is measured only if a cut-power has may-lose");
             }
@@ -99,7 +103,13 @@ public final class DrillReader {
                 name(required(root, fields, "name")),
                 required(root, fields, "promise").text(),
                 new ClusterPlan(
-                        layout, "", settings(cluster), Map.of(), Maps.toMap(layout.brokers(), broker -> 2), List.of()),
+                        layout,
+                        0,
+                        "",
+                        settings(cluster),
+                        Map.of(),
+                        Maps.toMap(layout.brokers(), broker -> 2),
+                        List.of()),
                 Optional.empty(),
                 Optional.empty(),
                 Optional.of(SoakPlan.read(fields.get("soak"), layout)),
@@ -159,8 +169,8 @@ public final class DrillReader {
     }
 
     private static ClusterPlan cluster(YamlNode node, Layout running, String prefix) {
-        Map<String, YamlNode> fields =
-                node.fields(Set.of("brokers", "controllers", "racks", "settings", "disks", "directories", "topics"));
+        Map<String, YamlNode> fields = node.fields(
+                Set.of("brokers", "controllers", "racks", "distance", "settings", "disks", "directories", "topics"));
         Layout layout = running == null ? layout(fields) : running;
         Map<String, Map<String, String>> settings = settings(fields);
         Map<Integer, Integer> disks = byBroker(fields.get("disks"), layout, 16, 4096);
@@ -173,7 +183,19 @@ public final class DrillReader {
         if (topics.isEmpty()) {
             throw fields.get("topics").wrong("a drill needs a topic");
         }
-        return new ClusterPlan(layout, prefix, settings, disks, directories, topics);
+        return new ClusterPlan(layout, distanceMs(fields), prefix, settings, disks, directories, topics);
+    }
+
+    private static long distanceMs(Map<String, YamlNode> cluster) {
+        YamlNode distance = cluster.get("distance");
+        if (distance == null) {
+            return 0;
+        } else if (!cluster.containsKey("racks")) {
+            throw distance.wrong("distance lies between racks, and needs cluster.racks");
+        } else if (distance.durationMs() < 2 || distance.durationMs() > MOST_DISTANCE_MS) {
+            throw distance.wrong("it must be from 2ms to 1s");
+        }
+        return distance.durationMs();
     }
 
     private static Map<String, Map<String, String>> settings(Map<String, YamlNode> cluster) {

@@ -50,6 +50,12 @@ public enum Measure {
     LEADER_MOVE_MS("leader-move-ms", Bound.ANY, "longest time from the fault of a disk to a partition's new leader"),
     MOVE_PAUSE_MS("move-pause-ms", Bound.ANY, "longest pause of a partition for a move between disks"),
     DISK_GAP("disk-gap", Bound.ANY, "percentage points between a broker's fullest and emptiest disk in the end"),
+    SITE_RESUME_MS("site-resume-ms", Bound.ANY, "longest time from the loss of a rack until the others accept writes"),
+    FORECAST_MISSED("forecast-missed", Bound.ANY, "losses of a rack that went otherwise than cluster racks had said"),
+    DISTANCE_PERCENT(
+            "distance-percent",
+            Bound.ANY,
+            "median wait for an ack, slowest less fastest partition, in percent of the round trip"),
     CUT_HOLD_MS("cut-hold-ms", Bound.ANY, "longest time for which the cut of a backup has held commits"),
     RESTORED("restored", Bound.ANY, "records that a new cluster has got from the last backup"),
     SWITCH_MS("switch-ms", Bound.ANY, "longest time for which an undisturbed switch has refused writes"),
@@ -119,10 +125,11 @@ public enum Measure {
         return this == LEADER_MOVE_MS || this == MOVE_PAUSE_MS || this == DISK_GAP;
     }
 
-    /** True if the measure needs disks, backups, health, a source or a tier, and is reported only on request. */
+    /** True if the measure needs disks, racks, backups, health, a source or a tier, and is reported only on request. */
     boolean isOnRequest() {
         return switch (this) {
             case CUT_HOLD_MS, RESTORED, LOSS_NOTICES, LOST_UNNAMED -> true;
+            case SITE_RESUME_MS, FORECAST_MISSED, DISTANCE_PERCENT -> true;
             case SWITCH_MS, COPY_PAUSE_MS, RESETS, SET_ASIDE, UNSAVED -> true;
             case USUAL_P99_US, OUTAGE_P99_PERCENT, RESUME_MS, CATCH_UP_MS, GARBAGE -> true;
             case FIRST_RECORD_MS, COLD_MB_PER_S, LOCAL_MB_PER_S, GETS_PER_GIB, PUTS_PER_GIB, CPU_MS_PER_GB -> true;
@@ -133,6 +140,11 @@ public enum Measure {
     /** True if only drills whose cuts of power may lose records take this measure. */
     public boolean isOfAllowedLoss() {
         return this == LOST_IN_CUT || this == OLDEST_LOST_MS || this == EXCUSED;
+    }
+
+    /** True if the measure needs the metadata log or a command of Tidemark, so that a run on Kafka lacks it. */
+    boolean isOfTidemark() {
+        return this == METADATA_DIFFERS || this == TAKE_OVERS || this == SITE_RESUME_MS || this == FORECAST_MISSED;
     }
 
     /** True if only drills with tables take this measure. */

@@ -50,6 +50,11 @@ public record Step(long atMs, Action action, String node, String as, Map<String,
         arguments = Map.copyOf(arguments);
     }
 
+    /** True if these arguments of a step name the cable to the brokers, which controllers lack. */
+    public static boolean isFromBrokers(Map<String, String> arguments) {
+        return List.of("brokers", "other-brokers").contains(arguments.getOrDefault("from", ""));
+    }
+
     /** Returns each of the words that name the step's nodes. */
     public List<String> nodeWords() {
         return node.isEmpty() ? List.of() : List.of(node.split(", "));

@@ -103,7 +103,15 @@ final class StepReader {
             throw item.wrong("await " + until + " needs cluster.directories");
         }
         boolean ofOne = !ofDisks
-                && !Set.of("full-isr", "acks", "commits", "repaired", "explained", "uploaded", "ballast-in-sync")
+                && !Set.of(
+                                "full-isr",
+                                "acks",
+                                "commits",
+                                "repaired",
+                                "explained",
+                                "uploaded",
+                                "ballast-in-sync",
+                                "handed-over")
                         .contains(until);
         if (ofOne && !arguments.containsKey("partition")) {
             throw item.wrong("await " + until + " needs partition");
@@ -125,7 +133,7 @@ final class StepReader {
      */
     private void checkNodes(YamlNode item, Action action, String node, Map<String, String> arguments) {
         boolean controllers = takesInControllers(node);
-        if (controllers && arguments.getOrDefault("from", "").contains("brokers")) {
+        if (controllers && Step.isFromBrokers(arguments)) {
             throw item.wrong("a controller has no cable to the brokers; from: all takes every cable that a node has");
         }
         boolean byId = node.matches("[0-9]+");
@@ -143,6 +151,12 @@ final class StepReader {
                                 .flatMap(topic -> topic.assignment().stream())
                                 .anyMatch(replicas -> replicas.contains(Integer.valueOf(node))))) {
             throw item.wrong("join needs the id of a broker that is in no topic's assignment");
+        }
+        if (action == Action.ACTIVATE && !(byId && controllers)) {
+            throw item.wrong("activate needs the id of a controller");
+        }
+        if (node.equals(arguments.get("from"))) {
+            throw item.wrong("from must name another rack than node");
         }
         if (action == Action.SLOW_DISK && !byId && controllers) {
             throw item.wrong("slow-disk is for brokers, and for a controller that is named by its id");
@@ -309,7 +323,9 @@ final class StepReader {
                 return Long.toString(value.durationMs());
             }
             case "from" -> {
-                return oneOf(value, "all", "controllers", "brokers", "other-brokers");
+                return value.text().startsWith(Layout.RACK)
+                        ? words(value)
+                        : oneOf(value, "all", "controllers", "brokers", "other-brokers", "rack NAME");
             }
             case "way" -> {
                 return oneOf(value, "in", "out", "both");
@@ -344,7 +360,8 @@ final class StepReader {
                         "disks-even",
                         "explained",
                         "uploaded",
-                        "ballast-in-sync");
+                        "ballast-in-sync",
+                        "handed-over");
             }
             default -> throw value.wrong("unknown argument " + name);
         }

@@ -23,8 +23,8 @@ final class ClusterMaker {
     static final String INVENTORY = "cluster.conf";
 
     private static final int CONTROLLER_PORTS = 10;
-    /** The script for a real Kafka always runs this many brokers and controllers. */
-    private static final int KAFKA_NODES = 3;
+    /** The script for a real Kafka always runs this many controllers. */
+    private static final int KAFKA_CONTROLLERS = 3;
 
     private final Path scripts;
     private final List<String> kafkaOptions;
@@ -144,6 +144,9 @@ final class ClusterMaker {
                     programs,
                     work);
             network.build(drill.cluster().layout().nodes());
+            if (drill.cluster().distanceMs() > 0) {
+                network.separate(drill.cluster().layout(), drill.cluster().distanceMs());
+            }
         }
         return new Surroundings(
                 network,
@@ -191,7 +194,7 @@ final class ClusterMaker {
                     .append(own)
                     .append(' ')
                     .append(directories(role + "-" + node, plan.directories().getOrDefault(node, 1)))
-                    .append(controller || rack.isEmpty() ? "" : " broker.rack=" + rack)
+                    .append(rack.isEmpty() ? "" : " broker.rack=" + rack)
                     .append(controller ? "" : loops.apply(node) + brokerSettings.apply(node, own))
                     .append('\n');
         }
@@ -235,10 +238,8 @@ final class ClusterMaker {
 
     private DrillCluster kafka(Drill drill, Path work, Surroundings surroundings) {
         ClusterPlan plan = drill.cluster();
-        if (plan.layout().brokers().size() != KAFKA_NODES
-                || plan.layout().controllers().size() != KAFKA_NODES) {
-            throw new DrillException(
-                    "Kafka runs with three brokers and three controllers; this drill needs other numbers");
+        if (plan.layout().controllers().size() != KAFKA_CONTROLLERS) {
+            throw new DrillException("Kafka runs with three controllers; this drill needs another number");
         }
         Path data = work.resolve("cluster");
         List<String> before =
@@ -247,6 +248,8 @@ final class ClusterMaker {
                 scripts.resolve("dev/kafka-cluster.sh").toString(),
                 "--data",
                 data.toString(),
+                "--brokers",
+                Integer.toString(plan.layout().brokers().size()),
                 "--port",
                 Integer.toString(FreePorts.block())));
         script.addAll(kafkaOptions);
@@ -256,6 +259,10 @@ final class ClusterMaker {
                         List.of("--address", node + "=" + surroundings.network().address(node)));
             }
         }
+        plan.layout().brokers().stream()
+                .filter(broker -> !plan.layout().rackOf(broker).isEmpty())
+                .forEach(broker -> script.addAll(List.of(
+                        "--set", broker + ":broker.rack=" + plan.layout().rackOf(broker))));
         settings(plan)
                 .values()
                 .forEach(settings ->

@@ -1,6 +1,7 @@
 package io.tidemark.drill.run;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.primitives.Ints;
 import io.tidemark.drill.DrillException;
 import io.tidemark.drill.NodeProcesses;
 import io.tidemark.drill.Servers;
@@ -245,6 +246,25 @@ final class DrillCluster {
         if (!failures.isEmpty()) {
             throw new DrillException(String.join("; ", failures));
         }
+    }
+
+    /** Makes that controller the active one. Kafka has no command for this, and keeps its own. */
+    void activate(int controller) {
+        if (!kafka) {
+            query("quorum", "transfer", Integer.toString(controller));
+        }
+    }
+
+    /** True if the active controller shares its rack with a broker. */
+    boolean isLedFromSite() {
+        Integer active =
+                Ints.tryParse(Tool.run(with(script, "acting-controller")).out().strip());
+        return active != null && layout.brokers().stream().map(layout::rackOf).anyMatch(layout.rackOf(active)::equals);
+    }
+
+    /** Returns what {@code racks} forecasts, whatever its exit status. */
+    JsonNode racks() {
+        return Tool.json(Tool.run(with(script, "racks", "--json")).out());
     }
 
     void format() {

@@ -13,6 +13,7 @@ import io.tidemark.drill.judge.LossWarnings;
 import io.tidemark.drill.judge.PartitionMeasures;
 import io.tidemark.drill.judge.Promises;
 import io.tidemark.drill.judge.Reckoning;
+import io.tidemark.drill.judge.SiteMeasures;
 import io.tidemark.drill.judge.Survival;
 import io.tidemark.drill.judge.TakeOver;
 import io.tidemark.drill.plan.ClusterPlan.TopicPlan;
@@ -56,6 +57,8 @@ final class DrillRun {
 
     /** Null unless the drill has a tier. */
     private final TierSteps tier;
+    /** Null unless the drill expects a measure that needs them. */
+    private final Forecasts forecasts;
 
     private final List<TopicPartition> partitions = new ArrayList<>();
     private final List<String> problems = new ArrayList<>();
@@ -86,6 +89,11 @@ final class DrillRun {
         this.sites = sites;
         this.mirror = sites == null ? null : new MirrorSteps(sites, journal::tell);
         this.tier = store == null ? null : new TierSteps(drill, cluster, store, journal::tell);
+        this.forecasts = !cluster.isKafka()
+                        && Stream.of(Measure.FORECAST_MISSED, Measure.SITE_RESUME_MS)
+                                .anyMatch(drill.bounds().ofAll()::containsKey)
+                ? new Forecasts(cluster, journal::tell)
+                : null;
         this.guard = guard;
         this.journal = journal;
         this.backups = new RepeatedBackups(cluster, work, "--every", "2s");
@@ -216,6 +224,9 @@ final class DrillRun {
         conditions.rememberLeaders();
         Processors processors = load.processors();
         Function<Step, Runnable> actor = step -> {
+            if (forecasts != null) {
+                forecasts.before(step);
+            }
             if (step.action().isForTable()) {
                 return load.tables().run(step, admins, journal::tell);
             } else if (step.action().isForBackup()) {
@@ -298,6 +309,16 @@ final class DrillRun {
                 && Stream.of(Measure.LOSS_NOTICES, Measure.LOST_UNNAMED)
                         .anyMatch(drill.bounds().ofAll()::containsKey)) {
             attempt("asking health", () -> add(LossWarnings.judge(cluster.health(), withExcused)));
+        }
+        if (forecasts != null) {
+            add(forecasts.judge(faults, shown.values(), found.get(Measure.LOST)));
+        }
+        if (drill.cluster().distanceMs() > 0) {
+            found.put(
+                    Measure.DISTANCE_PERCENT,
+                    SiteMeasures.distancePercent(
+                            partitions.stream().map(load::delays).toList(),
+                            drill.cluster().distanceMs()));
         }
         if (sites != null) {
             attempt("judging the mirror", () -> {

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -71,7 +72,7 @@ final class FaultInjector {
         this.cluster = cluster;
         this.admins = admins;
         this.finder = new NodeFinder(cluster, admins);
-        this.hindrances = new Hindrances(cluster.surroundings());
+        this.hindrances = new Hindrances(cluster.surroundings(), cluster.layout());
         this.security = new SecurityChanges(cluster, admins, tell);
         this.disks = new SeveralDisks(cluster, admins);
         this.power = new PowerCuts(cluster, tell);
@@ -100,6 +101,9 @@ final class FaultInjector {
         } else if (step.action() == Action.AWAIT) {
             tell.accept(step.words());
             disks.condition(step.argument("until"))
+                    .or(() -> step.argument("until").equals("handed-over")
+                            ? Optional.of(cluster::isLedFromSite)
+                            : Optional.empty())
                     .ifPresentOrElse(holds -> conditions.await(step, holds), () -> conditions.await(step));
             tell.accept("the condition " + step.argument("until") + " holds");
             return () -> {};
@@ -128,7 +132,8 @@ final class FaultInjector {
         String words = step.words() + (step.node().matches("[0-9, ]*") ? "" : " (" + ids(nodes) + ")");
         tell.accept(words);
         boolean isFault = !step.action().undoes() && !step.action().prepares();
-        Set<Integer> affected = isFault ? faults.begin(step.action(), nodes, about(step), words) : Set.of();
+        Set<Integer> affected =
+                isFault ? faults.begin(step.action(), nodes, hindrances.peers(step), about(step), words) : Set.of();
         try {
             act(step, nodes);
             return affected;
@@ -169,8 +174,7 @@ final class FaultInjector {
         if (needsSmallDisk && !nodes.stream().map(cluster::directory).allMatch(Disks::isSmall)) {
             throw new DrillException(action.key() + " is refused: " + ids(nodes) + " has no small disk of its own");
         }
-        if (step.arguments().getOrDefault("from", "").contains("brokers")
-                && nodes.stream().anyMatch(cluster.controllers()::contains)) {
+        if (Step.isFromBrokers(step.arguments()) && nodes.stream().anyMatch(cluster.controllers()::contains)) {
             throw new DrillException(step.words() + " is refused: " + ids(nodes)
                     + " includes controllers, which have no cable to the brokers");
         }
@@ -290,6 +294,7 @@ final class FaultInjector {
                 start(nodes);
             }
             case RENEW_CERTIFICATE -> renew(nodes);
+            case ACTIVATE -> nodes.forEach(cluster::activate);
             case ROTATE_CERTIFICATES -> security.keepRotating();
             case CHANGE_ACLS -> security.keepChangingAcls(step.argument("topic"));
             case JOIN -> {

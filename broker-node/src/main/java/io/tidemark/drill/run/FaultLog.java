@@ -1,5 +1,6 @@
 package io.tidemark.drill.run;
 
+import com.google.common.collect.Sets;
 import io.tidemark.drill.judge.Fault;
 import io.tidemark.drill.plan.Action;
 import java.util.ArrayList;
@@ -22,9 +23,9 @@ final class FaultLog {
         private final String words;
         private long endMs;
 
-        Open(Action action, Set<Integer> nodes, String partition, String words) {
+        Open(Action action, Set<Integer> nodes, Set<Integer> peers, String partition, String words) {
             this.action = action;
-            this.nodes = nodes;
+            this.nodes = Sets.union(nodes, peers);
             this.left = new HashSet<>(nodes);
             this.partition = partition;
             this.words = words;
@@ -36,11 +37,12 @@ final class FaultLog {
     }
 
     /**
+     * @param peers the other ends of harmed links, which suffer too but need no repair
      * @param partition as in {@link Fault}
      * @return a view of the nodes on which the fault has not been undone
      */
-    Set<Integer> begin(Action action, Set<Integer> nodes, String partition, String words) {
-        Open fault = new Open(action, nodes, partition, words);
+    Set<Integer> begin(Action action, Set<Integer> nodes, Set<Integer> peers, String partition, String words) {
+        Open fault = new Open(action, nodes, peers, partition, words);
         faults.add(fault);
         return Collections.unmodifiableSet(fault.left);
     }

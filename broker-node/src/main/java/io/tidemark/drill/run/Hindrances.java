@@ -1,6 +1,7 @@
 package io.tidemark.drill.run;
 
 import io.tidemark.drill.plan.Action;
+import io.tidemark.drill.plan.Layout;
 import io.tidemark.drill.plan.Step;
 import java.util.Set;
 import java.util.TreeSet;
@@ -11,6 +12,7 @@ final class Hindrances {
     private static final long RIGHT_MS = 0;
 
     private final Surroundings surroundings;
+    private final Layout layout;
     private final Set<Integer> cutOff = new TreeSet<>();
     private final Set<Integer> impaired = new TreeSet<>();
     private final Set<Integer> slowed = new TreeSet<>();
@@ -18,7 +20,8 @@ final class Hindrances {
     private final Set<Integer> stuck = new TreeSet<>();
     private final Set<Integer> jumped = new TreeSet<>();
 
-    Hindrances(Surroundings surroundings) {
+    Hindrances(Surroundings surroundings, Layout layout) {
+        this.layout = layout;
         this.surroundings = surroundings;
     }
 
@@ -50,8 +53,8 @@ final class Hindrances {
         switch (step.action()) {
             case UNPLUG -> {
                 cutOff.addAll(nodes);
-                // Clients use the same cable, so it is not pulled: a program drops the packets of the other brokers.
-                if (sparesClients(step)) {
+                // Clients use the same cable, so it is not pulled: a program drops the packets of the others.
+                if (sparesClients(step) || !peers(step).isEmpty()) {
                     impair(step, nodes, Network.Quality.CUT);
                 } else {
                     eachCable(step, nodes, surroundings.network()::unplug);
@@ -85,17 +88,17 @@ final class Hindrances {
 
     private void impair(Step step, Set<Integer> nodes, Network.Quality quality) {
         String way = step.arguments().getOrDefault("way", "both");
-        eachCable(
-                step,
-                nodes,
-                (cable, node) -> surroundings
-                        .network()
-                        .impair(
-                                cable,
-                                node,
-                                way.equals("out") ? Network.Quality.GOOD : quality,
-                                way.equals("in") ? Network.Quality.GOOD : quality,
-                                sparesClients(step)));
+        Network.Harm harm = new Network.Harm(
+                way.equals("out") ? Network.Quality.GOOD : quality,
+                way.equals("in") ? Network.Quality.GOOD : quality,
+                sparesClients(step),
+                peers(step));
+        eachCable(step, nodes, (cable, node) -> surroundings.network().impair(cable, node, harm));
+    }
+
+    /** Returns the nodes at the other end of a link that the step harms; empty unless it names a rack with {@code from}. */
+    Set<Integer> peers(Step step) {
+        return layout.places().getOrDefault(step.arguments().getOrDefault("from", ""), Set.of());
     }
 
     void end(Action action, Set<Integer> nodes) {

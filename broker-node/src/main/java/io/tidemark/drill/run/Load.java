@@ -133,7 +133,15 @@ final class Load {
     /** Returns the delays of all acknowledgements with acks=all. */
     List<AckLedger.Delay> delays() {
         return writings.stream()
-                .filter(writing -> writing.plan.promises())
+                .map(writing -> writing.partition)
+                .distinct()
+                .flatMap(partition -> delays(partition).stream())
+                .toList();
+    }
+
+    List<AckLedger.Delay> delays(TopicPartition partition) {
+        return writings.stream()
+                .filter(writing -> writing.partition.equals(partition) && writing.plan.promises())
                 .flatMap(writing -> writing.ledger.delays().stream())
                 .toList();
     }

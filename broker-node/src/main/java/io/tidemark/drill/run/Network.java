@@ -1,9 +1,13 @@
 package io.tidemark.drill.run;
 
+import com.google.common.collect.SetMultimap;
+import com.google.common.collect.Sets;
+import com.google.common.collect.TreeMultimap;
 import com.google.common.net.InetAddresses;
 import io.tidemark.drill.DrillException;
 import io.tidemark.drill.Waiting;
 import io.tidemark.drill.plan.ClusterPlan;
+import io.tidemark.drill.plan.Layout;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -22,7 +26,8 @@ import java.util.TreeSet;
  * Builds a network for a drill: two switches, and a network namespace for each node. Every node has a cable to the
  * switch of the controllers; brokers have another one to the switch of brokers and clients. A pulled cable loses every
  * packet in both directions but rejects none, like a broken network. A cable with any other fault goes through a
- * program (scripts/drill/wire.py) that delays and drops frames, separately for each direction. Linux and root only.
+ * program (scripts/drill/wire.py) that delays and drops frames, separately for each direction. The same program puts the
+ * distance between racks. Linux and root only.
  */
 final class Network implements AutoCloseable {
     private static final String CLIENTS_HOST = "250";
@@ -34,6 +39,10 @@ final class Network implements AutoCloseable {
     private final Path directory;
     private final Map<String, Process> wires = new HashMap<>();
     private final Set<String> disturbed = new HashSet<>();
+    /** The nodes that a node's own cables keep at a distance. Of two nodes in different racks, one has the other here. */
+    private final SetMultimap<Integer, Integer> far = TreeMultimap.create();
+
+    private long oneWayMs;
 
     /**
      * @param prefix of the names of all interfaces and namespaces; at most six letters, because the system limits the
@@ -70,9 +79,25 @@ final class Network implements AutoCloseable {
         static final Quality GOOD = new Quality(0, 0);
         static final Quality CUT = new Quality(0, 100);
 
+        private Quality longer(long ms) {
+            return new Quality(delayMs + ms, lossPercent);
+        }
+
         private String argument() {
             return delayMs + "," + lossPercent;
         }
+    }
+
+    /**
+     * What a cable does to the frames of its node.
+     *
+     * @param in quality of the direction to the node
+     * @param out quality of the direction from the node
+     * @param sparesClients true if the traffic with clients passes unchanged
+     * @param peers the only nodes whose frames it harms; empty if it harms those of all
+     */
+    record Harm(Quality in, Quality out, boolean sparesClients, Set<Integer> peers) {
+        private static final Harm NONE = new Harm(Quality.GOOD, Quality.GOOD, false, Set.of());
     }
 
     /** Returns the cables of a node that a step means by its argument {@code from}. */
@@ -80,7 +105,7 @@ final class Network implements AutoCloseable {
         if (from.equals("controllers") || isController(node)) {
             return List.of(Cable.CONTROLLERS);
         }
-        return from.equals("all") ? List.of(Cable.values()) : List.of(Cable.BROKERS);
+        return from.equals("all") || from.startsWith(Layout.RACK) ? List.of(Cable.values()) : List.of(Cable.BROKERS);
     }
 
     /** Returns the address on which a node listens. */
@@ -96,6 +121,18 @@ final class Network implements AutoCloseable {
             ip("link", "set", switchOf(cable), "up");
         }
         new TreeSet<>(nodes).forEach(this::add);
+    }
+
+    /** Puts that round trip between all nodes in different racks. The clients stay near every node. */
+    void separate(Layout layout, long roundTripMs) {
+        oneWayMs = roundTripMs / 2;
+        for (int node : layout.nodes()) {
+            String rack = layout.rackOf(node);
+            layout.nodes().stream()
+                    .filter(other -> !rack.isEmpty() && rack.compareTo(layout.rackOf(other)) < 0)
+                    .forEach(other -> far.put(node, other));
+            cables("all", node).forEach(cable -> mend(cable, node));
+        }
     }
 
     /** Gives a node its namespace and its cables. */
@@ -126,21 +163,19 @@ final class Network implements AutoCloseable {
     }
 
     void unplug(Cable cable, int node) {
-        plug(cable, node);
+        removeWire(cable, node);
         disturbed.add(end(cable, node));
         ip("link", "set", end(cable, node), "nomaster");
     }
 
-    /**
-     * Replaces any earlier fault of the cable.
-     *
-     * @param in quality of the direction to the node
-     * @param out quality of the direction from the node
-     * @param sparesClients true if the traffic with clients passes unchanged
-     */
-    void impair(Cable cable, int node, Quality in, Quality out, boolean sparesClients) {
-        plug(cable, node);
+    /** Replaces any earlier fault of the cable. */
+    void impair(Cable cable, int node, Harm harm) {
         disturbed.add(end(cable, node));
+        wire(cable, node, harm);
+    }
+
+    private void wire(Cable cable, int node, Harm harm) {
+        removeWire(cable, node);
         String outer = end(cable, node) + "x";
         String inner = end(cable, node) + "y";
         ip("link", "add", outer, "type", "veth", "peer", "name", inner);
@@ -154,12 +189,8 @@ final class Network implements AutoCloseable {
         try {
             Files.deleteIfExists(ready);
             ip("link", "set", end(cable, node), "nomaster");
-            List<String> arguments = new ArrayList<>(
-                    List.of("--in", in.argument(), "--out", out.argument(), "--ready", ready.toString()));
-            if (sparesClients) {
-                arguments.addAll(List.of("--spare", clients(cable)));
-            }
-            arguments.addAll(List.of(end(cable, node), inner));
+            List<String> arguments = arguments(cable, node, harm);
+            arguments.addAll(List.of("--ready", ready.toString(), end(cable, node), inner));
             Process wire = Python.start(python, programs.resolve("wire.py"), arguments, log);
             wires.put(end(cable, node), wire);
             Waiting.until("an impaired cable", START_S, () -> Files.exists(ready) || !wire.isAlive());
@@ -173,23 +204,49 @@ final class Network implements AutoCloseable {
         ip("link", "set", outer, "master", switchOf(cable));
     }
 
+    private List<String> arguments(Cable cable, int node, Harm harm) {
+        Harm usual = harm.peers().isEmpty() ? harm : Harm.NONE;
+        List<String> arguments = new ArrayList<>(
+                List.of("--in", usual.in().argument(), "--out", usual.out().argument()));
+        if (harm.sparesClients()) {
+            arguments.addAll(List.of("--spare", clients(cable)));
+        }
+        for (int peer : Sets.union(far.get(node), harm.peers())) {
+            Harm own = harm.peers().contains(peer) ? harm : usual;
+            long distanceMs = far.containsEntry(node, peer) ? oneWayMs : 0;
+            arguments.addAll(List.of(
+                    "--peer",
+                    address(cable, peer),
+                    own.in().longer(distanceMs).argument(),
+                    own.out().longer(distanceMs).argument()));
+        }
+        return arguments;
+    }
+
     /** Repairs all cables of a node. */
     void plug(int node) {
         for (Cable cable : Cable.values()) {
-            plug(cable, node);
+            if (disturbed.remove(end(cable, node))) {
+                mend(cable, node);
+            }
         }
     }
 
-    private void plug(Cable cable, int node) {
-        if (!disturbed.remove(end(cable, node))) {
-            return;
+    private void mend(Cable cable, int node) {
+        if (far.get(node).stream().anyMatch(other -> cables("all", other).contains(cable))) {
+            wire(cable, node, Harm.NONE);
+        } else {
+            removeWire(cable, node);
+            ip("link", "set", end(cable, node), "master", switchOf(cable));
         }
+    }
+
+    private void removeWire(Cable cable, int node) {
         Process wire = wires.remove(end(cable, node));
         if (wire != null) {
             wire.destroyForcibly();
             ip("link", "del", end(cable, node) + "x");
         }
-        ip("link", "set", end(cable, node), "master", switchOf(cable));
     }
 
     /**
