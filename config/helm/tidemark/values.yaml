@@ -15,6 +15,9 @@ combined: false
 # A set of brokers for each rack, in place of "brokers". An upgrade does not restart their pods; evict them.
 #   - {rack: a, firstId: 1, brokers: 2, nodeSelector: {topology.kubernetes.io/zone: eu-1a}}
 pools: []
+# A rack for each of the three controllers. This cannot change later. An upgrade does not restart their pods; evict them.
+#   - {rack: a, nodeSelector: {topology.kubernetes.io/zone: eu-1a}}
+controllerRacks: []
 # Keeps the pods of a role on different machines. Turn it off for a trial on fewer machines.
 spread: true
 

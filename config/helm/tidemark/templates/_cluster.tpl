@@ -3,7 +3,11 @@
 {{- if .Values.combined }}
 - {name: {{ .Release.Name }}-node, component: broker, roles: "broker,controller", first: 1, count: 3}
 {{- else }}
+{{- range $i, $place := .Values.controllerRacks }}
+- {name: {{ $.Release.Name }}-controller-{{ .rack }}, component: controller, roles: controller, first: {{ add 101 $i }}, count: 1, pool: {{ toJson . }}}
+{{- else }}
 - {name: {{ .Release.Name }}-controller, component: controller, roles: controller, first: 101, count: 3}
+{{- end }}
 {{- range .Values.pools }}
 - {name: {{ $.Release.Name }}-broker-{{ .rack }}, component: broker, roles: broker, first: {{ .firstId }}, count: {{ .brokers }}, pool: {{ toJson . }}}
 {{- else }}

@@ -18,6 +18,9 @@ log.dirs: {{ range $i, $_ := (get $values $set.component).disks }}{{ if $i }},{{
 health.port: "10092"
 default.replication.factor: "3"
 min.insync.replicas: "2"
+{{- with $set.pool }}
+broker.rack: {{ quote .rack }}
+{{- end }}
 {{- if eq $set.component "broker" }}
 listeners: CLIENTS://:9092,NODES://:9091{{ if $values.external.hosts }},EXTERNAL://:9094{{ end }}
 advertised.listeners: CLIENTS://{{ $host }}:9092,NODES://{{ $host }}:9091
@@ -29,9 +32,6 @@ inter.broker.listener.name: NODES
 console.listener: CLIENTS
 {{- $service := print $root.Release.Name "." $root.Release.Namespace }}
 console.allowed.hosts: {{ $root.Release.Name }},{{ $service }},{{ $service }}.svc,{{ $service }}.svc.{{ $values.clusterDomain }}
-{{- with $set.pool }}
-broker.rack: {{ quote .rack }}
-{{- end }}
 {{- if $values.tls.secret }}
 listener.name.nodes.ssl.client.auth: required
 {{- end }}

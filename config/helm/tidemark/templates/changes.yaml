@@ -17,7 +17,7 @@ values at an uninstall, and at an upgrade that sets one without --reuse-values.
 {{- $labels := dig "metadata" "labels" dict . }}{{ $claim := .metadata.name }}{{ $id := splitList "-" $claim | last | atoi }}
 {{- $hasVolumes = or $hasVolumes (has $claim $claims) }}
 {{- if and (deepEqual $labels (merge dict $own $labels)) (not (has $claim $claims)) (or $.Release.IsInstall (has $id $ids)) }}
-{{- fail (printf "the cluster would start without its volumes, such as %s. Repeat the earlier values of brokers, combined, pools and disks (an upgrade keeps them with --reuse-values); delete the claim only if its broker is retired or its disk drained" $claim) }}
+{{- fail (printf "the cluster would start without its volumes, such as %s. Repeat the earlier values of brokers, combined, pools, controllerRacks and disks (an upgrade keeps them with --reuse-values); delete the claim only if its broker is retired or its disk drained" $claim) }}
 {{- end }}
 {{- end }}
 

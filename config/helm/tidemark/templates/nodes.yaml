@@ -16,7 +16,7 @@ spec:
   ordinals: {start: {{ .first }}}
   # No controller is ready before the others run.
   podManagementPolicy: Parallel
-  # A rolling update would stop one broker of each pool at the same time.
+  # A rolling update would stop one node of each rack at the same time.
   updateStrategy: {type: {{ empty .pool | ternary "RollingUpdate" "OnDelete" }}}
   selector: {matchLabels: { {{- $labels }}, tidemark/set: {{ .name }}}}
   template:

@@ -3,8 +3,10 @@
 {{- range $name, $value := omit $values "global" }}{{ $_ := include "tidemark.checkNumbers" (list $name $value) }}{{ end }}
 {{- if not (regexMatch "^[a-z][^.]*$" .Release.Name) }}
 {{- fail "the release's name becomes that of a Service, so it must begin with a letter and have no dot" }}
-{{- else if and $values.combined (or $values.pools (ne (int $values.brokers) 3)) }}
-{{- fail "combined=true runs exactly three nodes; remove \"brokers\" and \"pools\"" }}
+{{- else if and $values.combined (or $values.pools $values.controllerRacks (ne (int $values.brokers) 3)) }}
+{{- fail "combined=true runs exactly three nodes; remove \"brokers\", \"pools\" and \"controllerRacks\"" }}
+{{- else if and $values.controllerRacks (ne (len $values.controllerRacks) 3) }}
+{{- fail "controllerRacks needs three entries, one for each controller" }}
 {{- else if and $values.adminPassword.secret (not $values.tls.secret) }}
 {{- fail "adminPassword.secret needs tls.secret, because the nodes know each other by their certificate" }}
 {{- else if and $values.external.hosts (not $values.adminPassword.secret) (not $values.external.withoutLogin) }}
