@@ -28,6 +28,10 @@ final class RackWiring implements Part {
     private final RoundTrips roundTrips;
     /** When the last measurement of each rack began. Used by the job only. */
     private final Map<String, MonoTime> measured = new HashMap<>();
+    /** The image of the last look, and whether it uses the settings about racks. Used by the job only. */
+    private ClusterImage judged;
+
+    private boolean used;
 
     RackWiring(BrokerContext broker, RackDistances distances) {
         this.broker = broker;
@@ -45,7 +49,7 @@ final class RackWiring implements Part {
 
     private void look(String own) {
         ClusterImage image = broker.image().get();
-        Set<String> racks = RackSettings.areUsed(image) ? RackSettings.racksOfBrokers(image) : Set.of();
+        Set<String> racks = areUsed(image) ? RackSettings.racksOfBrokers(image) : Set.of();
         roundTrips.keep(racks);
         measured.keySet().retainAll(racks);
         MonoTime now = MonoClock.SYSTEM.now();
@@ -62,6 +66,15 @@ final class RackWiring implements Part {
                         .start();
             }
         }
+    }
+
+    @SuppressWarnings("ReferenceEquality") // The map is the same instance until a setting changes.
+    private boolean areUsed(ClusterImage image) {
+        if (judged == null || judged.configs() != image.configs() || judged.level() != image.level()) {
+            used = RackSettings.areUsed(image);
+        }
+        judged = image;
+        return used;
     }
 
     private void measure(BrokerState other) {

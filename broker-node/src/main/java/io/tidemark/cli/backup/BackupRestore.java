@@ -277,9 +277,9 @@ final class BackupRestore extends ClientCommand {
             throw new Failure("the cluster has " + some(replaced)
                     + " already; add --replace, or restore under another name with --topic and --as");
         }
-        RestoredSettings settings = new RestoredSettings(cluster);
+        RestoredSettings settings = new RestoredSettings(cluster, differing::add);
         settings.check(
-                contents.settings(), !replaced.isEmpty() || !sources.keySet().containsAll(existing), differing::add);
+                contents.settings(), !replaced.isEmpty() || !sources.keySet().containsAll(existing));
         Summary backup = catalog.summary();
         Map<String, String> formerDefaults = backup.hasUnsureDefaults()
                 ? FormerDefaults.corrected(catalog.contents(), settings.topicDefaults(), warnings::add)

@@ -8,6 +8,8 @@ import io.tidemark.defaults.TopicTerms;
 import io.tidemark.model.metadata.BrokerDefaults;
 import io.tidemark.model.metadata.ClusterDefaults;
 import io.tidemark.model.metadata.Protection;
+import io.tidemark.model.metadata.RackSettings;
+import io.tidemark.model.metadata.RackText;
 import io.tidemark.model.metadata.ThrottledReplicas;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -19,12 +21,14 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.AlterConfigsOptions;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.CreateTopicsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.Node;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
@@ -47,7 +51,18 @@ final class RestoredSettings {
     /** The keys of which some broker applies another value than {@link #topicDefaults} has. */
     private Set<String> unequal = Set.of();
 
-    RestoredSettings(Cluster cluster) {
+    /** The racks of the live brokers. */
+    private final Set<String> racks;
+
+    private final Consumer<String> differing;
+
+    /** @param differing receives a line for each setting that is not added */
+    RestoredSettings(Cluster cluster, Consumer<String> differing) {
+        this.differing = differing;
+        this.racks = cluster.await(cluster.admin.describeCluster().nodes()).stream()
+                .filter(Node::hasRack)
+                .map(Node::rack)
+                .collect(Collectors.toSet());
         this.cluster = cluster;
     }
 
@@ -56,9 +71,8 @@ final class RestoredSettings {
      *
      * @param otherTopics true if the cluster has topics that are not restored. A new default could delete their
      *     records.
-     * @param differing receives a line for each setting that is not added
      */
-    void check(List<Contents.Settings> all, boolean otherTopics, Consumer<String> differing) {
+    void check(List<Contents.Settings> all, boolean otherTopics) {
         NewTopic probe = new NewTopic("restore-" + UUID.randomUUID(), 1, (short) 1);
         cluster
                 .await(cluster.admin
@@ -76,7 +90,7 @@ final class RestoredSettings {
                 differing.accept("the settings of the single broker " + settings.name() + " are not restored: "
                         + settings.values().keySet());
             } else {
-                compare(resource, settings.values(), otherTopics, differing);
+                compare(resource, settings.values(), otherTopics);
             }
         }
         ClusterDefaults afterwards = ofBrokers.withShared(addedDefaults);
@@ -86,14 +100,17 @@ final class RestoredSettings {
         alter(true);
     }
 
-    private void compare(
-            ConfigResource resource, Map<String, String> values, boolean otherTopics, Consumer<String> differing) {
+    private void compare(ConfigResource resource, Map<String, String> values, boolean otherTopics) {
         Config present = cluster.await(cluster.config(resource.type(), resource.name()));
         boolean ofCluster = resource.type() == ConfigResource.Type.BROKER;
         values.forEach((key, value) -> {
             ConfigEntry entry = present.get(key);
             boolean isSet = entry != null && !DEFAULTS.contains(entry.source());
-            String topicKey = ofCluster ? BrokerDefaults.topicKey(key) : null;
+            boolean ofRacks = ofCluster && RackSettings.KEYS.contains(key);
+            String topicKey = ofRacks ? key : ofCluster ? BrokerDefaults.topicKey(key) : null;
+            if (ofRacks && lacksRacks("the cluster", key, value)) {
+                return;
+            }
             if (isSet || (topicKey != null && otherTopics)) {
                 String kept = isSet ? entry.value() : topicDefaults.get(topicKey);
                 if (kept != null && !kept.equals(value)) {
@@ -109,6 +126,16 @@ final class RestoredSettings {
                 addedDefaults.put(topicKey, value);
             }
         });
+    }
+
+    /** True if the setting needs racks that this cluster lacks, as after the loss of a site. The user is told then. */
+    private boolean lacksRacks(String owner, String key, String value) {
+        boolean lacks = !RackSettings.canBeMet(key, value, racks);
+        if (lacks) {
+            differing.accept(key + "=" + value + " of " + owner + " is left out, because the brokers are in "
+                    + RackText.names(racks.stream().sorted().toList()));
+        }
+        return lacks;
     }
 
     void add() {
@@ -148,6 +175,9 @@ final class RestoredSettings {
         // These name the brokers of a move that was running.
         settings.remove(ThrottledReplicas.LEADER_KEY);
         settings.remove(ThrottledReplicas.FOLLOWER_KEY);
+        settings.entrySet()
+                .removeIf(entry ->
+                        !chosen.containsKey(entry.getKey()) && lacksRacks(name, entry.getKey(), entry.getValue()));
         if (merged) {
             Maps.filterKeys(settings, key -> !chosen.containsKey(key))
                     .forEach((key, value) -> added.add(topic, key, value));

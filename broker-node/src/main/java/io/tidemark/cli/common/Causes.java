@@ -55,9 +55,14 @@ public final class Causes {
         return causes;
     }
 
-    /** A partition has an ELR only while nothing commits. If its ISR has enough members, it lacks racks. */
+    /** A partition has an ELR only while nothing commits. With several members in one rack, racks are what it lacks. */
     private static boolean lacksRacks(TopicPartitionInfo partition) {
-        return !ids(partition.elr()).isEmpty();
+        List<Node> isr = partition.isr();
+        return !ids(partition.elr()).isEmpty()
+                && isr.size() > 1
+                && isr.stream()
+                        .allMatch(node ->
+                                node.hasRack() && node.rack().equals(isr.get(0).rack()));
     }
 
     /**

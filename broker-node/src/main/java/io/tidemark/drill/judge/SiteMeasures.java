@@ -64,6 +64,7 @@ public final class SiteMeasures {
             Fault fault = faults.stream()
                     .filter(next -> next.startMs() >= forecast.askedMs())
                     .findFirst()
+                    .map(next -> until(next, forecasts))
                     .orElse(null);
             if (fault == null || fault.endMs() - fault.startMs() <= forecast.pauseMs() + SLACK_MS) {
                 continue;
@@ -92,6 +93,15 @@ public final class SiteMeasures {
         findings.addAll(Measure.FORECAST_MISSED, missed);
         findings.longest(Measure.SITE_RESUME_MS, longestMs);
         return findings;
+    }
+
+    /** Ends the fault at the next forecast, because what follows the loss of a further rack says nothing about the first. */
+    private static Fault until(Fault fault, List<Forecast> forecasts) {
+        long endMs = forecasts.stream()
+                .mapToLong(Forecast::askedMs)
+                .filter(ms -> ms > fault.startMs())
+                .reduce(fault.endMs(), Math::min);
+        return new Fault(fault.action(), fault.startMs(), endMs, fault.nodes(), fault.partition(), fault.words());
     }
 
     /** Returns by how much the median of the slowest partition exceeds that of the fastest, in percent of a round trip. */

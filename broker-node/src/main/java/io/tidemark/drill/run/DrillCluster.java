@@ -1,7 +1,6 @@
 package io.tidemark.drill.run;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.google.common.primitives.Ints;
 import io.tidemark.drill.DrillException;
 import io.tidemark.drill.NodeProcesses;
 import io.tidemark.drill.Servers;
@@ -255,13 +254,6 @@ final class DrillCluster {
         }
     }
 
-    /** True if the active controller shares its rack with a broker. */
-    boolean isLedFromSite() {
-        Integer active =
-                Ints.tryParse(Tool.run(with(script, "acting-controller")).out().strip());
-        return active != null && layout.brokers().stream().map(layout::rackOf).anyMatch(layout.rackOf(active)::equals);
-    }
-
     /** Returns what {@code racks} forecasts, whatever its exit status. */
     JsonNode racks() {
         return Tool.json(Tool.run(with(script, "racks", "--json")).out());
@@ -298,17 +290,20 @@ final class DrillCluster {
         query("down");
     }
 
-    /** Empties the directory of a stopped node and formats it again with the node's identity. */
-    void wipe(int node) {
+    /** Empties the directories of stopped nodes, and formats each again with its node's identity. */
+    void wipe(Set<Integer> nodes) {
         if (!own) {
-            throw new DrillException("the disk of node " + node + " was not made by this drill");
+            throw new DrillException("the disks of the nodes " + nodes + " were not made by this drill");
         }
-        directories(node).forEach(DrillCluster::emptyDirectory);
-        if (kafka) {
-            query("format", Integer.toString(node));
-        } else if (directories(node).size() > 1) {
-            blank.add(node);
-        } else {
+        for (int node : nodes) {
+            directories(node).forEach(DrillCluster::emptyDirectory);
+            if (kafka) {
+                query("format", Integer.toString(node));
+            } else if (directories(node).size() > 1) {
+                blank.add(node);
+            }
+        }
+        if (!kafka && !blank.containsAll(nodes)) {
             query("format", "--ignore-formatted");
         }
     }

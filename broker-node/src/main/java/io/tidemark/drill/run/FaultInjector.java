@@ -102,7 +102,7 @@ final class FaultInjector {
             tell.accept(step.words());
             disks.condition(step.argument("until"))
                     .or(() -> step.argument("until").equals("handed-over")
-                            ? Optional.of(cluster::isLedFromSite)
+                            ? Optional.of(finder::isLedFromSite)
                             : Optional.empty())
                     .ifPresentOrElse(holds -> conditions.await(step, holds), () -> conditions.await(step));
             tell.accept("the condition " + step.argument("until") + " holds");
@@ -259,11 +259,10 @@ final class FaultInjector {
                     start(Set.of(node));
                     conditions.awaitFullIsr(SETTLE_S, this::letFaultsEnd);
                 });
-            case WIPE ->
-                nodes.forEach(node -> {
-                    damaged.add(node);
-                    cluster.wipe(node);
-                });
+            case WIPE -> {
+                damaged.addAll(nodes);
+                cluster.wipe(nodes);
+            }
             case DELETE_FILE -> nodes.forEach(node -> damage(node, step.argument("file"), false));
             case CORRUPT_FILE -> nodes.forEach(node -> damage(node, step.argument("file"), true));
             case ROT -> {

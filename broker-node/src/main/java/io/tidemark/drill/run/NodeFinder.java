@@ -3,6 +3,7 @@ package io.tidemark.drill.run;
 import io.tidemark.drill.DrillException;
 import io.tidemark.drill.PartitionView;
 import io.tidemark.drill.Waiting;
+import io.tidemark.drill.plan.Layout;
 import io.tidemark.drill.plan.NodeWords;
 import io.tidemark.drill.plan.Step;
 import java.util.Collection;
@@ -63,6 +64,12 @@ final class NodeFinder {
             throw new DrillException("no node matches '" + words + "' now");
         }
         return nodes;
+    }
+
+    /** True if the active controller shares its rack with a broker. */
+    boolean isLedFromSite() {
+        Layout layout = cluster.layout();
+        return layout.brokers().stream().map(layout::rackOf).anyMatch(layout.rackOf(actingController())::equals);
     }
 
     private int actingController() {

@@ -52,6 +52,19 @@ class SiteMeasuresTest {
     }
 
     @Test
+    void lossOfAFurtherRackDoesNotCountAgainstTheFirstForecast() {
+        List<Change> changes = List.of(change(113_000, "WaiveRacks"), change(143_000, "FenceBrokers"));
+        Findings findings = SiteMeasures.of(
+                List.of(
+                        new SiteMeasures.Forecast(99_000, "west", false, false, 14_000),
+                        new SiteMeasures.Forecast(139_000, "east", true, true, 0)),
+                List.of(LOSS, new Fault(Action.KILL, 140_000, 190_000, Set.of(1, 2), "", "kill rack east")),
+                List.of(new SiteMeasures.Course("t-0", changes, new long[] {130_000})),
+                0);
+        assertThat(findings.counts()).containsEntry(Measure.FORECAST_MISSED, 0L);
+    }
+
+    @Test
     void distanceIsTheGapBetweenTheMedians() {
         List<AckLedger.Delay> near = List.of(new AckLedger.Delay(1, 2_000));
         List<AckLedger.Delay> far = LongStream.of(45_000, 46_000, 900_000)

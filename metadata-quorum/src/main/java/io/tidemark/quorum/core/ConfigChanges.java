@@ -155,7 +155,7 @@ final class ConfigChanges {
             problem = TierRules.problem(image, resource.name(), before, after);
         }
         if (problem == null) {
-            problem = RackChecks.ofChange(image, resource, before, after);
+            problem = RackChecks.ofChange(image, resource, before, after, records);
         }
         if (problem == null) {
             record(resource, before, after);

@@ -13,6 +13,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
 
 /**
  * Notes the racks of the controllers, and keeps the active controller in a rack with brokers (RK7). A controller in a
@@ -23,10 +24,15 @@ public final class ControllerRacks {
     /** The least time between two hand-overs, so that one that keeps failing costs few elections; milliseconds. */
     static final long PAUSE_MS = 60_000;
 
+    /** How long a new active controller waits for the first answer of the best successor; milliseconds. */
+    static final long PATIENCE_MS = 1_000;
+
     private static final int LONGEST_RACK = 1_000;
 
     /** Null before the first hand-over. */
     private MonoTime handedOver;
+    /** Since when only a second choice has been able to take over; null while there is none. */
+    private MonoTime waiting;
 
     /** True if the controller has to report that rack, because the image has another. */
     public static boolean isNews(ClusterImage image, int controller, String rack) {
@@ -69,16 +75,24 @@ public final class ControllerRacks {
             return OptionalInt.empty();
         }
         List<String> preferred = RackSettings.preferred(image, "");
-        OptionalInt successor = able.get().stream()
+        ToIntFunction<Integer> rank = id -> RackSettings.rank(preferred, image.rackOfController(id));
+        List<Integer> candidates = image.controllerRacks().keySet().stream()
                 .filter(id -> hasActiveBroker(image, image.rackOfController(id)))
-                .sorted(Comparator.<Integer>comparingInt(id -> RackSettings.rank(preferred, image.rackOfController(id)))
-                        .thenComparing(Comparator.naturalOrder()))
-                .mapToInt(Integer::intValue)
-                .findFirst();
-        if (successor.isPresent()) {
-            handedOver = now;
+                .sorted(Comparator.comparingInt(rank).thenComparing(Comparator.naturalOrder()))
+                .toList();
+        Integer successor =
+                candidates.stream().filter(able.get()::contains).findFirst().orElse(null);
+        if (successor == null) {
+            waiting = null;
+            return OptionalInt.empty();
         }
-        return successor;
+        waiting = waiting == null ? now : waiting;
+        if (rank.applyAsInt(successor) > rank.applyAsInt(candidates.get(0)) && now.since(waiting) < PATIENCE_MS) {
+            return OptionalInt.empty();
+        }
+        waiting = null;
+        handedOver = now;
+        return OptionalInt.of(successor);
     }
 
     private static boolean hasActiveBroker(ClusterImage image, String rack) {

@@ -5,6 +5,7 @@ import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ConfigResource;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.MetadataLevel;
+import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.RackRule;
 import io.tidemark.model.metadata.RackSettings;
@@ -24,12 +25,23 @@ import java.util.Set;
 final class RackChecks {
     private RackChecks() {}
 
-    /** Checks the new settings of a topic or of the cluster. A lower {@code min.insync.racks} is always accepted. */
+    /**
+     * Checks the new settings of a topic or of the cluster. A lower {@code min.insync.racks} is always accepted.
+     *
+     * @param earlier the records that the same request has caused so far, which the image lacks
+     */
     static Problem ofChange(
-            ClusterImage image, ConfigResource resource, Map<String, String> before, Map<String, String> after) {
+            ClusterImage image,
+            ConfigResource resource,
+            Map<String, String> before,
+            Map<String, String> after,
+            List<MetadataRecord> earlier) {
         Problem problem = ofValues(image, before, after);
         if (problem != null) {
             return problem;
+        } else if (!Objects.equals(before.get(RackSettings.MIN), after.get(RackSettings.MIN))
+                && crosses(resource, earlier)) {
+            return invalid("change " + RackSettings.MIN + " of the cluster and of topics in separate requests");
         } else if (resource.equals(ConfigResource.CLUSTER_DEFAULT)) {
             int value = RackSettings.min(after.get(RackSettings.MIN));
             return value > RackSettings.min(before.get(RackSettings.MIN)) ? invalid(ofDefault(image, value)) : null;
@@ -44,6 +56,14 @@ final class RackChecks {
             unmet = ofPreferred(image, topic, RackSettings.preferred(preferred));
         }
         return invalid(unmet);
+    }
+
+    /** True if the request has changed the key for a resource of the other type, so that the image cannot tell the result. */
+    private static boolean crosses(ConfigResource resource, List<MetadataRecord> earlier) {
+        return earlier.stream()
+                .anyMatch(record -> record instanceof MetadataRecord.ConfigSet set
+                        && set.key().equals(RackSettings.MIN)
+                        && set.resource().type() != resource.type());
     }
 
     /** Checks the values that differ: the metadata level must allow them, and a preferred rack must have a broker. */
@@ -66,7 +86,9 @@ final class RackChecks {
     /** Returns the {@code min.insync.racks} of a topic with these settings of its own. */
     static int min(ClusterImage image, Map<String, String> own) {
         String value = own.get(RackSettings.MIN);
-        return value != null ? RackSettings.min(value) : RackSettings.min(image, "");
+        return value != null
+                ? RackSettings.min(TopicConfigRules.stored(RackSettings.MIN, value))
+                : RackSettings.min(image, "");
     }
 
     /** Names the first partition that follows the cluster's default and cannot meet that value. */
@@ -84,7 +106,17 @@ final class RackChecks {
     private static String ofTopic(ClusterImage image, TopicState topic, int value) {
         List<List<Integer>> targets =
                 topic.partitions().stream().map(PartitionState::target).toList();
-        return ofLists(image, topic.name(), 0, targets, value);
+        String unmet = ofLists(image, topic.name(), 0, targets, value);
+        // Until a reassignment has finished, its former replicas must commit, and a cancellation returns to them.
+        for (PartitionState state : topic.partitions()) {
+            List<Integer> former = PartitionChange.without(state.replicas(), state.adding());
+            int wanted = Math.min(value, state.targetReplicas());
+            if (unmet == null && wanted > 1 && racksOf(image, former).size() < wanted) {
+                unmet = RackSettings.MIN + "=" + value + " cannot be met by " + topic.name() + "-"
+                        + state.id().partition() + " yet; wait until its reassignment has finished";
+            }
+        }
+        return unmet;
     }
 
     /** Names the first of these lists of replicas that is in too few racks. They begin at partition {@code first}. */

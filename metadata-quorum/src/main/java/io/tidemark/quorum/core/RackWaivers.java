@@ -3,13 +3,13 @@ package io.tidemark.quorum.core;
 import io.tidemark.model.MonoTime;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
-import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.MetadataRecord.PartitionChanged;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.QuorumCommand.WaiveRacks;
 import io.tidemark.model.metadata.QuorumReply;
+import io.tidemark.model.metadata.RackRule;
 import io.tidemark.model.metadata.RackSettings;
 import io.tidemark.model.metadata.RackText;
 import java.util.ArrayList;
@@ -22,7 +22,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Lets partitions go on in the racks that are left, once their ISR has lacked the others for {@code
+ * Lets partitions go on in the racks that are left, once the others have been gone for {@code
  * min.insync.racks.waive.ms} (RK5). A waiver is safe at any moment, so the clock only decides when it comes. An instance
  * is the active controller's memory of how long each partition has waited; a new one begins every wait anew.
  *
@@ -32,8 +32,17 @@ public final class RackWaivers {
     /** Time between two searches through the partitions that lack racks, milliseconds. */
     static final long SEARCH_MS = 200;
 
-    /** Since when each partition has lacked racks. */
-    private Map<PartitionId, MonoTime> waiting = new HashMap<>();
+    /**
+     * The wait of a partition that lacks racks. The times add up, so that a flapping link cannot put the waiver off for ever.
+     *
+     * @param goneMs for how long the missing racks have been gone since they left the ISR
+     * @param gone true if they were gone at the last search
+     */
+    private record Wait(long goneMs, boolean gone) {
+        private static final Wait NEW = new Wait(0, false);
+    }
+
+    private Map<PartitionId, Wait> waiting = new HashMap<>();
     /** Null before the first search. */
     private MonoTime searched;
 
@@ -64,17 +73,18 @@ public final class RackWaivers {
                 || searched != null && now.since(searched) < SEARCH_MS) {
             return Optional.empty();
         }
+        long passedMs = searched == null ? 0 : now.since(searched);
         searched = now;
-        Map<PartitionId, MonoTime> stillWaiting = new HashMap<>();
+        Map<PartitionId, Wait> stillWaiting = new HashMap<>();
         Map<TopicId, Long> limits = new HashMap<>();
         List<PartitionId> over = new ArrayList<>();
         for (PartitionId id : applied.lackingRacks()) {
-            MonoTime since = waiting.getOrDefault(id, now);
-            stillWaiting.put(id, since);
+            PartitionState state = applied.partition(id);
+            Wait before = waiting.getOrDefault(id, Wait.NEW);
+            Wait wait = new Wait(before.goneMs + (before.gone ? passedMs : 0), areGone(applied, outOfService, state));
+            stillWaiting.put(id, wait);
             long limitMs = limits.computeIfAbsent(id.topicId(), topic -> limitMs(applied, topic));
-            if (limitMs != RackSettings.NEVER
-                    && now.since(since) >= limitMs
-                    && allows(applied, outOfService, applied.partition(id))) {
+            if (limitMs != RackSettings.NEVER && wait.goneMs >= limitMs && allows(applied, outOfService, state)) {
                 over.add(id);
             }
         }
@@ -111,24 +121,27 @@ public final class RackWaivers {
     }
 
     /**
-     * True if nothing but racks is missing, and the missing ones are gone. A site that is live but slow is never given
-     * up. Two members are needed, so that a leader from the ELR always waits for a second log (B26).
+     * True if nothing but racks is missing, and the missing ones are gone. Two members are needed, so that a leader from the ELR always waits for a second log (B26).
      */
     private static boolean allows(ClusterImage image, OutOfService outOfService, PartitionState state) {
         List<Integer> isr = state.isr();
-        if (!state.lacksRacks()
-                || isr.size() < state.smallestVoluntaryIsr()
-                || !isr.stream().allMatch(member -> PartitionMoves.active(image, member))) {
-            return false;
-        }
-        List<String> present = state.racks().racksOf(isr);
-        return state.elr().stream().allMatch(seat -> {
-            BrokerState broker = image.broker(seat);
-            return broker == null
-                    || broker.fenced()
-                    || broker.rack().isEmpty()
-                    || present.contains(broker.rack())
-                    || outOfService.barsFromIsr(image, state.id(), seat);
-        });
+        return state.lacksRacks()
+                && isr.size() >= state.smallestVoluntaryIsr()
+                && isr.stream().allMatch(member -> PartitionMoves.active(image, member))
+                && areGone(image, outOfService, state);
+    }
+
+    /**
+     * True if no missing rack with a seat has a replica in service, so a site that is live but slow is never given up. A rack
+     * without a seat counts as gone: it may have returned with empty disks, and must stop no writes while it copies.
+     */
+    private static boolean areGone(ClusterImage image, OutOfService outOfService, PartitionState state) {
+        RackRule rule = state.racks();
+        List<String> awaited = new ArrayList<>(rule.racksOf(state.elr()));
+        awaited.removeAll(rule.racksOf(state.isr()));
+        return state.replicas().stream()
+                .filter(replica -> awaited.contains(rule.racks().get(replica)))
+                .allMatch(replica ->
+                        image.broker(replica).fenced() || outOfService.barsFromIsr(image, state.id(), replica));
     }
 }

@@ -61,14 +61,12 @@ final class ControllerPlace {
         }
     }
 
-    /** Returns the other controllers that have answered in this term, and have the log. */
+    /** Returns the other controllers that have answered in this term, and keep up with the log. */
     private List<Integer> able(ClusterImage image) {
         QuorumQuery.MembersAnswer members = machine.members().answer(image);
         return members.voters().stream()
-                .filter(member -> member.id() != settings.nodeId()
-                        && !members.changing()
-                        && member.endIndex() >= members.commitIndex()
-                        && QuorumAdmin.isThere(members, member))
+                .filter(member ->
+                        member.id() != settings.nodeId() && !members.changing() && QuorumAdmin.isThere(members, member))
                 .map(QuorumQuery.Member::id)
                 .toList();
     }

@@ -59,7 +59,8 @@ enum RackCost {
      * @param waives true if the topic has a waiver's time
      */
     static Set<RackCost> of(PartitionState state, Predicate<Integer> lost, Predicate<Integer> live, boolean waives) {
-        List<Integer> inside = state.target().stream().filter(lost).toList();
+        // A replica that a reassignment will remove can still be in the ISR.
+        List<Integer> inside = state.replicas().stream().filter(lost).toList();
         List<Integer> outside = state.target().stream().filter(lost.negate()).toList();
         if (outside.isEmpty()) {
             return EnumSet.of(ALL_REPLICAS);

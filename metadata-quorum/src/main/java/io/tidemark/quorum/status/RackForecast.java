@@ -56,9 +56,9 @@ public record RackForecast(List<Row> racks, List<String> notes) {
             List<Risk> risks,
             List<String> lines) {}
 
-    /** True if there are racks, and the loss of none of them loses a record or stops a write. */
+    /** True if every node has a rack, and the loss of no rack loses a record or stops a write. */
     public boolean safe() {
-        return !racks.isEmpty() && racks.stream().allMatch(row -> row.risks().isEmpty());
+        return notes.isEmpty() && racks.stream().allMatch(row -> row.risks().isEmpty());
     }
 
     /**

@@ -194,7 +194,8 @@ class RackRulesTest {
         c.fence(3);
         assertThat(waivedAfter(10 * WAIVE_MS)).isFalse();
         c.fence(4);
-        assertThat(waivedAfter(RackWaivers.SEARCH_MS)).isTrue();
+        assertThat(waivedAfter(RackWaivers.SEARCH_MS)).isFalse();
+        assertThat(waivedAfter(WAIVE_MS)).isTrue();
     }
 
     @Test
@@ -246,6 +247,13 @@ class RackRulesTest {
         assertThat(racks.successor(c.image, "witness", able, new MonoTime(0))).hasValue(102);
         assertThat(racks.successor(c.image, "witness", able, new MonoTime(ControllerRacks.PAUSE_MS - 1)))
                 .isEmpty();
+        ControllerRacks withoutWest = new ControllerRacks();
+        assertThat(withoutWest.successor(c.image, "witness", () -> List.of(101), new MonoTime(0)))
+                .isEmpty();
+        assertThat(withoutWest.successor(
+                        c.image, "witness", () -> List.of(101), new MonoTime(ControllerRacks.PATIENCE_MS)))
+                .hasValue(101);
+
         c.fence(3, 4);
         assertThat(racks.successor(c.image, "witness", able, new MonoTime(ControllerRacks.PAUSE_MS)))
                 .hasValue(101);

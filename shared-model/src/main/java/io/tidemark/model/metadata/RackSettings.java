@@ -5,6 +5,7 @@ import com.google.common.primitives.Ints;
 import com.google.common.primitives.Longs;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -73,6 +74,15 @@ public final class RackSettings {
                 && image.configs().values().stream()
                         .anyMatch(values -> min(values.get(MIN)) > 1
                                 || !preferred(values.get(PREFERRED)).isEmpty());
+    }
+
+    /** False if this setting needs more racks than these, or names another. True for every other key. */
+    public static boolean canBeMet(String key, String value, Set<String> racks) {
+        return switch (key) {
+            case MIN -> min(value) <= Math.max(1, racks.size());
+            case PREFERRED -> racks.containsAll(preferred(value));
+            default -> true;
+        };
     }
 
     /** Returns the racks of the registered brokers, in alphabetical order. */

@@ -3,11 +3,13 @@ package io.tidemark.broker.core.mirror;
 import io.tidemark.broker.core.replica.Replica;
 import io.tidemark.broker.core.replica.ReplicaEvent;
 import io.tidemark.model.EpochAndOffset;
+import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.CopyState;
 import io.tidemark.model.metadata.MirrorProgress;
 import io.tidemark.model.metadata.MirrorProgress.Cause;
 import io.tidemark.model.metadata.MirrorProgress.Stop;
 import io.tidemark.model.metadata.PartitionState;
+import io.tidemark.model.metadata.RackSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -138,7 +140,8 @@ public final class MirrorCopy {
         if (state.copy().cutAt() != CopyState.NO_TRUNCATION) {
             return "the controllers to note its rewind";
         } else if (state.underMinIsr()) {
-            return "its ISR to reach min.insync.replicas";
+            return "its ISR to reach "
+                    + (state.isr().size() < state.minIsr() ? ClusterImage.MIN_ISR_KEY : RackSettings.MIN);
         }
         return awaitedEpoch >= state.leaderEpoch() ? "a leader epoch above that of the source" : null;
     }

@@ -12,6 +12,9 @@ import java.util.List;
  * at {@link IsrState}.
  */
 final class IsrProposals {
+    /** The time between two looks at whether the session of a silent joiner fetches again; milliseconds. */
+    private static final long SILENT_JOINER_MS = 1_000;
+
     private final LeaderState leader;
     private final ReplicaSettings settings;
     private final LogView log;
@@ -380,6 +383,7 @@ final class IsrProposals {
                 next = Math.min(next, Math.max(nowMs, shrinkNotBeforeMs));
             }
             if (follower.end() == log.writtenEnd()) {
+                next = Math.min(next, nextLookAtJoinerMs(follower, nowMs));
                 continue;
             }
             long deadline = follower.lagDeadlineMs(settings.lagTimeMaxMs()) + 1;
@@ -392,5 +396,18 @@ final class IsrProposals {
         }
         Proposal pending = leader.isr().proposal();
         return pending == null ? next : Math.min(next, pending.resendAtMs());
+    }
+
+    /**
+     * B14: a replica may lack nothing for the ISR but a session that fetches. When that session goes on, it does not name
+     * an idle partition, and so causes no event here. If the ISR is not enough, no record would ever wake the partition.
+     */
+    private long nextLookAtJoinerMs(FollowerProgress follower, long nowMs) {
+        if (!(leader.isr() instanceof IsrState.Committed) || leader.isr().inMaximalIsr(follower.id)) {
+            return Long.MAX_VALUE;
+        }
+        Explanation.Absence obstacle = leader.obstacle(follower, refusals, nowMs);
+        boolean waits = obstacle == Explanation.Absence.SILENT || obstacle == Explanation.Absence.NONE;
+        return waits ? (Math.floorDiv(nowMs, SILENT_JOINER_MS) + 1) * SILENT_JOINER_MS : Long.MAX_VALUE;
     }
 }

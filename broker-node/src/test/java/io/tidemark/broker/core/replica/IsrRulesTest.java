@@ -213,6 +213,21 @@ class IsrRulesTest {
     }
 
     @Test
+    void b14_joinerOfAnIdlePartitionIsProposedWhenItsSilentSessionGoesOn() {
+        World world = threeWithTwoInSync(2);
+        world.active(3, false);
+        world.publishBrokers(1);
+        world.fetch(3);
+        world.passTicking(1, World.LAG_MS + 1);
+        world.active(3, true);
+        world.publishBrokers(1);
+        assertThat(world.at(1).takeAlter()).isNull();
+        world.heartbeatFetch(3);
+        world.passTicking(1, 1_000);
+        assertThat(proposed(world.at(1).takeAlter())).containsExactly(1, 2, 3);
+    }
+
+    @Test
     void b14_silentMemberRejoinsOnlyAfterAFetch() {
         // Given a high watermark frozen at 100, where broker 2 stopped fetching; 2 stays unfenced
         World world = new World(2, 1, 2).with(1, "0..99@0", 100).with(2, "0..99@0", 100);

@@ -34,13 +34,15 @@ final class PreferredRacks {
         }
     }
 
-    /** Finds the first replica that has a better one behind it. Of equal ones, the broker with the fewest leaders wins. */
+    /** Finds the first replica that has a better one behind it. Of equal ones, a broker that is not slow wins, and then the one with the fewest leaders. */
     private static Optional<Move> exchange(PlannedPartition part) {
         for (int place = 0; place < part.replicas.length; place++) {
             Node from = part.replicas[place];
             Node best = Stream.of(part.replicas)
                     .skip(place)
-                    .min(Comparator.comparingInt(part::rank).thenComparingDouble(node -> node.load(Load.LEADERS)))
+                    .min(Comparator.comparingInt(part::rank)
+                            .thenComparing(node -> node.slow)
+                            .thenComparingDouble(node -> node.load(Load.LEADERS)))
                     .orElseThrow();
             if (part.rank(best) < part.rank(from)) {
                 return Optional.of(new Move(part, from, best, MoveReason.LEADERS, WHY));
