@@ -121,6 +121,7 @@ class ConsoleAccessTest {
                             "brokers/2/partitions",
                             "balance",
                             "balance/plan",
+                            "racks",
                             "mirrors",
                             "history",
                             "history/outline",

@@ -73,7 +73,7 @@ class UpgradeToSitesTest {
                 assertThat(cluster.cluster("why " + TOPIC + " 0").output()).contains("commits in east alone since");
                 assertThat(cluster.run("metadata-log.sh", "why " + TOPIC + " 0").output())
                         .contains("commits in east alone");
-                assertThat(fails(cluster, "racks")).contains("RECORDS ARE LOST NOW");
+                assertThat(fails(cluster, "racks")).contains("RECORDS WOULD BE LOST NOW");
                 cluster.tidemark("backup create " + data.resolve("backups"));
 
                 cluster.succeeds("up");

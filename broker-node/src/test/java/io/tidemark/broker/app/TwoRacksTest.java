@@ -64,7 +64,7 @@ class TwoRacksTest {
                     .get();
             await(() -> assertThatCode(write).doesNotThrowAnyException());
             console.await("cluster", page -> assertThat(page.toString()).contains("commits in east alone since"));
-            console.await("racks", page -> assertThat(page.toString()).contains("RECORDS ARE LOST NOW"));
+            console.await("racks", page -> assertThat(page.toString()).contains("RECORDS WOULD BE LOST NOW"));
 
             cluster.start(3);
             assertThat(cluster.awaitIsr(TOPIC, 0, 3).racks().waived()).isFalse();

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
+import java.util.stream.Stream;
 
 /**
  * Notes the racks of the controllers, and keeps the active controller in a rack with brokers (RK7). A controller in a
@@ -76,12 +77,13 @@ public final class ControllerRacks {
         }
         List<String> preferred = RackSettings.preferred(image, "");
         ToIntFunction<Integer> rank = id -> RackSettings.rank(preferred, image.rackOfController(id));
-        List<Integer> candidates = image.controllerRacks().keySet().stream()
+        List<Integer> live = able.get();
+        List<Integer> candidates = Stream.concat(live.stream(), image.controllerRacks().keySet().stream())
                 .filter(id -> hasActiveBroker(image, image.rackOfController(id)))
                 .sorted(Comparator.comparingInt(rank).thenComparing(Comparator.naturalOrder()))
                 .toList();
         Integer successor =
-                candidates.stream().filter(able.get()::contains).findFirst().orElse(null);
+                candidates.stream().filter(live::contains).findFirst().orElse(null);
         if (successor == null) {
             waiting = null;
             return OptionalInt.empty();

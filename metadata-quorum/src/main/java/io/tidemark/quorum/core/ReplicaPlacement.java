@@ -1,5 +1,6 @@
 package io.tidemark.quorum.core;
 
+import io.tidemark.model.Quantities;
 import io.tidemark.model.metadata.BalanceSettings;
 import io.tidemark.model.metadata.BrokerShares;
 import io.tidemark.model.metadata.BrokerState;
@@ -118,9 +119,10 @@ final class ReplicaPlacement {
                 && racks > 1
                 && (pool.racks() < racks || pool.size() < replicationFactor || pool.unfenced() == 0)) {
             problem = RackSettings.MIN + "=" + wishes.racks() + " cannot be met by " + partition + ": it needs "
-                    + replicationFactor + " brokers in " + racks + " racks, one of them live, and " + pool.size()
-                    + " brokers in " + pool.racks() + (pool.racks() == 1 ? " rack" : " racks")
-                    + " can take it; start brokers with a broker.rack in the other racks, or lower the value";
+                    + replicationFactor + " brokers in " + racks + " racks, but the cluster has "
+                    + Quantities.count(pool.size(), "broker") + " in " + Quantities.count(pool.racks(), "rack")
+                    + (pool.unfenced() == 0 ? ", none of them live" : "")
+                    + "; start brokers with a broker.rack in the other racks, or lower the value";
         }
         return problem == null ? null : new Problem(ErrorCode.INVALID_REPLICATION_FACTOR, problem);
     }

@@ -19,12 +19,16 @@ enum RackCost {
     ONLY_COPIES(
             true,
             false,
-            "RECORDS ARE LOST NOW",
+            "RECORDS WOULD BE LOST NOW",
             "only replicas in %s have all records; bring one in another rack in sync"),
     CAN_SHRINK(true, true, "RECORDS CAN BE LOST", "the ISR can shrink to %s; set " + RackSettings.MIN + "=2"),
-    TOO_FEW_REPLICAS(false, true, "WRITES STOP", "too few replicas are outside %s; give each partition %d there"),
+    TOO_FEW_REPLICAS(
+            false,
+            true,
+            "WRITES STOP",
+            "too few replicas are outside %s; give each partition %d replicas in other racks"),
     NO_WAIVER(false, true, "WRITES STOP", "the ISR waits until %s is back; set " + RackSettings.WAIVE),
-    TOO_FEW_LIVE(false, false, "WRITES STOP NOW", "too few replicas outside %s are live; start their brokers");
+    TOO_FEW_LIVE(false, false, "WRITES WOULD STOP NOW", "too few replicas outside %s are live; start their brokers");
 
     /** False if it only stops the writes. */
     final boolean losesRecords;

@@ -155,7 +155,9 @@ public record RackForecast(List<Row> racks, List<String> notes) {
             if (risks.isEmpty()) {
                 lines.add(
                         pauseNowMs == 0
-                                ? "nothing happens"
+                                ? (brokers.isEmpty()
+                                        ? "nothing happens"
+                                        : "nothing happens, because no ISR has a member there")
                                 : "no record is lost; writes pause for about " + Quantities.time(pauseNowMs));
             } else if (!loses) {
                 lines.add(0, "no record is lost");
@@ -175,7 +177,7 @@ public record RackForecast(List<Row> racks, List<String> notes) {
             String text = left < needed
                     ? "ELECTIONS STOP: " + left + " of " + members.size()
                             + " controllers remain; spread them over three places"
-                    : "ELECTIONS STOP NOW: " + live + " of " + members.size()
+                    : "ELECTIONS WOULD STOP NOW: " + live + " of " + members.size()
                             + " controllers would be live; start the others";
             return Optional.of(new Risk(false, left < needed, List.of(), text));
         }

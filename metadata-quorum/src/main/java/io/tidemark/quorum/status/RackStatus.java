@@ -17,7 +17,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** Describes the waivers and the weak points of the topics that set {@code min.insync.racks}, for health and the console. */
-final class RackStatus {
+public final class RackStatus {
     private RackStatus() {}
 
     /** Returns a line for each group of partitions that commit in the same racks, with the time of their first waiver. */
@@ -44,11 +44,10 @@ final class RackStatus {
      *
      * @param controllers the members of the quorum
      */
-    static List<String> warnings(ClusterImage image, Collection<TopicState> topics, Collection<Integer> controllers) {
+    public static List<String> warnings(
+            ClusterImage image, Collection<TopicState> topics, Collection<Integer> controllers) {
         List<TopicState> asking = topics.stream()
-                .filter(topic -> RackSettings.min(image, topic.name()) > 1
-                        && topic.partitions().stream()
-                                .anyMatch(state -> state.racks().applies()))
+                .filter(topic -> RackSettings.min(image, topic.name()) > 1)
                 .sorted(Comparator.comparing(TopicState::name))
                 .toList();
         if (asking.isEmpty()) {
@@ -57,6 +56,8 @@ final class RackStatus {
         List<String> warnings = new ArrayList<>(unmet(asking));
         List<TopicState> waiving = asking.stream()
                 .filter(topic -> RackSettings.waiveMs(image, topic.name()) != RackSettings.NEVER)
+                .filter(topic -> topic.partitions().stream()
+                        .anyMatch(state -> state.racks().applies()))
                 .toList();
         for (RackForecast.Row row : RackForecast.of(image, waiving, Maps.toMap(controllers, any -> true))
                 .racks()) {
@@ -67,11 +68,12 @@ final class RackStatus {
         return warnings;
     }
 
-    /** A broker that was unregistered, or has changed its rack, can leave too few racks. */
+    /** A topic may have fewer replicas than the value. A broker that was unregistered or has moved can leave too few racks too. */
     private static List<String> unmet(List<TopicState> topics) {
         List<Partition> narrow = new ArrayList<>();
         topics.forEach(topic -> topic.partitions().stream()
-                .filter(state -> state.racks().withWaiver(0, 0).isLackedBy(state.target()))
+                .filter(state ->
+                        state.racks().span(state.target()) < state.racks().configured())
                 .forEach(state -> narrow.add(new Partition(topic.name(), state))));
         return narrow.isEmpty()
                 ? List.of()

@@ -6,6 +6,7 @@ import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.RackSettings;
 import io.tidemark.quorum.status.RackForecast;
+import io.tidemark.quorum.status.RackStatus;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
@@ -48,9 +49,9 @@ class RackForecastTest {
                 "east east west west     | 2       | 2     | 10000  | false | false | writes pause for about 14 s",
                 "east east west west     | 2       | 2     | -1     | false | true  | set min.insync.racks.waive.ms",
                 "east east west west     | 2       | 1     | -1     | true  | false | can shrink to east",
-                "east east west west     | 3       | 1     | -1     | false | true  | give each partition 3 there",
-                "east east west          | 2       | 2     | 10000  | false | true  | give each partition 2 there",
-                "east east west          | 1       | 2     | 10000  | false | true  | give each partition 2 there",
+                "east east west west     | 3       | 1     | -1     | false | true  | give each partition 3 replicas",
+                "east east west          | 2       | 2     | 10000  | false | true  | give each partition 2 replicas",
+                "east east west          | 1       | 2     | 10000  | false | true  | give each partition 2 replicas",
                 "east north west         | 2       | 1     | -1     | false | false | writes pause for about 4 s",
                 "east north west         | 1       | 1     | -1     | true  | false | can shrink to east",
                 "east east east          | 2       | 1     | -1     | true  | true  | all replicas of a partition are in east"
@@ -81,6 +82,15 @@ class RackForecastTest {
                 .anyMatch(line -> line.contains("STOP NOW"));
         c.run(new QuorumCommand.PlaceController(102, "east"));
         assertThat(east(c, CONTROLLERS).lines()).anyMatch(line -> line.contains("spread them over three places"));
+    }
+
+    @Test
+    void healthWarnsOfATopicWithFewerReplicasThanItWantsRacks() {
+        TestCluster c = cluster("east", 1, 2, -1);
+        assertThat(RackStatus.warnings(c.image, c.image.topics().values(), List.of()))
+                .singleElement()
+                .asString()
+                .contains("t-0");
     }
 
     @Test

@@ -99,8 +99,7 @@ public record DiskTimes(String path, double syncMs, double slowestSyncMs, long w
         long begun = System.nanoTime();
         long bytes = 0;
         while (bytes < MOST_BYTES && System.nanoTime() - begun < STEP_NANOS) {
-            // Without these syncs, a cache would take all blocks at once, and the last sync would block the disk for
-            // long.
+            // Without these syncs, a cache would take all blocks, and the last sync would block the disk for long.
             for (int i = 0; i < 4; i++) {
                 bytes += file.write(block.clear());
             }

@@ -23,7 +23,7 @@ export const Racks = () =>
           ["Brokers", (row) => row.brokers.join(" ")],
           ["Controllers", (row) => row.controllers.join(" ")],
           ["At worst", verdict],
-          ["If it is lost", (row) => row.lines.map((line) => h("div", null, line))],
+          ["If it is lost", (row) => row.lines.map((line) => h("div", null, line)), "wide"],
         ],
       }),
       notes.map((note) => h(Notice, null, note)),
