@@ -15,8 +15,8 @@ class FaultLogTest {
     @Test
     void onlyTheNamedKindIsProlonged() {
         FaultLog log = new FaultLog();
-        log.begin(Action.KILL, Set.of(1), "", "kill 1");
-        log.begin(Action.WIPE, Set.of(2), "", "wipe 2");
+        log.begin(Action.KILL, Set.of(1), Set.of(), "", "kill 1");
+        log.begin(Action.WIPE, Set.of(2), Set.of(), "", "wipe 2");
         log.over(Set.of(1, 2), Action.KILL, Action.WIPE);
         List<Fault> before = log.all();
         Awaitility.await()

@@ -18,9 +18,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Runs the periodic tasks of the active controller: writes the first entry of a new cluster, fences brokers whose
  * session expired, and writes an empty entry when it takes over and when the log is idle. On every controller it also
- * checks that the Ratis division is still alive, and looks after its rack.
- * Checks the leadership in every tick, because Ratis does not always
- * report that it ended.
+ * checks that the Ratis division is still alive, and looks after its rack. It checks the leadership in every tick,
+ * because Ratis does not always report that it ended.
  */
 final class LeaderDuties implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderDuties.class);

@@ -341,7 +341,9 @@ public final class StatusMain implements Callable<Integer> {
 
     private int racks(ClusterStatus status) {
         RackForecast forecast = status.image() == null
-                ? new RackForecast(List.of(), List.of("no controller answers, so the racks are unknown"))
+                ? new RackForecast(
+                        List.of(),
+                        List.of("no controller answers, so the racks are unknown; try again, or run cluster health"))
                 : status.racks();
         if (json) {
             out.println(RackForecastText.json(forecast));

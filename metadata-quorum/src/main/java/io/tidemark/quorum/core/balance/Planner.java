@@ -21,8 +21,7 @@ import java.util.stream.Collectors;
 /**
  * Runs one pass of the {@link Balancer}, and returns its commands and a report. It plans in this order: replace lost
  * brokers, empty retiring ones, relieve full disks, sort replicas by the preferred racks, spread over racks, even out
- * replicas, even out leaders (R7.110). It changes none of its inputs,
- * so it also serves to show a plan without acting.
+ * replicas, even out leaders (R7.110). It changes none of its inputs, so it also serves to show a plan without acting.
  */
 final class Planner {
     /** Nothing is evened out for this long after a broker has returned. */
