@@ -32,6 +32,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -114,14 +115,14 @@ class DisturbancesTest {
 
         assertThat(ask(socket, "before")).isEqualTo(1);
 
-        network.impair(Cable.BROKERS, 1, Quality.CUT, Quality.GOOD, false);
+        network.impair(Cable.BROKERS, 1, new Network.Harm(Quality.CUT, Quality.GOOD, false, Set.of()));
         send(socket, 100, "deaf");
         network.plug(1);
         assertThat(ask(socket, "heard"))
                 .as("nothing reached it, and nothing comes late")
                 .isEqualTo(2);
 
-        network.impair(Cable.BROKERS, 1, Quality.GOOD, Quality.CUT, false);
+        network.impair(Cable.BROKERS, 1, new Network.Harm(Quality.GOOD, Quality.CUT, false, Set.of()));
         send(socket, 100, "mute");
         await().atMost(Duration.ofSeconds(20)).until(() -> answered(network) >= 102);
         network.plug(1);
@@ -129,7 +130,7 @@ class DisturbancesTest {
                 .as("all reached it, and no answer came")
                 .isEqualTo(103);
 
-        network.impair(Cable.BROKERS, 1, Quality.CUT, Quality.CUT, true);
+        network.impair(Cable.BROKERS, 1, new Network.Harm(Quality.CUT, Quality.CUT, true, Set.of()));
         sendFromNode(2, network);
         assertThat(ask(socket, "client"))
                 .as("clients go on, and nothing of the other broker reached it")
@@ -138,21 +139,26 @@ class DisturbancesTest {
         sendFromNode(2, network);
         await().atMost(Duration.ofSeconds(20)).until(() -> ask(socket, "late") >= 125);
 
-        network.impair(Cable.BROKERS, 1, new Quality(150, 0), new Quality(250, 0), false);
+        network.impair(Cable.BROKERS, 1, new Network.Harm(new Quality(150, 0), new Quality(250, 0), false, Set.of()));
         long before = System.nanoTime();
         assertThat(ask(socket, "late")).isGreaterThanOrEqualTo(125);
         assertThat(Duration.ofNanos(System.nanoTime() - before)).isGreaterThanOrEqualTo(Duration.ofMillis(400));
+        network.impair(Cable.BROKERS, 1, new Network.Harm(Quality.CUT, Quality.CUT, false, Set.of(2)));
+        int unharmed = ask(socket, "client");
+        sendFromNode(2, network);
+        assertThat(ask(socket, "again")).as("only the link to that peer is cut").isEqualTo(unharmed + 1);
+
         network.plug(1);
         int count = ask(socket, "fast");
 
-        network.impair(Cable.BROKERS, 1, new Quality(1, 50), Quality.GOOD, false);
+        network.impair(Cable.BROKERS, 1, new Network.Harm(new Quality(1, 50), Quality.GOOD, false, Set.of()));
         send(socket, 200, "lossy");
         // Frames keep their order: when this one is answered, all earlier ones have arrived or are lost.
         assertThat(ask(socket, "after") - count)
                 .as("half of two hundred, and a few")
                 .isBetween(60, 145);
 
-        network.impair(Cable.BROKERS, 1, new Quality(2, 1), new Quality(2, 1), false);
+        network.impair(Cable.BROKERS, 1, new Network.Harm(new Quality(2, 1), new Quality(2, 1), false, Set.of()));
         assertAStreamArrivesWhole(network.address(1));
     }
 
