@@ -153,7 +153,8 @@ final class ReplicaChecks {
         if (host.replica().logEnd() < host.log().cleaned().settlement().purgedTo()) {
             checks.care.seen.add("a new log takes over the purged offset of its leader");
         }
-        if (state == null || incomplete || host.paused()) {
+        // An empty log may have no folder yet, and the folder that bears its id is then that of a former copy.
+        if (state == null || incomplete || host.paused() || host.replica().logEnd() == 0) {
             return;
         }
         List<Object> now = List.of(

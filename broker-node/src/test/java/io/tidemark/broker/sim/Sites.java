@@ -19,6 +19,7 @@ import java.util.stream.IntStream;
  */
 final class Sites {
     private static final long LOOK_MICROS = 250_000;
+    private static final int FAR_MS = 100;
 
     private final Simulation sim;
     private boolean moved;
@@ -53,13 +54,19 @@ final class Sites {
                 Setting.WAIVE_MS,
                 wholeSite && chance.oneIn(3) ? -1 : chance.of(List.of(0, 500, 2_000, 4_000)),
                 Setting.DISTANCE_MS,
-                chance.of(List.of(0, 10, 40, 100)),
+                chance.of(List.of(0, 10, 40, FAR_MS)),
                 Setting.PREFERRED,
                 chance.oneIn(3) ? chance.between(1, brokers) : 0,
                 Setting.WHOLE_SITE,
                 wholeSite ? 1 : 0,
                 Setting.MOVER,
                 racks == 2 && replicas == 4 && chance.oneIn(6) ? (victim + 1) % 4 + 1 : 0));
+        if (drawn.get(Setting.DISTANCE_MS) >= FAR_MS) {
+            // A follower gets one fetch, within one segment, for each round trip. Tiny ones would carry less than the
+            // clients write.
+            drawn.put(Setting.REPLICA_FETCH_BYTES, Setting.REPLICA_FETCH_BYTES.usual);
+            drawn.merge(Setting.SEGMENT_BYTES, 2_048, Math::max);
+        }
     }
 
     /** Returns the brokers whose machines may lose data. */
