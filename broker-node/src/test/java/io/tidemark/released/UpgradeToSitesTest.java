@@ -60,6 +60,9 @@ class UpgradeToSitesTest {
                         .containsPattern("east +1 2 +101 +no record is lost; writes pause for about 14 s")
                         .containsPattern("witness +103 +nothing happens"));
 
+                assertThat(cluster.cluster("check --no-load --json").output())
+                        .contains("If it is lost, no record is lost");
+
                 cluster.succeeds("roll");
                 write(producer);
                 assertThat(cluster.run("metadata-log.sh", "dump").output()).doesNotContain("WaiveRacks");

@@ -31,7 +31,7 @@ public final class NetworkRules {
     private static final int STALL_TIMES = 10;
 
     /** An election timeout and a session must have room for this many round trips. */
-    private static final int ROUND_TRIPS = 3;
+    private static final int ROUND_TRIPS = 4;
 
     /** The default of {@code replica.fetch.response.max.bytes}. */
     private static final long FETCH_BYTES = 10L << 20;

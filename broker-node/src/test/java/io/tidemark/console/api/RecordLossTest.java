@@ -65,6 +65,7 @@ class RecordLossTest {
                         "max.message.bytes",
                         "message.timestamp.after.max.ms",
                         "preallocate",
+                        "preferred.leader.racks",
                         "remote.copy.lag.bytes",
                         "remote.copy.lag.ms",
                         "segment.index.bytes");
