@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.broker.app.ProcessCluster;
 import io.tidemark.model.metadata.RackSettings;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -38,7 +39,8 @@ class UpgradeToSitesTest {
         Release release = Release.require(Release.LAST, data);
         try (ProcessCluster cluster = ProcessCluster.inTwoSites(
                 data,
-                "set broker remote.log.storage.url=" + data.resolve("cold").toUri())) {
+                "set broker remote.log.storage.url="
+                        + Files.createDirectory(data.resolve("cold")).toUri())) {
             cluster.succeeds("format", release);
             cluster.succeeds("up", release);
             try (Upgrade upgrade = new Upgrade(cluster, Map.of("bootstrap.servers", cluster.bootstrap()));

@@ -161,7 +161,7 @@ public final class StatusMain implements Callable<Integer> {
             return safeToStop();
         }
         if (racks) {
-            return racks(ClusterStatus.of(StatusProbe.ask(voters(), clusterId, transport())));
+            return racks();
         }
         if (toRoll != null) {
             return rollOrder(ClusterStatus.of(StatusProbe.ask(voters(), clusterId, transport())));
@@ -339,7 +339,13 @@ public final class StatusMain implements Callable<Integer> {
                 + Quantities.count(status.partitions().size(), "partition"));
     }
 
-    private int racks(ClusterStatus status) {
+    private int racks() throws InterruptedException {
+        List<StatusProbe.Result> answers = ask(StatusProbe.TIMEOUT_MS);
+        if (answers.stream().anyMatch(result -> result.answer() == null)) {
+            // On a busy machine, the first call of a new process can be late. That controller would count as down.
+            answers = ask(StatusProbe.TIMEOUT_MS);
+        }
+        ClusterStatus status = ClusterStatus.of(answers);
         RackForecast forecast = status.image() == null
                 ? new RackForecast(
                         List.of(),
