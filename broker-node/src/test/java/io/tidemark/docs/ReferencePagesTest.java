@@ -49,14 +49,15 @@ class ReferencePagesTest {
             Map.entry("soak-breaches", ReferencePagesTest::breaches),
             Map.entry("soak-curves", ReferencePagesTest::curves),
             Map.entry("idle-keys", KeyTables::ofNodesWithoutEffect),
-            Map.entry("drills", () -> drills(drill -> drill.tier().isEmpty() && !drill.cutsPower() && !hasSites(drill))),
- Map.entry("site-drills", () -> drills(ReferencePagesTest::hasSites)),
+            Map.entry(
+                    "drills", () -> drills(drill -> drill.tier().isEmpty() && !drill.cutsPower() && !hasSites(drill))),
+            Map.entry("site-drills", () -> drills(ReferencePagesTest::hasSites)),
             Map.entry("power-drills", () -> drills(Drill::cutsPower)),
             Map.entry("tier-drills", () -> drills(drill -> drill.tier().isPresent())));
 
     private static boolean hasSites(Drill drill) {
- return drill.cluster().distanceMs() > 0;
- }
+        return drill.cluster().distanceMs() > 0;
+    }
 
     static Stream<String> pages() {
         return REFERENCE.filesEndingIn(".md").stream()
