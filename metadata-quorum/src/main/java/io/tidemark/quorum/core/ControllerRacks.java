@@ -25,14 +25,17 @@ public final class ControllerRacks {
     /** The least time between two hand-overs, so that one that keeps failing costs few elections; milliseconds. */
     static final long PAUSE_MS = 60_000;
 
-    /** How long a new active controller waits for the first answer of the best successor; milliseconds. */
-    static final long PATIENCE_MS = 1_000;
+    /**
+     * How long a hand-over waits while the controller of a site with live brokers is silent; milliseconds. If that site is
+     * lost, its brokers are fenced meanwhile. A hand-over would begin their sessions anew.
+     */
+    static final long PATIENCE_MS = 4_000;
 
     private static final int LONGEST_RACK = 1_000;
 
     /** Null before the first hand-over. */
     private MonoTime handedOver;
-    /** Since when only a second choice has been able to take over; null while there is none. */
+    /** Since when the hand-over has waited for a silent controller; null if it does not wait. */
     private MonoTime waiting;
 
     /** True if the controller has to report that rack, because the image has another. */
@@ -84,12 +87,16 @@ public final class ControllerRacks {
                 .toList();
         Integer successor =
                 candidates.stream().filter(live::contains).findFirst().orElse(null);
-        if (successor == null) {
+        // With one live site there is no cut to decide, and a hand-over would begin the wait for a waiver anew.
+        long liveSites = RackSettings.racksOfBrokers(image).stream()
+                .filter(site -> hasActiveBroker(image, site))
+                .count();
+        if (successor == null || liveSites < 2) {
             waiting = null;
             return OptionalInt.empty();
         }
         waiting = waiting == null ? now : waiting;
-        if (rank.applyAsInt(successor) > rank.applyAsInt(candidates.get(0)) && now.since(waiting) < PATIENCE_MS) {
+        if (!live.containsAll(candidates) && now.since(waiting) < PATIENCE_MS) {
             return OptionalInt.empty();
         }
         waiting = null;

@@ -256,7 +256,11 @@ class RackRulesTest {
 
         c.fence(3, 4);
         assertThat(racks.successor(c.image, "witness", able, new MonoTime(ControllerRacks.PAUSE_MS)))
-                .hasValue(101);
+                .as("only one site is live")
+                .isEmpty();
+        c.unfence(3);
+        assertThat(racks.successor(c.image, "witness", able, new MonoTime(ControllerRacks.PAUSE_MS)))
+                .hasValue(102);
     }
 
     @Test
