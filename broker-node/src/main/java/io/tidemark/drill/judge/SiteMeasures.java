@@ -18,7 +18,7 @@ public final class SiteMeasures {
     private SiteMeasures() {}
 
     /**
-     * What the loss of one rack would cost at some moment.
+     * Holds the cost that the command has forecast for the loss of one rack.
      *
      * @param askedMs wall clock
      */

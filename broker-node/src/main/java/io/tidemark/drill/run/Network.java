@@ -89,7 +89,7 @@ final class Network implements AutoCloseable {
     }
 
     /**
-     * What a cable does to the frames of its node.
+     * Describes how a faulty cable delays and drops the frames of its node.
      *
      * @param in quality of the direction to the node
      * @param out quality of the direction from the node

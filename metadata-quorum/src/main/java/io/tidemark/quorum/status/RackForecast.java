@@ -31,7 +31,7 @@ public record RackForecast(List<Row> racks, List<String> notes) {
     private static final long FAILOVER_MS = 4_000;
 
     /**
-     * What clients would suffer.
+     * Says whether the loss of a rack would cost records, and whether it would stop or pause the writes.
      *
      * @param pauseMs about how long writes wait if they go on by themselves; otherwise 0
      */
