@@ -192,10 +192,8 @@ public final class DrillReader {
             return 0;
         } else if (!cluster.containsKey("racks")) {
             throw distance.wrong("distance lies between racks, and needs cluster.racks");
-        } else if (distance.durationMs() < 2 || distance.durationMs() > MOST_DISTANCE_MS) {
-            throw distance.wrong("it must be from 2ms to 1s");
         }
-        return distance.durationMs();
+        return StepReader.bounded(distance, distance.durationMs(), 2, MOST_DISTANCE_MS, "2ms to 1s");
     }
 
     private static Map<String, Map<String, String>> settings(Map<String, YamlNode> cluster) {

@@ -377,7 +377,7 @@ final class StepReader {
                 .collect(Collectors.joining(Step.SETTINGS_DELIMITER));
     }
 
-    private static long bounded(YamlNode value, long found, long least, long most, String words) {
+    static long bounded(YamlNode value, long found, long least, long most, String words) {
         if (found < least || found > most) {
             throw value.wrong("it must be from " + words);
         }
