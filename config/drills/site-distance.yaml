@@ -1,8 +1,7 @@
 # Both topics have the same leader. One has its replicas in east, and the other in both sites.
-# Tidemark misses the target of 1.2 round trips, so that bound is advisory (docs/internals/measurements.md).
 name: site-distance
 promise: >
-  A distance of 40 ms changes no leader or ISR. The report shows how many round trips it adds to a write.
+  A distance of 40 ms changes no leader or ISR. It adds at most 1.2 round trips to the median write.
 cluster:
   brokers: 4
   racks: {east: [1, 2, 101], west: [3, 4, 102], witness: [103]}
@@ -26,4 +25,4 @@ steps:
 length: 30s
 expect:
   changes: 0
-  distance-percent: {least: 80, most: 120, advisory: true}
+  distance-percent: {least: 80, most: 120}

@@ -88,6 +88,11 @@ public final class FollowingPartition {
         return !idle() && partition.replica().role().fetchWaitsForSync();
     }
 
+    /** Returns the round trip to a leader in another rack; 0 unless the partition wants several racks. */
+    public long roundTripMs() {
+        return idle() ? 0 : partition.replica().role().leaderRoundTripMs();
+    }
+
     private boolean idle() {
         return partition.work().paused() || partition.work().stopped() || partition.replica() == null;
     }

@@ -97,8 +97,21 @@ final class Read extends Work {
             if (fetch instanceof Fetch.OfFollower) {
                 partition.want(effects);
             }
+            if (verdict instanceof ReadVerdict.Continues continues && streams(continues.allowed())) {
+                offset = continues.from();
+                verdict = continues.allowed();
+                sink.continuesAt(offset);
+            }
         }
         return null;
+    }
+
+    /**
+     * True if a follower may get further records before it has confirmed the last ones (RK11). One that is throttled or
+     * syncs each write leaves its session between two answers, and would drop them.
+     */
+    private boolean streams(ReadVerdict.Allowed allowed) {
+        return !allowed.mayWait() && !partition.settings().log().disk().synced();
     }
 
     @Override
@@ -110,6 +123,9 @@ final class Read extends Work {
             refuse();
         } else if (verdict instanceof ReadVerdict.Allowed allowed) {
             perform(allowed);
+        } else if (verdict instanceof ReadVerdict.Continues waits) {
+            offset = waits.allowed().limit();
+            nothing(waits.allowed());
         } else {
             turnAway();
         }
@@ -181,6 +197,7 @@ final class Read extends Work {
         boolean more = read.nextOffset() < allowed.limit();
         // G3.5: a repair has no use for the stable offset, and learns in its place how far this log is compacted.
         long stable = forRepair() ? compaction().completeFrom() : allowed.stableOffset();
+        sink.endsAt(read.nextOffset());
         if (read.settled()) {
             sink.settled();
         }

@@ -49,6 +49,12 @@ public interface ReadSink {
         return true;
     }
 
+    /** Called before records are passed, with the offset that follows them. */
+    default void endsAt(long nextOffset) {}
+
+    /** Called first if a follower's read begins at this offset, behind the records that are on their way (RK11). */
+    default void continuesAt(long offset) {}
+
     /** Called before {@link #read} if another replica reads a compacted log. */
     default void compacted(CompactedTo told) {}
 

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.common.TopicPartition;
 
@@ -132,16 +133,15 @@ final class Load {
 
     /** Returns the delays of all acknowledgements with acks=all. */
     List<AckLedger.Delay> delays() {
-        return writings.stream()
-                .map(writing -> writing.partition)
-                .distinct()
-                .flatMap(partition -> delays(partition).stream())
-                .toList();
+        return delaysOf(writings.stream());
     }
 
     List<AckLedger.Delay> delays(TopicPartition partition) {
-        return writings.stream()
-                .filter(writing -> writing.partition.equals(partition) && writing.plan.promises())
+        return delaysOf(writings.stream().filter(writing -> writing.partition.equals(partition)));
+    }
+
+    private static List<AckLedger.Delay> delaysOf(Stream<Writing> some) {
+        return some.filter(writing -> writing.plan.promises())
                 .flatMap(writing -> writing.ledger.delays().stream())
                 .toList();
     }

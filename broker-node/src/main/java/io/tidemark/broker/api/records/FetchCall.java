@@ -13,6 +13,7 @@ import io.tidemark.broker.partition.loop.Partitions;
 import io.tidemark.broker.partition.loop.Slices;
 import io.tidemark.broker.partition.traffic.CompactionFields;
 import io.tidemark.broker.partition.traffic.Counted;
+import io.tidemark.broker.partition.traffic.OverlapFields;
 import io.tidemark.broker.storage.log.BatchHeader;
 import io.tidemark.broker.storage.log.FileSlice;
 import io.tidemark.broker.storage.log.LogBase;
@@ -54,6 +55,8 @@ final class FetchCall {
     private final Runnable whenDone;
     /** Null if any record is enough for the client, as it is by default. */
     private final FetchRoom room;
+    /** The number of earlier fetches that a follower had in flight; -1 unless its fetches overlap (RK11). */
+    private final int inFlight;
 
     private List<FetchSession.Partition> looking = List.of();
     private int next;
@@ -113,10 +116,19 @@ final class FetchCall {
         this.whenDone = whenDone;
         this.room = request.minBytes() > 1 ? new FetchRoom() : null;
         this.answerNow = request.maxWait() <= 0;
+        this.inFlight = request.isFromFollower() ? OverlapFields.inFlight(request.data()) : -1;
     }
 
     FetchRequest request() {
         return request;
+    }
+
+    int inFlight() {
+        return inFlight;
+    }
+
+    boolean overlaps() {
+        return inFlight >= 0;
     }
 
     SessionReader reader() {
@@ -510,11 +522,20 @@ final class FetchCall {
         reader.finished(this);
     }
 
-    /** Returns true if a look is in progress or about to begin. The fetch is then answered when that look ends. */
+    /**
+     * Returns true if a look is in progress or about to begin. The fetch is then answered when that look ends. An overlapping
+     * fetch is followed by the next one sooner than a moved high watermark would be reported, so it always looks once more.
+     */
     boolean answersAfterLook() {
-        boolean looks = !done && wanted() && (firstLook || resultPending);
-        answerNow |= looks;
-        return looks;
+        boolean busy = firstLook || resultPending;
+        if (done || !wanted() || !busy && !overlaps()) {
+            return false;
+        }
+        answerNow = true;
+        if (!busy) {
+            scheduleLook();
+        }
+        return true;
     }
 
     /** True if the connection is still open. */

@@ -9,6 +9,7 @@ import io.tidemark.broker.partition.ReadSink;
 import io.tidemark.broker.partition.loop.PartitionLoop;
 import io.tidemark.broker.partition.traffic.BacklogField;
 import io.tidemark.broker.partition.traffic.CompactionFields;
+import io.tidemark.broker.partition.traffic.OverlapFields;
 import io.tidemark.broker.storage.io.AbortedTransaction;
 import io.tidemark.broker.storage.log.FileSlice;
 import io.tidemark.broker.storage.log.LogBase;
@@ -49,6 +50,8 @@ final class PartitionLook extends PartitionRows.Visit implements ReadSink {
     private final boolean record;
     private final boolean watch;
     private final boolean mayPassOver;
+    /** See {@link Fetch.OfFollower#sentTo}. */
+    private final long sentTo;
 
     /** Null if the fetch waits for this look alone. */
     private ParallelRead.LoopVisit visit;
@@ -82,6 +85,10 @@ final class PartitionLook extends PartitionRows.Visit implements ReadSink {
     /** See {@link ReadSink#backlog}; 0 if that was not called. Set before there is an outcome. */
     private long backlog;
 
+    /** See {@link ReadSink#endsAt}. Set before there is an outcome. */
+    private long nextOffset;
+    /** See {@link ReadSink#continuesAt}; 0 if that was not called. Set before there is an outcome. */
+    private long continuesAt;
     /** See {@link ReadSink#cold}; null if that was not called. Set before there is an outcome. */
     private Path coldIn;
 
@@ -122,6 +129,7 @@ final class PartitionLook extends PartitionRows.Visit implements ReadSink {
         this.record = record;
         this.watch = watch;
         this.mayPassOver = mayPassOver;
+        this.sentTo = fetch.overlaps() ? partition.sentTo() : 0;
     }
 
     // ---- on the loop of the connection ----
@@ -197,6 +205,7 @@ final class PartitionLook extends PartitionRows.Visit implements ReadSink {
             partition.offers(compacted.bound());
         }
         if (slice != null) {
+            partition.readTo(nextOffset);
             fetch.stamps().read(host.name().topic(), host.name().partition(), coldIn);
         }
         fetch.found(partition, row, slice, more, added);
@@ -276,7 +285,8 @@ final class PartitionLook extends PartitionRows.Visit implements ReadSink {
                     want.logStart(),
                     want.settledTo(),
                     session.clock(),
-                    record);
+                    record,
+                    sentTo);
         }
         return new Fetch.OfConsumer(
                 want.leaderEpoch(),
@@ -291,6 +301,16 @@ final class PartitionLook extends PartitionRows.Visit implements ReadSink {
     @Override
     public void settled() {
         settled = true;
+    }
+
+    @Override
+    public void endsAt(long offset) {
+        nextOffset = offset;
+    }
+
+    @Override
+    public void continuesAt(long offset) {
+        continuesAt = offset;
     }
 
     @Override
@@ -350,6 +370,9 @@ final class PartitionLook extends PartitionRows.Visit implements ReadSink {
         }
         if (backlog > 0) {
             BacklogField.add(row, backlog);
+        }
+        if (continuesAt > 0) {
+            OverlapFields.addOffset(row, continuesAt);
         }
         for (int i = 0; i < aborted.size(); i++) {
             row.abortedTransactions()

@@ -6,16 +6,19 @@ import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.partition.loop.PartitionLoop;
 import io.tidemark.broker.partition.loop.Partitions;
 import io.tidemark.broker.partition.loop.Watcher;
+import io.tidemark.broker.partition.traffic.OverlapFields;
 import io.tidemark.broker.security.access.Rights;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.TopicState;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.Errors;
@@ -40,8 +43,8 @@ final class SessionReader implements Watcher {
     private long checkedVersion = Rights.UNVERSIONED;
     /** The fetch in progress. A consumer that sends another one has abandoned this one. */
     private FetchCall current;
-    /** A follower's fetch that waits for the end of the current one's look; null if there is none. */
-    private Queued queued;
+    /** A follower's fetches that wait for the end of the current one's look. */
+    private final Queue<Queued> queued = new ArrayDeque<>(1);
 
     private record Queued(FetchCall call, List<FetchSession.Row> rows, List<FetchSession.Name> forgotten, long atMs) {}
 
@@ -166,30 +169,39 @@ final class SessionReader implements Watcher {
      * (R4.27). Otherwise a follower that sends requests faster than a look takes would never get records.
      */
     void start(FetchCall call, List<FetchSession.Row> rows, List<FetchSession.Name> forgotten, long nowMs) {
-        if (queued != null) {
+        if (queued.size() >= (call.overlaps() ? OverlapFields.MOST_IN_FLIGHT : 1)) {
             FetchCall oldest = current;
             oldest.giveUp();
             finished(oldest);
         }
-        if (current != null && session.isFollower() && current.answersAfterLook()) {
-            queued = new Queued(call, rows, forgotten, nowMs);
-            return;
+        if (!queued.isEmpty() || awaitsLook()) {
+            queued.add(new Queued(call, rows, forgotten, nowMs));
+        } else {
+            begin(call, rows, forgotten, nowMs);
         }
+    }
+
+    private boolean awaitsLook() {
+        return current != null && session.isFollower() && current.answersAfterLook();
+    }
+
+    private void begin(FetchCall call, List<FetchSession.Row> rows, List<FetchSession.Name> forgotten, long nowMs) {
+        session.overlaps(call.inFlight());
         update(rows, forgotten);
-        if (current != null) {
-            current.giveUp();
-        }
+        FetchCall abandoned = current;
         current = call;
+        if (abandoned != null) {
+            abandoned.giveUp();
+        }
         call.start(nowMs);
     }
 
     void finished(FetchCall call) {
         if (current == call) {
             current = null;
-            Queued next = queued;
-            queued = null;
-            if (next != null) {
-                start(next.call(), next.rows(), next.forgotten(), next.atMs());
+            while (!queued.isEmpty() && !awaitsLook()) {
+                Queued next = queued.remove();
+                begin(next.call(), next.rows(), next.forgotten(), next.atMs());
             }
         }
     }
@@ -246,13 +258,11 @@ final class SessionReader implements Watcher {
     void close() {
         home.unwatch(token);
         session.partitions().forEach(partition -> unwatch(partition, true));
-        Queued next = queued;
-        queued = null;
+        List<Queued> waiting = List.copyOf(queued);
+        queued.clear();
         if (current != null) {
             current.giveUp();
         }
-        if (next != null) {
-            next.call().giveUp();
-        }
+        waiting.forEach(next -> next.call().giveUp());
     }
 }

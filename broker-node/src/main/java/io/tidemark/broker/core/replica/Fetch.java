@@ -17,6 +17,7 @@ public sealed interface Fetch {
      * @param settledTo the follower's settled offset (G1.31)
      * @param clock of the follower's session, on which this fetch is recorded already
      * @param record false if a waiting fetch reads again: the follower's progress is not recorded a second time (R4.10)
+     * @param sentTo the end of the records that are still on their way to the follower; 0 if there are none (RK11)
      */
     record OfFollower(
             int replicaId,
@@ -26,9 +27,10 @@ public sealed interface Fetch {
             long logStart,
             long settledTo,
             SessionClock clock,
-            boolean record)
+            boolean record,
+            long sentTo)
             implements Fetch {
-        /** Creates a fetch of a follower that has settled nothing. */
+        /** Creates a fetch of a follower that has settled nothing, and has no records on their way. */
         public OfFollower(
                 int replicaId,
                 int leaderEpoch,
@@ -37,12 +39,12 @@ public sealed interface Fetch {
                 long logStart,
                 SessionClock clock,
                 boolean record) {
-            this(replicaId, leaderEpoch, offset, lastFetchedEpoch, logStart, 0, clock, record);
+            this(replicaId, leaderEpoch, offset, lastFetchedEpoch, logStart, 0, clock, record, 0);
         }
 
         /** Returns this fetch at that offset, without an epoch to compare. */
         OfFollower at(long other) {
-            return new OfFollower(replicaId, leaderEpoch, other, -1, logStart, settledTo, clock, record);
+            return new OfFollower(replicaId, leaderEpoch, other, -1, logStart, settledTo, clock, record, 0);
         }
     }
 

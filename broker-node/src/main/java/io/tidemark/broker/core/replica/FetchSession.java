@@ -84,11 +84,14 @@ public final class FetchSession {
 
         /** True if the reader has sent its position and no read has passed that on to the partition yet. */
         private boolean told = true;
-        /**
-         * Number of requests after which the partition is sent again unless one of them names it; 0 if nothing is to be
-         * sent again.
-         */
-        private int patience;
+        /** The number of requests since an answer that the reader has not acknowledged. */
+        private int unreadFor;
+
+        /** The end of the records that the last read has found. */
+        private long readTo;
+
+        /** The end of the records that the reader was sent and has not acknowledged; 0 if there are none. */
+        private long sentTo;
 
         Partition(Name name, Want want) {
             this.name = name;
@@ -140,6 +143,21 @@ public final class FetchSession {
         /** Called after {@link #sent} if that row had records. */
         public void sentRecords() {
             sentRecords = true;
+            sentTo = readTo;
+        }
+
+        /** Notes the offset behind the records that a read has put into the response. */
+        public void readTo(long nextOffset) {
+            readTo = nextOffset;
+        }
+
+        public long sentTo() {
+            return sentTo;
+        }
+
+        /** True if the reader's next position acknowledges only a part of the records that it was sent (RK11). */
+        private boolean awaitsMoreAt(Want next) {
+            return next.leaderEpoch() == want.leaderEpoch() && next.offset() >= want.offset() && next.offset() < sentTo;
         }
 
         public void sent(long highWatermark, long stableOffset, long logStart) {
@@ -160,6 +178,7 @@ public final class FetchSession {
         /** Makes the next successful answer count as a change (R4.31). */
         public void sentError() {
             sentHighWatermark = -1;
+            sentTo = 0;
         }
 
         /**
@@ -237,6 +256,9 @@ public final class FetchSession {
     private int nextEpoch = 1;
 
     private long lastUsedMs;
+
+    /** The number of earlier requests that were in flight when the last one was sent; -1 unless they overlap (RK11). */
+    private int inFlight = -1;
     /** The largest size so far. Hash tables do not shrink when partitions are forgotten. */
     private int mostRows;
 
@@ -278,6 +300,11 @@ public final class FetchSession {
         lastUsedMs = nowMs;
     }
 
+    /** Called before {@link #update}, with the number of a follower's requests in flight; -1 unless they overlap. */
+    public void overlaps(int requests) {
+        inFlight = requests;
+    }
+
     /**
      * Applies one request: adds or moves partitions, then removes the forgotten ones. Unacknowledged answers about
      * partitions that the request does not name are due again.
@@ -304,6 +331,7 @@ public final class FetchSession {
                 nameBytes += bytesOf(row.name());
             } else {
                 boolean keepsUp = !follower && known.hasAllAt(row.want());
+                acknowledge(known, row.want());
                 known.want = row.want();
                 known.told = true;
                 known.sentRecords = false;
@@ -311,7 +339,6 @@ public final class FetchSession {
                     // R4.31: a follower ignores an answer to its former position, and so the high watermark in it.
                     known.sentHighWatermark = -1;
                 }
-                unread.remove(known);
                 if (keepsUp) {
                     continue;
                 }
@@ -333,6 +360,16 @@ public final class FetchSession {
         }
         sendAgain();
         return added;
+    }
+
+    /** A new position ends the wait for an acknowledgement, unless further records are on their way to the reader. */
+    private void acknowledge(Partition partition, Want next) {
+        if (inFlight < 0 || !partition.awaitsMoreAt(next)) {
+            partition.sentTo = 0;
+            unread.remove(partition);
+        } else if (next.offset() > partition.want.offset()) {
+            partition.unreadFor = 0;
+        }
     }
 
     /** Returns an estimate of the heap that this session takes. */
@@ -362,19 +399,23 @@ public final class FetchSession {
      * R4.31: the reader was sent records, a divergence, an error or a nearer replica. A reader that has received this
      * names the partition in its next request with another position, or forgets it. Otherwise its position is unchanged
      * and it needs the same answer again. A follower may already have sent its next request, so for a follower the one
-     * after that counts.
+     * after that counts. If its requests overlap, all those in flight are passed over too.
      */
     public void unread(Partition partition) {
-        partition.patience = follower ? 2 : 1;
-        unread.add(partition);
+        // Further records must not hide that the follower has dropped the first ones.
+        if (unread.add(partition) || inFlight < 0) {
+            partition.unreadFor = 0;
+        }
     }
 
     private void sendAgain() {
+        int patience = follower ? 2 + Math.max(0, inFlight) : 1;
         for (Iterator<Partition> all = unread.iterator(); all.hasNext(); ) {
             Partition partition = all.next();
-            partition.patience--;
-            if (partition.patience == 0) {
+            partition.unreadFor++;
+            if (partition.unreadFor >= patience) {
                 all.remove();
+                partition.sentTo = 0;
                 markDirty(partition);
             }
         }

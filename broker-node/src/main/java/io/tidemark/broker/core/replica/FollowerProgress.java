@@ -32,6 +32,10 @@ final class FollowerProgress {
 
     /** Leader's log end offset at the previous fetch; -1 if unknown. */
     private long leaderEndAtLastFetch = UNKNOWN;
+    /** The leader's log end offset that overlapping fetches must reach next, or -1, and when the log ended there. */
+    private long goal = UNKNOWN;
+
+    private long goalMs;
     /** Receipt time of the last fetch that named this partition, monotonic milliseconds. */
     private long lastFetchMs = NEVER;
     /** Last moment at which the follower had caught up with the leader's log end offset, monotonic milliseconds. */
@@ -155,6 +159,20 @@ final class FollowerProgress {
         seen = true;
     }
 
+    /**
+     * Also records a fetch that overlaps others (RK11). Under steady load its offset is a round trip old, and never reaches
+     * the leader's end at the previous fetch. So an earlier end is kept until the follower has reached it.
+     */
+    void overlaps(long offset, long leaderEnd, long nowMs) {
+        if (goal != UNKNOWN && offset >= goal) {
+            lastCaughtUpMs = Math.max(lastCaughtUpMs, goalMs);
+        }
+        if (offset >= goal) {
+            goal = leaderEnd;
+            goalMs = nowMs;
+        }
+    }
+
     /** Keeps the position from the present session if the new one is of the same incarnation; otherwise drops all. */
     private void turnTo(SessionClock clock) {
         elsewhere.removeIf(said -> said.session == clock);
@@ -264,6 +282,7 @@ final class FollowerProgress {
         logStart = UNKNOWN;
         settledTo = 0;
         leaderEndAtLastFetch = UNKNOWN;
+        goal = UNKNOWN;
         lastFetchMs = NEVER;
         lastCaughtUpMs = inIsr ? nowMs : NEVER;
         brokerEpoch = -1;

@@ -144,6 +144,11 @@ final class Following extends Role {
     }
 
     @Override
+    public long leaderRoundTripMs() {
+        return state.racks().applies() ? settings.distances().roundTripMs(state.racks(), state.leader()) : 0;
+    }
+
+    @Override
     public boolean fetchWaitsForSync() {
         return log.end() < log.stagedEnd();
     }

@@ -75,14 +75,17 @@ final class LeaderReads {
         return (view != null && view.epoch() > epoch) || follower.fetchesAsLaterThan(epoch);
     }
 
-    /** A follower reads all that is written, synced or not (B16). */
+    /** A follower reads all that is written, synced or not (B16), and gets no record twice (RK11). */
     ReadVerdict allowed(Fetch.OfFollower fetch) {
-        return new ReadVerdict.Allowed(
+        ReadVerdict.Allowed allowed = new ReadVerdict.Allowed(
                 log.writtenEnd(),
                 log.highWatermark(),
                 log.stableOffset(),
                 log.logStart(),
                 !leader.partition().isr().contains(fetch.replicaId()));
+        return fetch.sentTo() > fetch.offset() && fetch.sentTo() <= allowed.limit()
+                ? new ReadVerdict.Continues(fetch.sentTo(), allowed)
+                : allowed;
     }
 
     /** A consumer is sent to a replica in its rack if there is one (R4.40). */

@@ -285,6 +285,9 @@ final class Leading extends Role {
             long before = follower.end();
             long settledBefore = follower.settledTo();
             follower.fetched(fetch.offset(), fetch.logStart(), log.writtenEnd(), nowMs, fetch.clock());
+            if (fetch.sentTo() > 0) {
+                follower.overlaps(fetch.offset(), log.writtenEnd(), nowMs);
+            }
             follower.settledTo(fetch.settledTo());
             if (fetch.settledTo() != settledBefore) {
                 reviewBound(effects);

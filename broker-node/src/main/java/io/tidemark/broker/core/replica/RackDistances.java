@@ -24,8 +24,13 @@ public final class RackDistances {
 
     /** Returns how much later than the others a replica may be. It is 0 unless the partition wants several racks. */
     long allowanceMs(RackRule rule, Integer replica) {
+        return ROUND_TRIPS * roundTripMs(rule, replica);
+    }
+
+    /** Returns the round trip to a replica. It is 0 unless the partition wants several racks. */
+    long roundTripMs(RackRule rule, Integer replica) {
         String rack = rule.applies() ? rule.racks().get(replica) : null;
         Long ms = rack == null ? null : roundTripsMs.get(rack);
-        return ms == null ? 0 : ROUND_TRIPS * ms;
+        return ms == null ? 0 : ms;
     }
 }

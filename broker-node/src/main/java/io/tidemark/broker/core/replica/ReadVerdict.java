@@ -12,6 +12,9 @@ public sealed interface ReadVerdict {
     record Allowed(long limit, long highWatermark, long stableOffset, long logStart, boolean mayWait)
             implements ReadVerdict {}
 
+    /** The follower may read, but the records up to {@code from} are on their way to it already (RK11). */
+    record Continues(long from, Allowed allowed) implements ReadVerdict {}
+
     /** The reader's log diverges from this one (R4.5). */
     record Diverges(int epoch, long endOffset, long highWatermark, long logStart) implements ReadVerdict {}
 

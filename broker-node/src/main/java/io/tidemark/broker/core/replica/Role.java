@@ -143,6 +143,11 @@ public abstract sealed class Role permits Idle, Preparing, Leading, Following {
         return 0;
     }
 
+    /** Returns the round trip to the leader if this replica follows and its partition wants several racks, else 0. */
+    public long leaderRoundTripMs() {
+        return 0;
+    }
+
     /** True if this replica follows, and can fetch again once its last fetch is written and synced (B16). */
     public boolean fetchWaitsForSync() {
         return false;

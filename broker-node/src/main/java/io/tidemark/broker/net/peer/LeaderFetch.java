@@ -1,5 +1,6 @@
 package io.tidemark.broker.net.peer;
 
+import io.tidemark.broker.core.replica.FetchOverlap;
 import io.tidemark.broker.core.replica.FetchPosition;
 import io.tidemark.broker.core.replica.ReplicaEvent;
 import io.tidemark.broker.partition.FollowingPartition;
@@ -10,6 +11,7 @@ import io.tidemark.broker.partition.traffic.BacklogField;
 import io.tidemark.broker.partition.traffic.BaseField;
 import io.tidemark.broker.partition.traffic.CompactionFields;
 import io.tidemark.broker.partition.traffic.FetchedFrom;
+import io.tidemark.broker.partition.traffic.OverlapFields;
 import io.tidemark.broker.partition.traffic.ReplicationQuota;
 import io.tidemark.model.EpochAndOffset;
 import io.tidemark.model.PartitionId;
@@ -17,12 +19,14 @@ import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.Endpoint;
 import io.tidemark.model.metadata.ErrorCode;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.IntFunction;
@@ -46,7 +50,8 @@ import org.slf4j.event.Level;
  * <p>One request is in flight at a time, with one exception: while it waits at the leader, another partition may get a
  * new position (because it has just begun to follow, or has synced the first batch of an epoch, R5.24). A second
  * request sends that position at once and makes the leader answer the first. Otherwise the records that this partition
- * has written would stay unacknowledged meanwhile.
+ * has written would stay unacknowledged meanwhile. While a leader in a far site sends records, more requests overlap
+ * (RK11).
  */
 final class LeaderFetch {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderFetch.class);
@@ -67,17 +72,21 @@ final class LeaderFetch {
     private final FetchThrottle throttle;
     private final Map<PartitionId, FollowingPartition> partitions = new LinkedHashMap<>();
     private final LeaderSession session = new LeaderSession();
+    private final FetchOverlap overlap = new FetchOverlap();
     /** Partitions whose position may differ from the one sent last. */
     private final Set<FollowingPartition> moved = new LinkedHashSet<>();
 
     private PeerLink connection;
-    /** Number of requests without a response, at most two. */
+    /** Number of requests without a response. */
     private int inFlight;
 
     /** True while the rows of a response are passed to their partitions, which may take several turns (X22). */
     private boolean delivering;
-    /** Handles the second response, if that has arrived while {@link #delivering}; else null. */
-    private Runnable nextResponse;
+    /** The handling of the responses that have arrived while {@link #delivering}. */
+    private final Queue<Runnable> nextResponses = new ArrayDeque<>();
+
+    /** Wakes the loop for the next overlapping request; null before the first. */
+    private LoopServices.Timer overlapTimer;
 
     private boolean closed;
     private long backoffMs = FIRST_BACKOFF_MS;
@@ -150,7 +159,7 @@ final class LeaderFetch {
     }
 
     void sendIfDue(long nowMs) {
-        if (closed || delivering || nowMs < notBeforeMs || inFlight > 0 && !secondIsDue()) {
+        if (closed || delivering || nowMs < notBeforeMs || inFlight > 0 && !anotherIsDue(nowMs)) {
             return;
         }
         if (inFlight == 0 && nowMs < syncPatienceEndsMs && anySyncing() && !anyNewPosition(false)) {
@@ -181,7 +190,10 @@ final class LeaderFetch {
         if (session.isEmpty() && forgotten.isEmpty() || !connect(nowMs)) {
             return;
         }
-        int maxBytes = connection.portion(settings.responseMaxBytes());
+        boolean overlaps = overlap.isOn(nowMs);
+        // Overlapping requests share the limit, so that no record queues behind many full responses.
+        int shares = overlaps && inFlight > 0 ? OverlapFields.MOST_IN_FLIGHT : 1;
+        int maxBytes = connection.portion(Math.max(1, settings.responseMaxBytes() / shares));
         FetchRequestData data = new FetchRequestData()
                 .setReplicaState(new FetchRequestData.ReplicaState()
                         .setReplicaId(settings.brokerId())
@@ -194,14 +206,31 @@ final class LeaderFetch {
                 .setSessionEpoch(session.epoch())
                 .setTopics(new ArrayList<>(rows.values()))
                 .setForgottenTopicsData(forgotten);
-        session.sent();
+        overlap.sent(nowMs);
+        if (overlaps) {
+            OverlapFields.addInFlight(data, inFlight);
+            awaitOverlap();
+        }
+        session.sent(inFlight > 0);
         inFlight++;
         requests++;
         connection.send(new FetchRequest(data, FETCH_VERSION), new Answer(session.generation()));
     }
 
-    private boolean secondIsDue() {
-        return inFlight == 1 && session.established() && anyNewPosition(true);
+    private boolean anotherIsDue(long nowMs) {
+        if (!session.established()) {
+            return false;
+        }
+        return overlap.isOn(nowMs)
+                ? inFlight < OverlapFields.MOST_IN_FLIGHT && (nowMs >= overlap.nextMs() || anyNewPosition(true))
+                : inFlight == 1 && anyNewPosition(true);
+    }
+
+    private void awaitOverlap() {
+        if (overlapTimer != null) {
+            overlapTimer.cancel();
+        }
+        overlapTimer = loop.at(overlap.nextMs(), () -> {});
     }
 
     private boolean anySyncing() {
@@ -307,13 +336,13 @@ final class LeaderFetch {
         public void answered(PeerResponse response) {
             if (delivering) {
                 response.retainFrame();
-                nextResponse = () -> {
+                nextResponses.add(() -> {
                     try {
                         answered(response);
                     } finally {
                         response.releaseFrame();
                     }
-                };
+                });
                 return;
             }
             loop.refreshTime();
@@ -363,10 +392,8 @@ final class LeaderFetch {
                 deliverSlice(rows);
             } finally {
                 rows.response().releaseFrame();
-                if (!delivering && nextResponse != null) {
-                    Runnable second = nextResponse;
-                    nextResponse = null;
-                    second.run();
+                while (!delivering && !nextResponses.isEmpty()) {
+                    nextResponses.remove().run();
                 }
             }
         }
@@ -419,12 +446,13 @@ final class LeaderFetch {
         bytes += records.remaining();
         if (records.hasRemaining()) {
             recordsAtMs = loop.now().ms();
+            overlap.recordsCame(partition.roundTripMs(), recordsAtMs);
         }
         response.retainFrame();
         partition.fetched(
                 new ReplicaEvent.FetchAnswered(
                         asked.leaderEpoch(),
-                        asked.offset(),
+                        OverlapFields.offset(row, asked.offset()),
                         error,
                         diverging,
                         row.highWatermark(),

@@ -2,7 +2,9 @@ package io.tidemark.broker.net.peer;
 
 import io.tidemark.broker.core.replica.FetchPosition;
 import io.tidemark.model.PartitionId;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -11,7 +13,7 @@ import java.util.Set;
 
 /**
  * Tracks the follower's side of one incremental fetch session (KIP-227): its id and epoch, and the positions that the
- * leader has been sent, with up to two requests in flight.
+ * leader has been sent, with several requests in flight.
  */
 final class LeaderSession {
     private static final int SHORTEST_WAIT_MS = 5;
@@ -24,10 +26,12 @@ final class LeaderSession {
     /** Positions as of the last request sent. */
     private final Map<PartitionId, FetchPosition> told = new HashMap<>();
     /**
-     * With two requests in flight: positions as of the older one, for the partitions where the younger differs; null if
-     * the older did not include the partition.
+     * Has an entry for each request in flight but the oldest, in their order. It holds the positions that this request has
+     * replaced, with null for a partition that it has added.
      */
-    private final Map<PartitionId, FetchPosition> toldBefore = new HashMap<>();
+    private final Deque<Map<PartitionId, FetchPosition>> replaced = new ArrayDeque<>();
+    /** The entry of {@link #replaced} for the next request; null while it is empty. */
+    private Map<PartitionId, FetchPosition> toldBefore;
 
     private final Set<PartitionId> leaving = new LinkedHashSet<>();
     /** True if the leader has no free slot for a session, so that every request names all partitions. */
@@ -73,12 +77,17 @@ final class LeaderSession {
         epoch = 0;
         generation++;
         told.clear();
-        toldBefore.clear();
+        replaced.clear();
+        toldBefore = null;
         leaving.clear();
     }
 
-    /** A request with {@link #epoch} is being sent. */
-    void sent() {
+    /** A request with {@link #epoch} is being sent; {@code second} is true if another is in flight. */
+    void sent(boolean second) {
+        if (second) {
+            replaced.add(toldBefore == null ? Map.of() : toldBefore);
+        }
+        toldBefore = null;
         if (epoch > 0) {
             advance();
         }
@@ -93,7 +102,7 @@ final class LeaderSession {
             id = sessionId;
             epoch = 1;
         }
-        toldBefore.clear();
+        replaced.poll();
     }
 
     private void advance() {
@@ -104,7 +113,14 @@ final class LeaderSession {
      * The position that the oldest request in flight has for a partition; null if it does not include the partition.
      */
     FetchPosition asked(PartitionId partition) {
-        return toldBefore.containsKey(partition) ? toldBefore.get(partition) : told.get(partition);
+        if (!replaced.isEmpty()) {
+            for (Map<PartitionId, FetchPosition> before : replaced) {
+                if (before.containsKey(partition)) {
+                    return before.get(partition);
+                }
+            }
+        }
+        return told.get(partition);
     }
 
     boolean knows(PartitionId partition, FetchPosition position) {
@@ -120,6 +136,7 @@ final class LeaderSession {
         leaving.remove(partition);
         FetchPosition before = told.put(partition, position);
         if (second) {
+            toldBefore = toldBefore == null ? new HashMap<>() : toldBefore;
             toldBefore.put(partition, before);
         }
     }

@@ -3,7 +3,6 @@ package io.tidemark.broker.partition.traffic;
 import io.tidemark.broker.core.replica.CompactedTo;
 import io.tidemark.model.Settlement;
 import java.nio.ByteBuffer;
-import java.util.List;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.types.RawTaggedField;
@@ -23,15 +22,14 @@ public final class CompactionFields {
 
     public static FetchRequestData.FetchPartition withSettledTo(FetchRequestData.FetchPartition row, long offset) {
         if (offset > 0) {
-            byte[] field = ByteBuffer.allocate(Long.BYTES).putLong(offset).array();
-            row.unknownTaggedFields().add(new RawTaggedField(TAG, field));
+            row.unknownTaggedFields().add(TaggedFields.ofLong(TAG, offset));
         }
         return row;
     }
 
     /** Returns 0 if the follower does not tell. */
     public static long settledTo(FetchRequestData.FetchPartition row) {
-        ByteBuffer field = find(row.unknownTaggedFields(), Long.BYTES);
+        ByteBuffer field = TaggedFields.find(row.unknownTaggedFields(), TAG, Long.BYTES);
         return field == null ? 0 : Math.max(0, field.getLong());
     }
 
@@ -45,19 +43,9 @@ public final class CompactionFields {
     }
 
     public static CompactedTo compactedTo(FetchResponseData.PartitionData row) {
-        ByteBuffer field = find(row.unknownTaggedFields(), ANSWER_BYTES);
+        ByteBuffer field = TaggedFields.find(row.unknownTaggedFields(), TAG, ANSWER_BYTES);
         return field == null
                 ? CompactedTo.NOTHING
                 : new CompactedTo(field.getLong(), new Settlement(field.getLong(), field.getLong()), field.getLong());
-    }
-
-    /** A later version may append to a field. */
-    static ByteBuffer find(List<RawTaggedField> fields, int leastBytes) {
-        for (int i = 0; i < fields.size(); i++) {
-            if (fields.get(i).tag() == TAG && fields.get(i).size() >= leastBytes) {
-                return ByteBuffer.wrap(fields.get(i).data());
-            }
-        }
-        return null;
     }
 }

@@ -79,7 +79,7 @@ public final class CopyRequest extends AbstractRequest.Builder<ProduceRequest> {
 
     /** Returns null if the row lacks the field. */
     public static Span span(ProduceRequestData.PartitionProduceData row) {
-        ByteBuffer field = CompactionFields.find(row.unknownTaggedFields(), FIELD_BYTES);
+        ByteBuffer field = TaggedFields.find(row.unknownTaggedFields(), CompactionFields.TAG, FIELD_BYTES);
         return field == null ? null : new Span(field.getLong(), field.getLong(), field.getLong());
     }
 

@@ -204,4 +204,19 @@ class FollowerProgressTest {
         follower.joined(300);
         assertThat(follower.lastCaughtUpMs()).isEqualTo(400);
     }
+
+    @Test
+    void rk11_followerThatStaysARoundTripBehindIsCaughtUpAndOneThatStopsIsNot() {
+        for (long ms = 100; ms <= 5_000; ms += 10) {
+            fetch(ms, ms - 40, ms);
+            follower.overlaps(ms - 40, ms, ms);
+        }
+        assertThat(follower.caughtUp(5_000, 5_000, LAG)).isTrue();
+
+        for (long ms = 5_010; ms <= 6_000; ms += 10) {
+            fetch(ms, 4_960, ms);
+            follower.overlaps(4_960, ms, ms);
+        }
+        assertThat(follower.caughtUp(6_000, 6_000, LAG)).isFalse();
+    }
 }

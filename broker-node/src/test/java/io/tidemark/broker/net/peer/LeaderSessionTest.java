@@ -21,7 +21,7 @@ class LeaderSessionTest {
 
     private void open() {
         session.tell(A, at(1, 5), false);
-        session.sent();
+        session.sent(false);
         session.answered(42);
     }
 
@@ -30,7 +30,7 @@ class LeaderSessionTest {
         session.tell(A, at(1, 5), false);
         assertThat(session.epoch()).isZero();
         assertThat(session.maxWaitMs(500, 2, 0)).isZero();
-        session.sent();
+        session.sent(false);
         assertThat(session.established()).isFalse();
         session.answered(42);
         assertThat(session.established()).isTrue();
@@ -41,7 +41,7 @@ class LeaderSessionTest {
     @Test
     void withoutASessionEveryRequestIsFullAndWaits() {
         session.tell(A, at(1, 5), false);
-        session.sent();
+        session.sent(false);
         session.answered(0);
         assertThat(session.epoch()).isZero();
         assertThat(session.isEmpty()).isTrue();
@@ -62,9 +62,9 @@ class LeaderSessionTest {
     @Test
     void eachOfTwoRequestsInFlightHasTheNextEpoch() {
         open();
-        session.sent();
+        session.sent(false);
         assertThat(session.epoch()).isEqualTo(2);
-        session.sent();
+        session.sent(false);
         assertThat(session.epoch()).isEqualTo(3);
         session.answered(42);
         session.answered(42);
@@ -75,12 +75,12 @@ class LeaderSessionTest {
     void answerIsMatchedWithThePositionInItsOwnRequest() {
         open();
         session.tell(A, at(1, 6), false);
-        session.sent();
+        session.sent(false);
         // The same leader has a new epoch: the answer to the first request must not be taken for one to the second
         // (R6.10).
         session.tell(A, at(2, 6), true);
         session.tell(B, at(2, 0), true);
-        session.sent();
+        session.sent(true);
         assertThat(session.asked(A)).isEqualTo(at(1, 6));
         session.answered(42);
         assertThat(session.asked(A)).isEqualTo(at(2, 6));
@@ -91,12 +91,12 @@ class LeaderSessionTest {
     void answerFromBeforeAPartitionReturnedIsIgnored() {
         open();
         session.tell(A, at(1, 6), false);
-        session.sent();
+        session.sent(false);
         // Another broker leads for a moment, then the same one again in a later epoch, while the first request still
         // waits.
         session.leave(A);
         session.tell(A, at(3, 6), true);
-        session.sent();
+        session.sent(true);
         assertThat(session.asked(A)).as("for the answer to the first request").isNull();
         session.answered(42);
         assertThat(session.asked(A)).isEqualTo(at(3, 6));
@@ -125,5 +125,22 @@ class LeaderSessionTest {
         assertThat(session.epoch()).isZero();
         assertThat(session.knows(A, at(1, 5))).isFalse();
         assertThat(session.takeLeaving()).isEmpty();
+    }
+
+    @Test
+    void eachOfManyAnswersIsMatchedWithThePositionThatHeldForItsRequest() {
+        open();
+        session.sent(false);
+        session.sent(true);
+        session.tell(A, at(1, 6), true);
+        session.sent(true);
+        session.sent(true);
+        session.tell(A, at(1, 7), true);
+        session.sent(true);
+
+        for (long offset : new long[] {5, 5, 6, 6, 7}) {
+            assertThat(session.asked(A)).isEqualTo(at(1, offset));
+            session.answered(42);
+        }
     }
 }
