@@ -230,10 +230,14 @@ final class PartitionLook extends PartitionRows.Visit implements ReadSink {
 
     /** Notes that the reader gets the records of a tentative look. */
     void confirm() {
-        host.damage().gave(fetch.client(), want.offset());
+        host.damage().gave(fetch.client(), readFrom());
         if (!fetch.session().isFollower()) {
             host.reads().sent(bytes());
         }
+    }
+
+    private long readFrom() {
+        return Math.max(want.offset(), continuesAt);
     }
 
     @Override
@@ -260,7 +264,8 @@ final class PartitionLook extends PartitionRows.Visit implements ReadSink {
             host.receive(new ReplicaEvent.Watch(
                     fetch.reader().token(), fetch.session().isFollower()));
         }
-        if (record) {
+        // A follower whose records are on their way repeats its offset without having refused them.
+        if (record && sentTo <= want.offset()) {
             host.damage().asked(fetch.client(), want.offset());
         }
         long began = fetch.allowance().workBegins();
@@ -361,7 +366,7 @@ final class PartitionLook extends PartitionRows.Visit implements ReadSink {
         this.slice = slice;
         this.more = more;
         if (slice != null && !tentative) {
-            host.damage().gave(fetch.client(), want.offset());
+            host.damage().gave(fetch.client(), readFrom());
         }
         FetchResponseData.PartitionData row = FetchAnswer.row(partition, Errors.NONE, highWatermark, logStart);
         row.setLastStableOffset(stableOffset);

@@ -191,9 +191,11 @@ final class LeaderFetch {
             return;
         }
         boolean overlaps = overlap.isOn(nowMs);
-        // Overlapping requests share the limit, so that no record queues behind many full responses.
-        int shares = overlaps && inFlight > 0 ? OverlapFields.MOST_IN_FLIGHT : 1;
-        int maxBytes = connection.portion(Math.max(1, settings.responseMaxBytes() / shares));
+        // Overlapping requests share the limit, so that no record queues behind many full responses. A follower that
+        // catches up still gets a whole row of a partition.
+        int limit = settings.responseMaxBytes();
+        int share = Math.max(limit / OverlapFields.MOST_IN_FLIGHT, settings.partitionMaxBytes());
+        int maxBytes = connection.portion(overlaps && inFlight > 0 ? Math.min(limit, share) : limit);
         FetchRequestData data = new FetchRequestData()
                 .setReplicaState(new FetchRequestData.ReplicaState()
                         .setReplicaId(settings.brokerId())
