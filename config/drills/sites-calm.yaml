@@ -9,6 +9,7 @@ cluster:
   settings:
     all:
       default.replication.factor: 4
+    controller:
       min.insync.racks: 2
       min.insync.racks.waive.ms: 10000
     broker:

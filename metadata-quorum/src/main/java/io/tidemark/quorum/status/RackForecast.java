@@ -70,8 +70,13 @@ public record RackForecast(List<Row> racks, List<String> notes) {
         Map<String, Loss> losses = new TreeMap<>();
         List<Integer> unplaced = new ArrayList<>();
         for (BrokerState broker : new TreeMap<>(image.brokers()).values()) {
-            (broker.rack().isEmpty() ? unplaced : losses.computeIfAbsent(broker.rack(), Loss::new).brokers)
-                    .add(broker.id());
+            if (broker.rack().isEmpty()) {
+                unplaced.add(broker.id());
+            } else {
+                Loss loss = losses.computeIfAbsent(broker.rack(), Loss::new);
+                loss.brokers.add(broker.id());
+                loss.hasLiveBroker |= !broker.fenced();
+            }
         }
         for (int id : new TreeSet<>(controllers.keySet())) {
             String rack = image.rackOfController(id);
@@ -109,6 +114,7 @@ public record RackForecast(List<Row> racks, List<String> notes) {
         /** The topics that have each cost, with one of their partitions that has it. */
         private final Map<RackCost, TreeMap<String, PartitionState>> costs = new EnumMap<>(RackCost.class);
 
+        private boolean hasLiveBroker;
         private long pauseNowMs;
         private long pauseAtWorstMs;
 
@@ -155,14 +161,21 @@ public record RackForecast(List<Row> racks, List<String> notes) {
             if (risks.isEmpty()) {
                 lines.add(
                         pauseNowMs == 0
-                                ? (brokers.isEmpty()
-                                        ? "nothing happens"
-                                        : "nothing happens, because no ISR has a member there")
+                                ? withoutEffect()
                                 : "no record is lost; writes pause for about " + Quantities.time(pauseNowMs));
             } else if (!loses) {
                 lines.add(0, "no record is lost");
             }
             return new Row(rack, brokers, controllers, now, worst, risks, lines);
+        }
+
+        private String withoutEffect() {
+            if (brokers.isEmpty()) {
+                return "nothing happens";
+            }
+            return hasLiveBroker
+                    ? "nothing happens, because no ISR has a member there"
+                    : "its brokers are down already; 'tidemark cluster health' shows the effect";
         }
 
         private Optional<Risk> ofControllers(Map<Integer, Boolean> members) {

@@ -100,4 +100,12 @@ class RackForecastTest {
         assertThat(forecast.safe()).isFalse();
         assertThat(forecast.notes()).singleElement().asString().contains("broker.rack");
     }
+
+    @Test
+    void rackThatIsLostAlreadyIsNotCalledHarmless() {
+        TestCluster c = cluster("east east west west", 2, 2, 10_000);
+        c.fence(1, 2);
+
+        assertThat(east(c, CONTROLLERS).lines()).singleElement().asString().contains("down already");
+    }
 }

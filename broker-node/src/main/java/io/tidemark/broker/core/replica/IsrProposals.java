@@ -220,7 +220,8 @@ final class IsrProposals {
         Proposal report = propose(
                 leader.isr().isr(),
                 QuorumCommand.IsrProposal.Kind.REPORT,
-                "below the min ISR, high watermark " + log.highWatermark(),
+                (leader.isr().isr().size() < leader.partition().minIsr() ? "below the min ISR" : "in too few racks")
+                        + ", high watermark " + log.highWatermark(),
                 nowMs);
         leader.isr(new IsrState.Reporting(leader.isr().isr(), report));
         send(report, effects);
