@@ -6,7 +6,6 @@ import io.tidemark.broker.storage.log.EndMarker;
 import io.tidemark.broker.storage.remote.Footer;
 import io.tidemark.broker.storage.remote.Manifest;
 import io.tidemark.broker.storage.remote.ManifestEdit;
-import io.tidemark.broker.storage.remote.ManifestPage;
 import io.tidemark.broker.storage.remote.ObjectWriter;
 import io.tidemark.broker.storage.remote.RemoteFiles;
 import io.tidemark.broker.storage.remote.RemoteFolder;
@@ -38,10 +37,6 @@ public final class LostRecords {
     /** @param patches by block; by the object itself if its footer is lost */
     private record Damage(RemoteObject object, List<AbortedTransaction> aborted, Map<TierSpan, Patch> patches) {}
 
-    private interface Get<T> {
-        T run() throws IOException;
-    }
-
     private final RemoteFiles files;
     private final List<Damage> damages = new ArrayList<>();
 
@@ -68,7 +63,7 @@ public final class LostRecords {
         Map<Long, BatchHeader> open = new HashMap<>();
         Footer lastSound = new Footer(List.of(), List.of());
         for (RemoteObject object : objects) {
-            Footer footer = unlessLost(() -> files.footer(object));
+            Footer footer = StoredPartition.unlessLost(() -> files.footer(object));
             lastSound = footer == null ? lastSound : footer;
             Damage damage = new Damage(object, lastSound.aborted(object.first(), object.end()), new LinkedHashMap<>());
             for (TierSpan part : parts(object, footer)) {
@@ -118,22 +113,16 @@ public final class LostRecords {
             requireUnchanged(version.objects().contains(damage.object));
             ObjectWriter.Written written = rewrite(damage, before)
                     .finish(RemoteName.object(commit, random.getAsLong()), damage.aborted, damage.object.agesFromMs());
-            put(written.object().name(), written.content());
+            files.put(written.object().name(), written.content());
             edit.replace(written.object());
         }
-        ManifestEdit.Result result =
-                edit.finish(commit, before.leaderEpoch(), random, before.topic(), wallMs, RemoteSizes.DEFAULT);
-        for (ManifestPage page : result.pages()) {
-            put(page.name(), page.write());
-        }
-        put(result.manifest().name(), result.manifest().write());
-        return result.manifest().pointer(current.localStart());
+        return StoredPartition.write(files, edit, before, current, random, wallMs);
     }
 
     /** Reads the object once more, so that no record is given up which has returned since the search. */
     private ObjectWriter rewrite(Damage damage, Manifest manifest) throws IOException {
         RemoteObject object = damage.object;
-        Footer footer = unlessLost(() -> files.footer(object));
+        Footer footer = StoredPartition.unlessLost(() -> files.footer(object));
         requireUnchanged((footer == null) == damage.patches.containsKey(object));
         ObjectWriter writer =
                 new ObjectWriter(RemoteSizes.DEFAULT, object.first(), footer == null ? 0 : object.bytes());
@@ -157,10 +146,7 @@ public final class LostRecords {
         requireUnchanged(!pointer.isEmpty());
         StoredPartition stored =
                 new StoredPartition(files, files.store().list(files.folder().path()));
-        if (stored.isAheadOf(pointer)) {
-            throw new IOException(
-                    "the store has newer manifests than the metadata; if this lasts, see 'tidemark tier adopt --help'");
-        }
+        stored.requireNotAheadOf(pointer);
         return stored.load(RemoteName.parse(pointer.manifest()).orElseThrow());
     }
 
@@ -169,26 +155,12 @@ public final class LostRecords {
     }
 
     private ByteBuffer read(RemoteObject object, TierSpan part) throws IOException {
-        return part instanceof Footer.Block block ? unlessLost(() -> files.block(object, block)) : null;
-    }
-
-    /** Returns null if the bytes are damaged or missing, and throws if the store fails. */
-    private static <T> T unlessLost(Get<T> get) throws IOException {
-        try {
-            return get.run();
-        } catch (IOException e) {
-            StoredPartition.damage(e);
-            return null;
-        }
-    }
-
-    private void put(RemoteName name, ByteBuffer content) throws IOException {
-        files.store().put(files.folder().path(name), content);
+        return part instanceof Footer.Block block ? StoredPartition.unlessLost(() -> files.block(object, block)) : null;
     }
 
     private static void requireUnchanged(boolean unchanged) throws IOException {
         if (!unchanged) {
-            throw new IOException("its files have changed since they were read; repeat the command");
+            throw StoredPartition.changed();
         }
     }
 }

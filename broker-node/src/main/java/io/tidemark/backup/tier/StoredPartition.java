@@ -2,10 +2,13 @@ package io.tidemark.backup.tier;
 
 import io.tidemark.broker.storage.remote.DamagedFileException;
 import io.tidemark.broker.storage.remote.Manifest;
+import io.tidemark.broker.storage.remote.ManifestEdit;
+import io.tidemark.broker.storage.remote.ManifestPage;
 import io.tidemark.broker.storage.remote.RemoteFiles;
 import io.tidemark.broker.storage.remote.RemoteFolder;
 import io.tidemark.broker.storage.remote.RemoteName;
 import io.tidemark.broker.storage.remote.RemoteObject;
+import io.tidemark.broker.storage.remote.RemoteSizes;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.TierPointer;
 import io.tidemark.store.Store;
@@ -20,6 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /** One listing of a partition's files in the store. It finds the manifests that are complete. Calls block. */
@@ -33,6 +37,10 @@ public final class StoredPartition {
 
     /** A manifest with the objects of all its pages. */
     record Version(Manifest manifest, List<RemoteObject> objects) {}
+
+    interface Get<T> {
+        T run() throws IOException;
+    }
 
     final RemoteFiles files;
     private final Map<RemoteName, Long> sizes = new HashMap<>();
@@ -68,6 +76,10 @@ public final class StoredPartition {
         return sizes.keySet();
     }
 
+    long size(RemoteName name) {
+        return sizes.getOrDefault(name, 0L);
+    }
+
     private Stream<RemoteName> manifests() {
         return names().stream().filter(name -> name.kind() == RemoteName.Kind.MANIFEST);
     }
@@ -78,7 +90,7 @@ public final class StoredPartition {
 
     /** True if the object is missing, or has the wrong size. */
     boolean lacks(RemoteObject object) {
-        return sizes.getOrDefault(object.name(), 0L) != object.fileBytes();
+        return size(object.name()) != object.fileBytes();
     }
 
     /**
@@ -89,6 +101,13 @@ public final class StoredPartition {
                 .filter(name -> !sizes.containsKey(name))
                 .isPresent();
         return highestManifest() > pointer.number() + (replaced ? 0 : 1);
+    }
+
+    void requireNotAheadOf(TierPointer pointer) throws IOException {
+        if (isAheadOf(pointer)) {
+            throw new IOException(
+                    "the store has newer manifests than the metadata; if this lasts, see 'tidemark tier adopt --help'");
+        }
     }
 
     Version load(RemoteName name) throws IOException {
@@ -162,5 +181,37 @@ public final class StoredPartition {
             return failure.getMessage();
         }
         throw failure;
+    }
+
+    /** Returns null if the bytes are damaged or missing, and throws if the store fails. */
+    static <T> T unlessLost(Get<T> get) throws IOException {
+        try {
+            return get.run();
+        } catch (IOException e) {
+            damage(e);
+            return null;
+        }
+    }
+
+    static IOException changed() {
+        return new IOException("its files have changed since they were read; repeat the command");
+    }
+
+    /** Writes the pages and the manifest with which a command replaces {@code before}, and returns the next pointer. */
+    static TierPointer write(
+            RemoteFiles files,
+            ManifestEdit edit,
+            Manifest before,
+            TierPointer current,
+            LongSupplier random,
+            long wallMs)
+            throws IOException {
+        ManifestEdit.Result result = edit.finish(
+                current.number() + 1, before.leaderEpoch(), random, before.topic(), wallMs, RemoteSizes.DEFAULT);
+        for (ManifestPage page : result.pages()) {
+            files.put(page.name(), page.write());
+        }
+        files.put(result.manifest().name(), result.manifest().write());
+        return result.manifest().pointer(current.localStart());
     }
 }

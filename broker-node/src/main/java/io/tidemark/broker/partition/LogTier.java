@@ -131,7 +131,8 @@ public final class LogTier {
                 log.undecided(partition.highWatermark()),
                 undamaged,
                 lostTo,
-                upkeep.limit(wallClockMs));
+                upkeep.limit(wallClockMs),
+                sealed.completeFrom());
     }
 
     /** Completes {@code result} on a thread of the log's disk. */

@@ -6,5 +6,5 @@ import picocli.CommandLine.Command;
 @Command(
         name = "tier",
         description = "Shows, checks and repairs the cold tier.",
-        subcommands = {ShowTier.class, VerifyTier.class, SkipLost.class, AdoptTier.class})
+        subcommands = {ShowTier.class, VerifyTier.class, RebuildTier.class, SkipLost.class, AdoptTier.class})
 public final class TierCommands {}

@@ -74,7 +74,8 @@ final class VerifyTier extends TierCommand {
         print(new Verified(verdicts.size(), objects, bytes, dead, problems), lines);
         if (!problems.isEmpty()) {
             throw new Failure(
-                    "put lost files back from a copy of the store, or give their records up with 'tidemark tier skip'; see docs/operating/tier.md");
+                    "put lost files back from a copy of the store, try 'tidemark tier rebuild', or give their records up with"
+                            + " 'tidemark tier skip'; see docs/operating/tier.md");
         }
     }
 }

@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.RecordsToDelete;
@@ -60,39 +61,51 @@ class TierSweepsTest {
     }
 
     @Test
-    void disksKeepTheRecordsOfAMissingObjectUntilTheyAreGivenUp() throws Exception {
-        StoredPartition log = StoredPartition.create(
-                cluster,
-                "spared",
-                Map.of("segment.ms", "100", "local.retention.ms", "3600000", "local.retention.bytes", "-2"),
-                1);
+    void disksKeepTheRecordsOfAMissingObjectUntilItIsUploadedAgain() throws Exception {
+        StoredPartition log = onDisks("spared");
         log.upload(10);
         RemoteObject lost = log.manifest().objects().get(0);
+        Path manifest = log.path(log.manifest().name());
+        byte[] sound = Files.readAllBytes(manifest);
+        cluster.brokers().stop(1);
         Files.delete(log.path(lost.name()));
-        log.awaitStatus(status -> !status.missing().isEmpty());
+        Files.write(manifest, new byte[sound.length]);
+        cluster.brokers().start(1);
 
         log.set(Map.of("local.retention.ms", "1"));
-        log.upload(10);
-        restartWithAFailingSweep(log);
-        long end = log.upload(10);
-
+        log.awaitProblem(TierStatus.Reason.STORE);
+        long end = cluster.produce(log.name(), 10);
         assertThat(log.pointer().localStart()).isZero();
+
+        Files.write(manifest, sound);
+        cluster.awaitCold(log.name(), end);
         cluster.assertReads(log.name(), 0, end);
+        log.awaitNoGarbage();
+        log.awaitStatus(status -> status.missing().isEmpty());
+    }
+
+    @Test
+    void damagedObjectOnTheDisksIsGivenUpOnlyOnRequest() throws Exception {
+        StoredPartition log = onDisks("rotten");
+        log.upload(10);
+        RemoteObject lost = log.manifest().objects().get(0);
+        Files.write(log.path(lost.name()), new byte[(int) lost.fileBytes()], StandardOpenOption.WRITE);
+
         Shell shell = Shell.of(cluster.brokers());
-        assertThat(shell.run(0, "tier skip spared --partition 0 --yes").out()).contains("nothing to skip", "--local");
-        shell.run(0, "tier skip spared --partition 0 --local --yes");
+        assertThat(shell.run(0, "tier skip rotten --partition 0 --yes").out()).contains("nothing to skip", "--local");
+        shell.run(0, "tier skip rotten --partition 0 --local --yes");
+        log.set(Map.of("local.retention.ms", "1"));
+        long end = log.upload(10);
         cluster.awaitCold(log.name(), end);
         cluster.assertReads(log.name(), lost.end(), end);
     }
 
-    private static void restartWithAFailingSweep(StoredPartition log) throws IOException {
-        Path manifest = log.path(log.manifest().name());
-        cluster.brokers().stop(1);
-        byte[] sound = Files.readAllBytes(manifest);
-        Files.write(manifest, new byte[sound.length]);
-        cluster.brokers().start(1);
-        log.awaitProblem(TierStatus.Reason.STORE);
-        Files.write(manifest, sound);
+    private static StoredPartition onDisks(String topic) {
+        return StoredPartition.create(
+                cluster,
+                topic,
+                Map.of("segment.ms", "100", "local.retention.ms", "3600000", "local.retention.bytes", "-2"),
+                1);
     }
 
     /** Each batch of at most three records becomes an object, so the manifest has at least two pages. */

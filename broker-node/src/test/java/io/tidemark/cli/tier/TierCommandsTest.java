@@ -248,4 +248,56 @@ class TierCommandsTest {
                         () -> orders.order(OwnResource.TIER, "Adopt", outdated).get())
                 .hasMessageContaining("is at commit");
     }
+
+    private static List<Path> files(TopicPartition partition, String kind) throws IOException {
+        String folder = cluster.brokers().partition(partition.topic(), 0).id().topicId() + "/0/" + kind + "/";
+        return cluster.files().stream()
+                .filter(name -> name.contains(folder))
+                .sorted()
+                .map(cluster.store()::resolve)
+                .toList();
+    }
+
+    private static void loseManifest(TopicPartition partition) throws IOException {
+        soon(() -> assertThat(files(partition, "manifests")).hasSize(1));
+        Files.delete(files(partition, "manifests").get(0));
+    }
+
+    @Test
+    void rebuiltManifestServesAllRecordsAndUploadsGoOn() throws Exception {
+        TopicPartition partition = cold("unlisted");
+        assertThat(shell.run(0, "tier rebuild unlisted --partition 0").out()).contains("nothing to rebuild");
+        loseManifest(partition);
+        soon(() -> assertThat(page("/problems")).containsPattern("unlisted-0: .*tidemark tier rebuild"));
+
+        assertThat(shell.run(0, "tier rebuild unlisted --partition 0 --dry-run").out())
+                .contains("would rebuild manifests/");
+        shell.run(1, "tier verify unlisted");
+        shell.run(0, "tier rebuild unlisted --partition 0");
+
+        cluster.awaitCold(partition, cluster.produce(partition, 50));
+        cluster.assertReads(partition, 0, 100);
+        shell.run(0, "tier verify unlisted");
+        soon(() -> assertThat(page("/problems")).doesNotContain("unlisted"));
+    }
+
+    @Test
+    void manifestWithALostObjectIsRebuiltOnlyOnRequest() throws Exception {
+        TopicPartition partition = cold("torn");
+        cluster.awaitCold(partition, cluster.produce(partition, 50));
+        loseManifest(partition);
+        Files.delete(files(partition, "objects").get(0));
+
+        assertThat(shell.run(1, "tier rebuild torn --partition 0").err())
+                .contains("no object has the offsets", "--incomplete");
+        assertThat(files(partition, "manifests")).isEmpty();
+        assertThat(shell.run(1, "tier rebuild torn --partition 0 --incomplete --yes")
+                        .err())
+                .contains("tier skip");
+        cluster.brokers().awaitSameMetadata();
+        shell.run(0, "tier skip torn --partition 0 --yes");
+
+        cluster.assertReads(partition, 50, 100);
+        soon(() -> assertThat(page("/problems")).doesNotContain("torn"));
+    }
 }

@@ -27,9 +27,16 @@ public record LeaderView(
      * @param undamaged the first damaged offset that is not in the store
      * @param lostTo the end of the last segment with uploaded records that no replica can read; 0 if there is none
      * @param retentionLimit retention may delete below this offset
+     * @param completeFrom below this offset, compaction may have removed records from the disk (G1.37)
      */
     public record Offsets(
-            long logStart, long localStart, long decided, long undamaged, long lostTo, long retentionLimit) {}
+            long logStart,
+            long localStart,
+            long decided,
+            long undamaged,
+            long lostTo,
+            long retentionLimit,
+            long completeFrom) {}
 
     /** Returns the first offset that is neither deleted nor in the store. */
     public long uploadFrom() {
@@ -52,8 +59,32 @@ public record LeaderView(
         Policy keeping = new Policy(policy.uploads, policy.copyLag, new RetentionLimit(-1, -1), policy.retention);
         // The local start must not pass a damaged segment either, since all earlier ones would go with it.
         Offsets kept = new Offsets(
-                offsets.logStart, offsets.localStart, offsets.decided, offsets.undamaged, 0, offsets.retentionLimit);
+                offsets.logStart,
+                offsets.localStart,
+                offsets.decided,
+                offsets.undamaged,
+                0,
+                offsets.retentionLimit,
+                offsets.completeFrom);
         return new LeaderView(pointer, keeping, kept, segments, logBytes, nowMs);
+    }
+
+    /**
+     * True if the closed segments have the same records as a lost object had (H23). Compacted records differ between
+     * the tiers, and a copy of them could bring a deleted key back.
+     */
+    public boolean canUploadAgain(RetentionUnit object) {
+        return policy.uploads
+                && !segments.isEmpty()
+                && object.end() > remoteStart(pointer.remoteEnd())
+                && object.first()
+                        >= Math.max(offsets.localStart, segments.get(0).first())
+                && object.first() >= Math.max(offsets.completeFrom, pointer.compactedTo())
+                && object.first() >= pointer.settlement().settledTo()
+                && object.end()
+                        <= Math.min(
+                                offsets.decided,
+                                segments.get(segments.size() - 1).end());
     }
 
     /** Returns the segments that are due for the store. The first one may be there in part. */

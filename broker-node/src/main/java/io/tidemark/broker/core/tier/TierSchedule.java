@@ -1,6 +1,7 @@
 package io.tidemark.broker.core.tier;
 
 import io.tidemark.model.metadata.TierPointer;
+import java.util.List;
 
 /**
  * Chooses the steps of one partition's leader in one epoch. One step runs at a time, and none while a commit is pending.
@@ -15,6 +16,8 @@ public final class TierSchedule {
         SWEEP,
         /** Uploads segments, drops deleted objects, and commits a new manifest. */
         ROUND,
+        /** Replaces objects that the store has lost by the records on the disk (H23). */
+        REUPLOAD,
         /** Commits objects that compaction has written, or the end of its round (H21). */
         REPLACE,
         /**
@@ -33,6 +36,10 @@ public final class TierSchedule {
     private static final int MISSING_FACTOR = 120;
 
     private final TierLimits limits;
+    /** The objects that the last sweep has missed. */
+    private List<RetentionUnit> lost = List.of();
+
+    private boolean sweepsAfterCommit;
     private boolean trusted;
     private boolean replaces;
     private boolean contradicted;
@@ -52,12 +59,39 @@ public final class TierSchedule {
         } else if (!trusted) {
             return Step.SWEEP;
         }
-        Step inStore =
-                nowMs >= sweepAtMs ? Step.SWEEP : replaces ? Step.REPLACE : needsRound(view) ? Step.ROUND : Step.NONE;
+        Step inStore = inStore(view, nowMs);
         TierPointer pointer = view.pointer();
         boolean commits = undecidedFiles || view.localStart(pointer.remoteEnd()) > pointer.localStart();
         // A round would commit the same, but a store that fails or hangs must not keep uploaded segments on the disks.
         return commits && (inStore == Step.NONE || lastStepFailed || storeBusy) ? Step.COMMIT : inStore;
+    }
+
+    private Step inStore(LeaderView view, long nowMs) {
+        if (nowMs >= sweepAtMs) {
+            return Step.SWEEP;
+        } else if (lost.stream().anyMatch(view::canUploadAgain)) {
+            return Step.REUPLOAD;
+        }
+        return replaces ? Step.REPLACE : needsRound(view) ? Step.ROUND : Step.NONE;
+    }
+
+    /** Notes the objects that a sweep has missed. */
+    public void lost(List<RetentionUnit> objects) {
+        lost = objects;
+    }
+
+    /**
+     * Returns the objects for {@link Step#REUPLOAD}. Only the next sweep leads to another such step, so one that fails
+     * holds up no new records.
+     */
+    public List<RetentionUnit> takeLost(LeaderView view) {
+        List<RetentionUnit> taken = lost.stream()
+                .filter(view::canUploadAgain)
+                .limit(limits.roundSegments())
+                .toList();
+        lost = List.of();
+        sweepsAfterCommit = true;
+        return taken;
     }
 
     /** Notes whether compaction waits for a commit. */
@@ -93,14 +127,20 @@ public final class TierSchedule {
         lastStepFailed = true;
         restUntilMs = nowMs + limits.retryMs() * (contradicted ? CONTRADICTION_FACTOR : 1);
         long soonMs = restUntilMs + limits.retryMs() + limits.lookMs();
-        sweepAtMs = step == Step.SWEEP ? soonMs : Math.min(sweepAtMs, soonMs);
+        sweepsAfterCommit = false;
+        // A sweep that has missed objects has set the time for the next one.
+        if (step != Step.REUPLOAD) {
+            sweepAtMs = step == Step.SWEEP ? soonMs : Math.min(sweepAtMs, soonMs);
+        }
     }
 
     /** @param own false if this leader has not proposed the new pointer, and so does not know which files it drops */
     public void committed(boolean own) {
-        if (!own || undecidedFiles) {
+        if (!own || undecidedFiles || sweepsAfterCommit) {
             sweepAtMs = Long.MIN_VALUE;
+            lost = List.of();
         }
+        sweepsAfterCommit = false;
         undecidedFiles = false;
         lastStepFailed = false;
         restUntilMs = Long.MIN_VALUE;

@@ -21,6 +21,7 @@ import io.tidemark.store.StoreException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -41,7 +42,7 @@ final class ManifestFiles implements ManifestPage.Source {
     private final RemoteStore.Lane lane;
     private final Map<RemoteName, ManifestPage> pages = new HashMap<>();
     private final Map<String, Long> sizes = new HashMap<>();
-    private final Map<String, Long> ends = new HashMap<>();
+    private final Map<String, RemoteObject> listed = new HashMap<>();
 
     private interface Decoder<T> {
         T decode(ByteBuffer content) throws IOException;
@@ -113,10 +114,24 @@ final class ManifestFiles implements ManifestPage.Source {
         return sizes;
     }
 
+    /** Returns the objects among these files, oldest first. */
+    List<RetentionUnit> objects(List<String> names) {
+        return names.stream()
+                .map(listed::get)
+                .filter(Objects::nonNull)
+                .sorted(Comparator.comparingLong(RemoteObject::first))
+                .map(ManifestFiles::unit)
+                .toList();
+    }
+
+    private static RetentionUnit unit(RemoteObject object) {
+        return new RetentionUnit(object.first(), object.end(), object.bytes(), object.agesFromMs());
+    }
+
     /** Returns the end offset of the last of these objects, or of a later page that is not loaded; 0 if there is neither. */
     long endOfLost(Manifest manifest, List<String> names) {
         return LongStream.concat(
-                        names.stream().mapToLong(name -> ends.getOrDefault(name, 0L)),
+                        objects(names).stream().mapToLong(RetentionUnit::end),
                         unloaded(manifest, Long.MAX_VALUE).stream().mapToLong(ManifestPage.Ref::end))
                 .max()
                 .orElse(0);
@@ -131,10 +146,7 @@ final class ManifestFiles implements ManifestPage.Source {
         List<RemoteObject> first = manifest.pages().isEmpty()
                 ? manifest.objects()
                 : page(manifest.pages().get(0)).objects();
-        return first.stream()
-                .limit(OLDEST_KNOWN)
-                .map(object -> new RetentionUnit(object.first(), object.end(), object.bytes(), object.agesFromMs()))
-                .toList();
+        return first.stream().limit(OLDEST_KNOWN).map(ManifestFiles::unit).toList();
     }
 
     /** Writes the new pages and then the manifest. The objects are in the store already. */
@@ -176,7 +188,7 @@ final class ManifestFiles implements ManifestPage.Source {
         for (RemoteObject object : objects) {
             String name = object.name().toString();
             sizes.put(name, object.fileBytes());
-            ends.put(name, object.end());
+            listed.put(name, object);
         }
     }
 

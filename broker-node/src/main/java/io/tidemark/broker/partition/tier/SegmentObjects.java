@@ -1,5 +1,6 @@
 package io.tidemark.broker.partition.tier;
 
+import io.tidemark.broker.core.tier.RetentionUnit;
 import io.tidemark.broker.partition.LogTier;
 import io.tidemark.broker.storage.compaction.BatchBuilder;
 import io.tidemark.broker.storage.io.LogChangedException;
@@ -24,17 +25,47 @@ final class SegmentObjects {
     private final RemoteSizes sizes;
     private final SpareBuffers spares;
     private final long from;
+    private final long to;
+    /** False if a batch that begins below {@link #from} stays whole. */
+    private final boolean cutsFirst;
     /** The offset and the position of the next batch. */
     private long offset;
 
     private int position;
 
+    /** Takes the records that the store does not have yet. A batch that contains the log start offset stays whole. */
     SegmentObjects(LogTier.Look look, SealedSegment segment, RemoteSizes sizes, SpareBuffers spares) {
+        this(
+                look,
+                segment,
+                sizes,
+                spares,
+                look.view().uploadFrom(),
+                segment.end(),
+                look.view().remoteStart(look.view().uploadFrom()) < look.view().uploadFrom());
+    }
+
+    /** Takes exactly the offsets that the segment shares with a lost object (H23). */
+    SegmentObjects(
+            LogTier.Look look, SealedSegment segment, RemoteSizes sizes, SpareBuffers spares, RetentionUnit lost) {
+        this(look, segment, sizes, spares, lost.first(), Math.min(lost.end(), segment.end()), true);
+    }
+
+    private SegmentObjects(
+            LogTier.Look look,
+            SealedSegment segment,
+            RemoteSizes sizes,
+            SpareBuffers spares,
+            long from,
+            long to,
+            boolean cutsFirst) {
         this.look = look;
         this.segment = segment;
         this.sizes = sizes;
         this.spares = spares;
-        this.from = look.view().uploadFrom();
+        this.from = from;
+        this.to = to;
+        this.cutsFirst = cutsFirst;
         this.offset = segment.base();
         for (Gap gap : segment.gaps()) {
             if (gap.offsets().to() <= from) {
@@ -45,7 +76,7 @@ final class SegmentObjects {
     }
 
     boolean hasNext() {
-        return offset < segment.end();
+        return offset < to;
     }
 
     /** Returns about the size of the next object. */
@@ -60,11 +91,11 @@ final class SegmentObjects {
             reader.moveTo(offset, position);
             for (BatchHeader batch = reader.next();
                     batch != null && (object == null || object.fits(batch.sizeInBytes()));
-                    batch = reader.next()) {
-                if (object != null) {
-                    object.append(reader.bytes(), reader.at());
-                } else if (batch.nextOffset() > from) {
-                    object = begin(batch, reader.bytes().slice(reader.at(), batch.sizeInBytes()));
+                    batch = hasNext() ? reader.next() : null) {
+                if (batch.nextOffset() > from) {
+                    ByteBuffer bytes = wanted(batch, reader.bytes().slice(reader.at(), batch.sizeInBytes()));
+                    object = object != null ? object : new ObjectWriter(sizes, first(batch), nextBytes(), spares::take);
+                    object.append(bytes, bytes.position());
                 }
                 offset = batch.nextOffset();
                 position += batch.sizeInBytes();
@@ -78,15 +109,13 @@ final class SegmentObjects {
         return object.finish(name, look.segments().aborted(object.first(), object.end()), wallMs);
     }
 
-    /**
-     * Begins an object with this batch, without the part that the store has already (G1.24). A batch that contains the
-     * log start offset stays whole.
-     */
-    private ObjectWriter begin(BatchHeader batch, ByteBuffer bytes) throws IOException {
-        boolean overlaps = batch.baseOffset() < from && look.view().remoteStart(from) < from;
-        ByteBuffer first = overlaps ? BatchBuilder.rest(bytes, from) : bytes;
-        ObjectWriter object = new ObjectWriter(sizes, overlaps ? from : batch.baseOffset(), nextBytes(), spares::take);
-        object.append(first, first.position());
-        return object;
+    private long first(BatchHeader batch) {
+        return cutsFirst ? Math.max(from, batch.baseOffset()) : batch.baseOffset();
+    }
+
+    /** Returns the batch without the parts that other objects have (G1.24). */
+    private ByteBuffer wanted(BatchHeader batch, ByteBuffer bytes) throws IOException {
+        boolean whole = first(batch) == batch.baseOffset() && batch.nextOffset() <= to;
+        return whole ? bytes : BatchBuilder.part(bytes, first(batch), Math.min(to, batch.nextOffset()));
     }
 }

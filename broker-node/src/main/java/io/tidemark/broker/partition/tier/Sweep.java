@@ -19,9 +19,10 @@ import java.util.function.LongConsumer;
  * (H12). An instance is the result.
  *
  * @param missing the first files that the pointer leads to, and that the store lacks
+ * @param lost the missing objects, oldest first
  * @param oldest the first objects of the pointer's manifest
  */
-record Sweep(List<String> missing, List<RetentionUnit> oldest) {
+record Sweep(List<String> missing, List<RetentionUnit> lost, List<RetentionUnit> oldest) {
     private static final int MISSING_NAMED = 100;
 
     /**
@@ -50,11 +51,8 @@ record Sweep(List<String> missing, List<RetentionUnit> oldest) {
                     .thenApply(oldest -> {
                         listing.dead(live.sizes().keySet())
                                 .forEach(file -> garbage.add(folder.path() + file.name(), file.bytes()));
-                        return new Sweep(
-                                listing.missing(live.sizes()).stream()
-                                        .limit(MISSING_NAMED)
-                                        .toList(),
-                                oldest);
+                        List<String> missing = listing.missing(live.sizes());
+                        return new Sweep(missing.stream().limit(MISSING_NAMED).toList(), live.objects(missing), oldest);
                     });
         });
     }

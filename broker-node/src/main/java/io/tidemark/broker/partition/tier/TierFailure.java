@@ -25,7 +25,8 @@ final class TierFailure extends RuntimeException {
         return new TierFailure(
                 TierStatus.Reason.OUTDATED_POINTER,
                 evidence
-                        + ", so uploads and deletions have stopped. If the controllers were restored, run tidemark tier adopt");
+                        + ", so uploads and deletions have stopped. If the controllers were restored, run tidemark tier adopt;"
+                        + " if the store has lost a manifest, run tidemark tier rebuild");
     }
 
     /** Converts the failure of a future. An I/O error gets the given reason, and anything unexpected is logged. */

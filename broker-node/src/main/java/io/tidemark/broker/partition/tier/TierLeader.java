@@ -234,6 +234,9 @@ final class TierLeader {
         } else if (step == Step.ROUND && turn == Turn.GRANTED) {
             aimedAt = pointer.number() + 1;
             run(step, new UploadRound(tier, led, look).run(), this::propose);
+        } else if (step == Step.REUPLOAD && turn == Turn.GRANTED) {
+            aimedAt = pointer.number() + 1;
+            run(step, new Reupload(tier, led, look).run(schedule.takeLost(look.view())), this::propose);
         } else if (step == Step.REPLACE && turn == Turn.GRANTED) {
             aimedAt = pointer.number() + 1;
             run(step, cleaner.waiting().write(look.view()), this::propose);
@@ -267,6 +270,8 @@ final class TierLeader {
 
     private void swept(Sweep sweep) {
         schedule.swept(sweep.missing().isEmpty(), tier.nowMs());
+        schedule.lost(sweep.lost());
+        problems.remove(Step.REUPLOAD);
         oldest = sweep.oldest();
         boolean known = missing.equals(sweep.missing());
         missing = sweep.missing();

@@ -7,7 +7,6 @@ import io.tidemark.broker.partition.LogTier;
 import io.tidemark.broker.storage.log.SealedSegment;
 import io.tidemark.broker.storage.remote.Manifest;
 import io.tidemark.broker.storage.remote.ManifestEdit;
-import io.tidemark.broker.storage.remote.RemoteName;
 import io.tidemark.broker.storage.remote.RemoteStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -75,30 +74,11 @@ final class UploadRound {
         }
         return led.read(look, () -> look.segments().baseAt(end)).thenCompose(base -> {
             edit.endsWith(base.producers(), base.epochs());
+            ObjectUploads uploads = new ObjectUploads(tier, led, look);
             return TierContext.inOrder(
-                    segments, segment -> upload(new SegmentObjects(look, segment, tier.sizes, tier.spares)));
-        });
-    }
-
-    private CompletableFuture<Void> upload(SegmentObjects objects) {
-        if (!objects.hasNext()) {
-            return CompletableFuture.completedFuture(null);
-        }
-        int bytes = objects.nextBytes();
-        return tier.quota
-                .admit(bytes)
-                .thenCompose(admitted -> tier.memory.with(bytes, () -> uploadNext(objects)))
-                .thenCompose(uploaded -> upload(objects));
-    }
-
-    private CompletableFuture<Void> uploadNext(SegmentObjects objects) {
-        RemoteName name = RemoteName.object(
-                look.view().pointer().number() + 1, tier.ports.random().getAsLong());
-        long wallMs = tier.wallMs();
-        return led.read(look, () -> objects.next(name, wallMs)).thenCompose(written -> {
-            edit.append(written.object());
-            return tier.put(tier.folder(led.id).path(name), written.content())
-                    .thenRun(() -> tier.spares.give(written.content()));
+                    segments,
+                    segment ->
+                            uploads.upload(new SegmentObjects(look, segment, tier.sizes, tier.spares), edit::append));
         });
     }
 }

@@ -25,7 +25,7 @@ final class FileFrame {
      * The size of the length and the checksum. They come last, so that a footer can be found from the end of its
      * object.
      */
-    private static final int TRAILER_BYTES = 8;
+    static final int TRAILER_BYTES = 8;
 
     private FileFrame() {}
 

@@ -65,17 +65,36 @@ public record Footer(List<Block> blocks, List<AbortedTransaction> aborted) {
 
     /** Reads the {@code object.footerBytes()} from the position {@code object.bytes()} of the file. */
     public static Footer read(RemoteObject object, ByteBuffer bytes) throws IOException {
-        return FileFrame.read(object.name(), bytes, in -> {
+        Footer footer = read(object.name(), object.bytes(), bytes);
+        if (footer.first() != object.first() || footer.end() != object.end()) {
+            throw new DamagedFileException(object.name(), "it has other offsets than the manifest says");
+        }
+        return footer;
+    }
+
+    /** Reads the footer of an object that has {@code batchBytes} before it. */
+    static Footer read(RemoteName object, long batchBytes, ByteBuffer bytes) throws IOException {
+        return FileFrame.read(object, bytes, in -> {
             List<Block> blocks = FileFrame.list(in, Footer::readBlock);
-            Check.that(TierSpan.cover(blocks, object.first(), object.end()), "the blocks have the object's offsets");
+            Check.that(
+                    !blocks.isEmpty() && TierSpan.cover(blocks, blocks.get(0).first, blocks.get(blocks.size() - 1).end),
+                    "the offsets of the blocks follow each other");
             long position = 0;
             for (Block block : blocks) {
                 Check.that(block.position == position && block.bytes > 0, "the blocks follow each other");
                 position += block.bytes;
             }
-            Check.that(position == object.bytes(), "the blocks fill the object");
+            Check.that(position == batchBytes, "the blocks fill the object");
             return new Footer(blocks, FileFrame.list(in, Footer::readAborted));
         });
+    }
+
+    long first() {
+        return blocks.get(0).first;
+    }
+
+    long end() {
+        return blocks.get(blocks.size() - 1).end;
     }
 
     private static Block readBlock(ByteBuffer in) {

@@ -89,14 +89,25 @@ public final class ManifestEdit {
 
     /** Puts an object in the place of those that have its offsets. Retention may have dropped the first of them. */
     public void replace(RemoteObject object) throws IOException {
-        openPages(object.first(), object.end());
-        List<TierSpan> originals =
-                spans.subList(TierSpan.indexFrom(spans, object.first()), TierSpan.indexFrom(spans, object.end()));
-        long first = Math.max(object.first(), spans.get(0).first());
-        Check.that(TierSpan.cover(originals, first, object.end()), "an object replaces whole objects");
+        replace(List.of(object));
+    }
+
+    /** Like {@link #replace(RemoteObject)}, with neighbours that together have the offsets of whole objects. */
+    public void replace(List<RemoteObject> objects) throws IOException {
+        long from = objects.get(0).first();
+        long to = objects.get(objects.size() - 1).end();
+        openPages(from, to);
+        List<TierSpan> originals = spans.subList(TierSpan.indexFrom(spans, from), TierSpan.indexFrom(spans, to));
+        long first = Math.max(from, spans.get(0).first());
+        Check.that(TierSpan.cover(originals, first, to), "an object replaces whole objects");
         drop(originals);
-        originals.add(object);
-        added.add(object.name());
+        originals.addAll(objects);
+        objects.forEach(object -> added.add(object.name()));
+    }
+
+    /** Drops a page, and lists its objects anew. */
+    public void relist(ManifestPage.Ref page) throws IOException {
+        openPages(page.first(), page.end());
     }
 
     /** Replaces each page by its objects if one of them ends above {@code from} and at or below {@code to}. */

@@ -3,10 +3,11 @@ package io.tidemark.broker.storage.remote;
 import io.tidemark.store.Store;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 
-/** Reads and checks the files of one partition. All methods block, and throw {@link DamagedFileException} at damage. */
+/** Reads, checks and writes the files of one partition. All methods block, and throw {@link DamagedFileException} at damage. */
 public record RemoteFiles(Store store, RemoteFolder folder) implements ManifestPage.Source {
     /** Lists the manifests, the highest commit number first. Some may never have been committed. */
     public List<RemoteName> manifests() throws IOException {
@@ -25,6 +26,10 @@ public record RemoteFiles(Store store, RemoteFolder folder) implements ManifestP
         return ManifestPage.read(ref, store.get(folder.path(ref.name())));
     }
 
+    public void put(RemoteName name, ByteBuffer content) throws IOException {
+        store.put(folder.path(name), content);
+    }
+
     public Footer footer(RemoteObject object) throws IOException {
         return Footer.read(object, store.get(folder.path(object.name()), object.bytes(), object.footerBytes()));
     }
@@ -33,5 +38,38 @@ public record RemoteFiles(Store store, RemoteFolder folder) implements ManifestP
         ByteBuffer batches = store.get(folder.path(object.name()), block.position(), block.bytes());
         block.check(object.name(), batches);
         return batches;
+    }
+
+    /**
+     * Returns the entry that a manifest needs for an object, from the object's footer. The entry takes the largest
+     * timestamp of the first block for that of the first batch, so that no records are read.
+     *
+     * @param undatedMs the time from which the age counts if no record has a timestamp (G2.1)
+     */
+    public RemoteObject describe(RemoteName name, long fileBytes, long undatedMs) throws IOException {
+        String path = folder.path(name);
+        int footerBytes = fileBytes <= FileFrame.TRAILER_BYTES
+                ? 0
+                : store.get(path, fileBytes - FileFrame.TRAILER_BYTES, Integer.BYTES)
+                        .getInt();
+        if (footerBytes <= 0 || footerBytes >= fileBytes) {
+            throw new DamagedFileException(name, "it does not end with a footer");
+        }
+        long bytes = fileBytes - footerBytes;
+        Footer footer = Footer.read(name, bytes, store.get(path, bytes, footerBytes));
+        long[] dates = footer.blocks().stream()
+                .mapToLong(TierSpan::maxTimestamp)
+                .filter(ms -> ms >= 0)
+                .toArray();
+        long newest = Arrays.stream(dates).max().orElse(-1);
+        return new RemoteObject(
+                name,
+                footer.first(),
+                footer.end(),
+                newest < 0 ? -1 : dates[0],
+                newest,
+                newest < 0 ? undatedMs : newest,
+                (int) bytes,
+                footerBytes);
     }
 }

@@ -25,6 +25,8 @@ class LeaderViewTest {
         long decided = 85;
         long undamaged = Long.MAX_VALUE;
         long lostTo;
+        long completeFrom;
+        long compactedTo;
         long retentionLimit = 85;
         long nowMs = 100;
         boolean uploads = true;
@@ -35,9 +37,11 @@ class LeaderViewTest {
 
         LeaderView view() {
             return new LeaderView(
-                    new TierPointer(7, "m7", 0, remoteEnd, 20, 0, remoteEnd, 10, remoteEnd, Settlement.NONE, 0),
+                    new TierPointer(
+                            7, "m7", 0, remoteEnd, 20, 0, remoteEnd, 10, remoteEnd, Settlement.NONE, compactedTo),
                     new LeaderView.Policy(uploads, lag, local, retention),
-                    new LeaderView.Offsets(logStart, localStart, decided, undamaged, lostTo, retentionLimit),
+                    new LeaderView.Offsets(
+                            logStart, localStart, decided, undamaged, lostTo, retentionLimit, completeFrom),
                     segments,
                     65,
                     nowMs);
@@ -155,5 +159,35 @@ class LeaderViewTest {
         assertThat(log.view().hasGap()).isTrue();
         log.logStart = 50;
         assertThat(log.view().hasGap()).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            within one segment           | 20 | 30 | 0  | 0  | 0  | 85 | true
+            across segments              | 25 | 38 | 0  | 0  | 0  | 85 | true
+            partly gone from the disk    | 15 | 30 | 0  | 0  | 0  | 85 | false
+            deleted by retention         | 20 | 30 | 30 | 0  | 0  | 85 | false
+            compacted on the disk        | 20 | 30 | 0  | 21 | 0  | 85 | false
+            compacted in the store       | 20 | 30 | 0  | 0  | 21 | 85 | false
+            a transaction lacks its end  | 20 | 30 | 0  | 0  | 0  | 29 | false
+            its segment is still open    | 70 | 82 | 0  | 0  | 0  | 85 | false
+            """)
+    void lostObjectIsUploadedAgainOnlyFromTheSameRecords(
+            String name,
+            long first,
+            long end,
+            long logStart,
+            long completeFrom,
+            long compactedTo,
+            long decided,
+            boolean expected) {
+        log.logStart = logStart;
+        log.completeFrom = completeFrom;
+        log.compactedTo = compactedTo;
+        log.decided = decided;
+
+        assertThat(log.view().canUploadAgain(new RetentionUnit(first, end, 1, 1)))
+                .as(name)
+                .isEqualTo(expected);
     }
 }

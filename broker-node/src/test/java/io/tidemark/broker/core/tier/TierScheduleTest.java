@@ -81,4 +81,27 @@ class TierScheduleTest {
         swept("m7");
         assertThat(List.of(at(999), at(1_000))).containsExactly(Step.NONE, Step.SWEEP);
     }
+
+    @Test
+    void lostObjectGoesFirstAndASweepConfirmsItsReturn() {
+        RetentionUnit onDisk = new RetentionUnit(20, 30, 1, 1);
+        swept("m7");
+        schedule.lost(List.of(new RetentionUnit(0, 20, 1, 1), onDisk));
+
+        assertThat(at(0)).isEqualTo(Step.REUPLOAD);
+        assertThat(schedule.takeLost(log.view())).containsExactly(onDisk);
+        schedule.committed(true);
+        assertThat(at(1)).isEqualTo(Step.SWEEP);
+    }
+
+    @Test
+    void lostObjectThatCannotBeUploadedHoldsUpNoNewRecords() {
+        schedule.listed(listing("m7"));
+        schedule.swept(false, 0);
+        schedule.lost(List.of(new RetentionUnit(20, 30, 1, 1)));
+        schedule.takeLost(log.view());
+        schedule.failed(Step.REUPLOAD, 0);
+
+        assertThat(List.of(at(5), at(599), at(600))).containsExactly(Step.ROUND, Step.ROUND, Step.SWEEP);
+    }
 }

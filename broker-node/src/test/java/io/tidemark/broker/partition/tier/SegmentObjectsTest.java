@@ -74,7 +74,7 @@ class SegmentObjectsTest {
         SealedSegment segment = log.segments().get(0);
         TierPointer pointer = new TierPointer(1, "m", 0, remoteEnd, 0, 0, 0, 0, 0, Settlement.NONE, 0);
         LeaderView view = new LeaderView(
-                pointer, null, new LeaderView.Offsets(logStart, logStart, 30, 30, 0, 30), List.of(), 0, 0);
+                pointer, null, new LeaderView.Offsets(logStart, logStart, 30, 30, 0, 30, 0), List.of(), 0, 0);
         SegmentObjects objects = new SegmentObjects(
                 new LogTier.Look(null, view, log, null),
                 segment,

@@ -1,0 +1,65 @@
+package io.tidemark.backup.tier;
+
+import io.tidemark.broker.storage.log.BatchHeader;
+import io.tidemark.broker.storage.log.EndMarker;
+import io.tidemark.broker.storage.log.ProducerStates;
+import io.tidemark.broker.storage.remote.Footer;
+import io.tidemark.broker.storage.remote.RemoteFiles;
+import io.tidemark.broker.storage.remote.RemoteObject;
+import io.tidemark.model.EpochHistory;
+import io.tidemark.model.metadata.TierPointer;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
+
+/** The producers and leader epochs at a partition's remote end, as the batches of its objects show them (H24). */
+record ReplayedEnd(ProducerStates producers, EpochHistory epochs) {
+    /** Brokers forget an idle producer after a day by default. A replay of months must forget them too. */
+    private static final long PRODUCER_EXPIRY_MS = TimeUnit.DAYS.toMillis(7);
+
+    /** Reads all objects, and passes over their damaged blocks. Blocks. */
+    static ReplayedEnd of(
+            RemoteFiles files, List<RemoteObject> objects, TierPointer pointer, long wallMs, LongConsumer bytesRead)
+            throws IOException {
+        ProducerStates producers = new ProducerStates();
+        EpochHistory epochs = EpochHistory.EMPTY;
+        long readTo = -1;
+        for (RemoteObject object : objects) {
+            for (Footer.Block block : files.footer(object).blocks()) {
+                ByteBuffer batches = StoredPartition.unlessLost(() -> files.block(object, block));
+                if (batches != null) {
+                    epochs = replay(batches, producers, epochs);
+                    readTo = block.end();
+                }
+            }
+            producers.expire(wallMs, PRODUCER_EXPIRY_MS);
+            bytesRead.accept(object.bytes());
+        }
+        long end = pointer.remoteEnd();
+        producers.closeDeletedTransactions(pointer.settlement().forgottenBelow(), end);
+        if (pointer.lastEpoch() >= 0 && epochs.epochAt(end - 1) != pointer.lastEpoch()) {
+            if (readTo == end) {
+                throw new IOException(
+                        "its last object has the leader epoch " + epochs.latestEpoch() + ", but the metadata says "
+                                + pointer.lastEpoch() + "; put the manifest back from a copy of the store");
+            }
+            epochs = epochs.assign(pointer.lastEpoch(), end - 1);
+        }
+        return new ReplayedEnd(producers, epochs);
+    }
+
+    private static EpochHistory replay(ByteBuffer batches, ProducerStates producers, EpochHistory before) {
+        EpochHistory epochs = before;
+        for (int at = batches.position(); at < batches.limit(); ) {
+            BatchHeader batch = BatchHeader.read(batches, at);
+            producers.append(batch, EndMarker.of(batch, batches, at));
+            if (batch.leaderEpoch() > epochs.latestEpoch()) {
+                epochs = epochs.assign(batch.leaderEpoch(), batch.baseOffset());
+            }
+            at += batch.sizeInBytes();
+        }
+        return epochs;
+    }
+}
