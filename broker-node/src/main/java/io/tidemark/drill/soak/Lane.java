@@ -1,5 +1,9 @@
 package io.tidemark.drill.soak;
 
+import com.google.common.collect.ImmutableRangeSet;
+import com.google.common.collect.Range;
+import com.google.common.collect.RangeSet;
+import com.google.common.collect.TreeRangeSet;
 import io.tidemark.drill.soak.SoakTopic.Keeping;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -19,10 +23,7 @@ import org.apache.kafka.common.TopicPartition;
  * exactly these numbers in this order. Without transactions, each number is also the record's offset. Thread-safe.
  */
 public final class Lane {
-    /**
-     * The writer waits while a reader is so many records behind. Retention by size keeps at least as many, so a slow
-     * reader never excuses a missing record.
-     */
+    /** The writer waits while so many records lack their acknowledgement, or while a queue lacks so many. */
     public static final int MOST_AHEAD = 400;
 
     private final SoakTopic topic;
@@ -34,6 +35,11 @@ public final class Lane {
     /** The number after the last record of each second, if retention goes by time. */
     private final NavigableMap<Long, Long> sentBySecond = new ConcurrentSkipListMap<>();
 
+    private final WrittenOffsets offsets = new WrittenOffsets();
+    /** The numbers for which a loop has written no result, because retention had deleted its input. */
+    private final RangeSet<Long> omitted = TreeRangeSet.create();
+
+    private volatile LongSupplier awaited = () -> Long.MAX_VALUE;
     private final Map<String, Place> places = new HashMap<>();
 
     /** A reader has waited for the record with this number since this time. */
@@ -85,8 +91,30 @@ public final class Lane {
     /** Notes a record before it is sent with this timestamp. */
     public void sending(long number, long nowMs) {
         sent.accumulateAndGet(number + 1, Math::max);
+        offsets.sending();
         if (topic.keeping() == Keeping.BY_TIME) {
             sentBySecond.put(nowMs / 1_000, number + 1);
+        }
+    }
+
+    /** Notes the offset of a record in a transaction. */
+    public void written(long number, long offset) {
+        offsets.written(number, offset);
+    }
+
+    /** Returns how many numbers the writer has left out. */
+    public long omitted() {
+        synchronized (omitted) {
+            return omitted.asRanges().stream()
+                    .mapToLong(some -> some.upperEndpoint() - some.lowerEndpoint())
+                    .sum();
+        }
+    }
+
+    /** Notes that the writer has left these numbers out for a proven reason. */
+    public void omit(long from, long to) {
+        synchronized (omitted) {
+            omitted.add(Range.closedOpen(from, Math.max(from, to)));
         }
     }
 
@@ -104,12 +132,17 @@ public final class Lane {
         readers.put(name, next);
     }
 
-    /** True if the writer may send a further record. It waits for no reader of records that may have expired. */
-    public boolean hasRoom(long nowMs) {
-        long slowest = readers.values().stream()
-                .mapToLong(next -> Math.max(next.getAsLong(), firstKept(nowMs)))
-                .reduce(acked(), Math::min);
-        return sent() - slowest < MOST_AHEAD;
+    /**
+     * Makes the writer wait for a reader that cannot tell when retention has overtaken it. Retention by size keeps more than
+     * that reader can lack.
+     */
+    public void waitFor(LongSupplier next) {
+        awaited = next;
+    }
+
+    /** True if the writer may send a further record. */
+    public boolean hasRoom() {
+        return sent() - Math.min(acked(), awaited.getAsLong()) < MOST_AHEAD;
     }
 
     /** True if each reader has got a record. */
@@ -117,10 +150,10 @@ public final class Lane {
         return readers.values().stream().allMatch(next -> next.getAsLong() > 0);
     }
 
-    /** Describes the readers that lack acknowledged records which cannot have expired. */
-    public List<String> readersBehind(long nowMs) {
+    /** Describes the readers that lack acknowledged records. */
+    public List<String> readersBehind() {
         return readers.keySet().stream()
-                .filter(reader -> Math.max(readers.get(reader).getAsLong(), firstKept(nowMs)) < acked())
+                .filter(reader -> readers.get(reader).getAsLong() < acked())
                 .map(this::describe)
                 .toList();
     }
@@ -146,21 +179,27 @@ public final class Lane {
         return reader + " stands at record " + readers.get(reader).getAsLong() + " of " + acked() + " in " + partition;
     }
 
-    /** Returns the number below which retention may have deleted records by now; it can be negative. */
-    private long firstKept(long nowMs) {
+    /**
+     * Returns the number below which a log start offset proves records to be deleted by retention. It proves nothing for a
+     * record that retention must still keep.
+     */
+    public long deletedBelow(long logStart, long nowMs) {
+        if (!hasNumbersAsOffsets()) {
+            return offsets.below(Math.min(logStart, offsets.mostEnd() - topic.keptOffsets()));
+        }
         Map.Entry<Long, Long> expired = sentBySecond.floorEntry((nowMs - SoakTopic.RETENTION_MS) / 1_000);
-        return expired == null ? sent() - topic.keptRecords() : expired.getValue();
+        return Math.min(logStart, expired == null ? sent() - topic.keptOffsets() : expired.getValue());
     }
 
-    /** Returns those numbers of a range that neither retention nor compaction can have removed by now. */
-    LongStream due(long from, long to, long nowMs) {
-        return uncompacted(Math.max(from, firstKept(nowMs)), to);
-    }
-
-    /** Returns those numbers of a range that compaction cannot have removed. */
-    LongStream uncompacted(long from, long to) {
+    /** Returns those numbers of a range that were written, and that compaction cannot have removed. */
+    LongStream due(long from, long to) {
         long written = sent();
+        RangeSet<Long> never;
+        synchronized (omitted) {
+            never = ImmutableRangeSet.copyOf(omitted);
+        }
         return LongStream.range(from, to)
+                .filter(number -> !never.contains(number))
                 .filter(number -> !isTable() || !RecordContents.mayBeCompacted(number, written));
     }
 }

@@ -5,41 +5,37 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
-import java.util.stream.LongStream;
 
-/** Checks the records that one reader or one group gets from a {@link Lane}, from its start on. Thread-safe. */
+/**
+ * Checks the records that one reader or one group gets from a {@link Lane}, from its start on. A missing record
+ * is lost, unless the reader has met a log start offset that proves retention to have deleted it. Thread-safe.
+ */
 public final class Reading {
     private final Lane lane;
     private final String reader;
     private final Breaches breaches;
-    private final boolean retentionRests;
 
     /** The number of the last value of each key, in a table. */
     private final Map<ByteBuffer, Long> live = new HashMap<>();
 
     private long next;
     private long count;
+    private long deleted;
 
     public Reading(Lane lane, String reader, Breaches breaches) {
-        this(lane, reader, breaches, false);
-    }
-
-    /** @param retentionRests true in a restored cluster, where retention excuses only the records before the first */
-    public Reading(Lane lane, String reader, Breaches breaches, boolean retentionRests) {
         this.lane = lane;
         this.reader = reader;
         this.breaches = breaches;
-        this.retentionRests = retentionRests;
     }
 
-    /** Returns the reading of a reader that must get every record, and for which the lane's writer waits. */
+    /** Returns the reading of a reader that must keep up with the lane, and must reach its end. */
     public static Reading following(Lane lane, String reader, Breaches breaches) {
         Reading reading = new Reading(lane, reader, breaches);
         lane.addReader(reader, reading::next);
         return reading;
     }
 
-    /** Returns the number after the last record that was read. */
+    /** Returns the number after the last record that was read or proved to be deleted. */
     public synchronized long next() {
         return next;
     }
@@ -49,21 +45,35 @@ public final class Reading {
         return count;
     }
 
+    /** Returns how many records retention had deleted before the reader came. */
+    public synchronized long deleted() {
+        return deleted;
+    }
+
+    /** Notes that the cluster has refused the reader's position, and has then named this log start offset. */
+    public synchronized void metStart(long logStart, long nowMs) {
+        long below = lane.deletedBelow(logStart, nowMs);
+        if (below > next) {
+            deleted += lane.due(next, below).count();
+            next = below;
+        }
+    }
+
     /** Checks a record of a reader that must get each only once. */
-    public synchronized void add(long offset, byte[] key, byte[] value, long nowMs) {
+    public synchronized void add(long offset, byte[] key, byte[] value) {
         if (number(offset, value) < next) {
             breaches.add(Breach.DUPLICATED, describe(number(offset, value), offset) + " after record " + (next - 1));
         }
-        addOrRepeat(offset, key, value, nowMs);
+        addOrRepeat(offset, key, value);
     }
 
     /** Checks a record of a group, whose members may repeat what another has not committed. */
-    public synchronized void addOrRepeat(long offset, byte[] key, byte[] value, long nowMs) {
+    public synchronized void addOrRepeat(long offset, byte[] key, byte[] value) {
         long number = number(offset, value);
         if (!isIntact(offset, key, value) || number < next) {
             return;
         }
-        skipTo(number, nowMs);
+        skipTo(number);
         next++;
         count++;
         if (lane.isTable()) {
@@ -85,12 +95,11 @@ public final class Reading {
     }
 
     /** Notes that the log has no further record below this number. */
-    public synchronized void skipTo(long number, long nowMs) {
+    public synchronized void skipTo(long number) {
         if (number <= next) {
             return;
         }
-        LongStream due = retentionRests && count > 0 ? lane.uncompacted(next, number) : lane.due(next, number, nowMs);
-        LongSummaryStatistics lost = due.summaryStatistics();
+        LongSummaryStatistics lost = lane.due(next, number).summaryStatistics();
         if (lost.getCount() > 0) {
             breaches.add(
                     Breach.LOST,

@@ -42,12 +42,10 @@ public record SoakTopic(String name, int partitions, Keeping keeping, boolean ti
         return configs;
     }
 
-    /** Returns how many of a partition's newest records its retention by size cannot have deleted. */
-    long keptRecords() {
+    /** Returns how many of a partition's newest offsets its retention by size cannot have deleted. */
+    long keptOffsets() {
         return switch (keeping) {
-            case BY_SIZE -> RETENTION_BYTES / MOST_RECORD_BYTES;
-            // Aborted records and markers take the rest.
-            case BY_SIZE_IN_TRANSACTIONS -> Lane.MOST_AHEAD;
+            case BY_SIZE, BY_SIZE_IN_TRANSACTIONS -> RETENTION_BYTES / MOST_RECORD_BYTES;
             case ALL, BY_TIME, COMPACTED -> Long.MAX_VALUE;
         };
     }

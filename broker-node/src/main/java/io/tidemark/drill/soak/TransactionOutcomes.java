@@ -3,6 +3,7 @@ package io.tidemark.drill.soak;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -10,8 +11,8 @@ import java.util.stream.Stream;
  * of one topic. A commit without an answer may end either way, but not in part. Thread-safe.
  */
 public final class TransactionOutcomes {
-    /** The producer waits while its reader is so many transactions behind. Retention keeps at least as many. */
-    public static final int MOST_AHEAD = 100;
+    /** Retention keeps at least so many of the newest transactions. */
+    private static final int KEPT = 100;
 
     /** Transactions are few, and their topic must fill as soon as the others. Until then its files would seem to leak. */
     private static final int VALUE_BYTES = 3_000;
@@ -22,10 +23,13 @@ public final class TransactionOutcomes {
     /** The transactions that the producer never asks to commit. */
     private final BitSet doomed = new BitSet();
 
+    private final List<WrittenOffsets> offsets;
+
     private int begun;
 
     public TransactionOutcomes(SoakTopic topic) {
         this.topic = topic;
+        offsets = Stream.generate(WrittenOffsets::new).limit(topic.partitions()).toList();
     }
 
     public SoakTopic topic() {
@@ -40,6 +44,10 @@ public final class TransactionOutcomes {
     public synchronized int begin(boolean willCommit) {
         doomed.set(begun, !willCommit);
         return begun++;
+    }
+
+    public void written(int partition, int number, long offset) {
+        offsets.get(partition).written(number, offset);
     }
 
     public synchronized void commit(int number) {
@@ -61,6 +69,9 @@ public final class TransactionOutcomes {
         private final Breaches breaches;
         private final List<BitSet> byPartition =
                 Stream.generate(BitSet::new).limit(topic.partitions()).toList();
+
+        /** For each partition, the number below which retention had deleted the records before the reader came. */
+        private final int[] deletedBelow = new int[topic.partitions()];
 
         public Seen(String reader, Breaches breaches) {
             this.reader = reader;
@@ -84,33 +95,47 @@ public final class TransactionOutcomes {
             }
         }
 
-        /** Returns the number up to which all partitions were read. */
+        /** Notes that the cluster has refused the reader's position, and has then named this log start offset. */
+        public void metStart(int partition, long logStart) {
+            synchronized (TransactionOutcomes.this) {
+                int proved = (int) Math.min(offsets.get(partition).below(logStart), begun - KEPT);
+                deletedBelow[partition] = Math.max(deletedBelow[partition], proved);
+            }
+        }
+
+        /** Returns the number up to which all partitions were read or deleted. */
         public int next() {
             synchronized (TransactionOutcomes.this) {
-                return byPartition.stream().mapToInt(BitSet::length).min().orElseThrow();
+                return IntStream.range(0, topic.partitions())
+                        .map(partition -> Math.max(byPartition.get(partition).length(), deletedBelow[partition]))
+                        .min()
+                        .orElseThrow();
             }
         }
 
-        /** Judges a reader that has followed the topic from its creation, and has passed this transaction. */
+        /** Judges a reader that has passed this transaction. */
         public void judgeUpTo(int end) {
-            judge(0, end, end);
+            judge(end, end);
         }
 
-        /** Judges a reader of all that retention has kept. It must have the commits before {@code promised}. */
-        public void judgeKept(int promised) {
+        /** Judges a reader of the whole log. It must have the commits before {@code promised}. */
+        public void judgeAll(int promised) {
             synchronized (TransactionOutcomes.this) {
-                judge(begun - MOST_AHEAD, promised, begun);
+                judge(promised, begun);
             }
         }
 
-        private void judge(int from, int promised, int end) {
+        private void judge(int promised, int end) {
             synchronized (TransactionOutcomes.this) {
-                for (int number = Math.max(0, from); number < end; number++) {
+                for (int number = 0; number < end; number++) {
                     int parts = 0;
-                    for (BitSet seen : byPartition) {
-                        parts += seen.get(number) ? 1 : 0;
+                    boolean lacksOne = false;
+                    for (int partition = 0; partition < topic.partitions(); partition++) {
+                        boolean got = byPartition.get(partition).get(number);
+                        parts += got ? 1 : 0;
+                        lacksOne |= !got && number >= deletedBelow[partition];
                     }
-                    if (parts < topic.partitions() && (parts > 0 || (number < promised && committed.get(number)))) {
+                    if (lacksOne && (parts > 0 || (number < promised && committed.get(number)))) {
                         breaches.add(
                                 parts > 0 ? Breach.TORN : Breach.LOST,
                                 reader + " got transaction " + number + " from " + parts + " of the "

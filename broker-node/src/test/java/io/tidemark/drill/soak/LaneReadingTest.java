@@ -32,12 +32,18 @@ class LaneReadingTest {
         reading = Reading.following(lane, "the reader", breaches);
         for (int number = 0; number < WRITTEN; number++) {
             lane.sending(number, number * 100L);
+            lane.written(number, offset(number));
             lane.acknowledge(number);
         }
     }
 
+    /** In a log of transactions, a marker follows every tenth record. */
+    private long offset(long number) {
+        return lane.hasNumbersAsOffsets() ? number : number + number / 10;
+    }
+
     private void read(LongStream numbers) {
-        numbers.forEach(number -> reading.add(number, lane.key(number), lane.value(number), END_MS));
+        numbers.forEach(number -> reading.add(offset(number), lane.key(number), lane.value(number)));
     }
 
     @ParameterizedTest
@@ -48,7 +54,7 @@ class LaneReadingTest {
         reading.checkDeletions();
         assertThat(breaches.isEmpty()).isTrue();
         assertThat(reading.count()).isEqualTo(WRITTEN);
-        assertThat(lane.readersBehind(END_MS)).isEmpty();
+        assertThat(lane.readersBehind()).isEmpty();
     }
 
     @ParameterizedTest
@@ -56,8 +62,8 @@ class LaneReadingTest {
     void aGapAndAShortEndAreLosses(Keeping keeping) {
         write(keeping);
         read(LongStream.range(0, WRITTEN - 2).filter(number -> number != WRITTEN - 10));
-        assertThat(lane.readersBehind(END_MS)).containsExactly("the reader stands at record 1998 of 2000 in orders-0");
-        reading.skipTo(WRITTEN, END_MS);
+        assertThat(lane.readersBehind()).containsExactly("the reader stands at record 1998 of 2000 in orders-0");
+        reading.skipTo(WRITTEN);
         assertThat(breaches.count(Breach.LOST)).isEqualTo(3);
         assertThat(breaches.examples(Breach.LOST)).contains("the reader lacks records 1998 to 1999 of orders-0");
     }
@@ -67,22 +73,25 @@ class LaneReadingTest {
         "ALL, 1, 1",
         "BY_SIZE, 824, 0",
         "BY_SIZE, 825, 1",
-        "BY_SIZE_IN_TRANSACTIONS, 1600, 0",
-        "BY_SIZE_IN_TRANSACTIONS, 1601, 1",
+        "BY_SIZE_IN_TRANSACTIONS, 930, 0",
+        "BY_SIZE_IN_TRANSACTIONS, 931, 1",
         "BY_TIME, 1410, 0",
         "BY_TIME, 1411, 1"
     })
     void retentionExcusesOnlyWhatItMayDelete(Keeping keeping, long first, long lost) {
         write(keeping);
+        reading.metStart(offset(first), END_MS);
         read(LongStream.range(first, WRITTEN));
+
         assertThat(breaches.count(Breach.LOST)).isEqualTo(lost);
+        assertThat(reading.deleted()).isEqualTo(first - lost);
     }
 
     @Test
     void onlyAGroupMayGetARecordTwice() {
         write(Keeping.ALL);
         read(LongStream.range(0, 5));
-        reading.addOrRepeat(3, null, lane.value(3), END_MS);
+        reading.addOrRepeat(3, null, lane.value(3));
         assertThat(breaches.isEmpty()).isTrue();
         read(LongStream.of(4));
         assertThat(breaches.count(Breach.DUPLICATED)).isOne();
@@ -92,9 +101,9 @@ class LaneReadingTest {
     @Test
     void aRepeatedResultIsADuplicateAtAnyOffset() {
         write(Keeping.BY_SIZE_IN_TRANSACTIONS);
-        reading.add(7, null, lane.value(0), END_MS);
+        reading.add(7, null, lane.value(0));
         assertThat(breaches.isEmpty()).isTrue();
-        reading.add(9, null, lane.value(0), END_MS);
+        reading.add(9, null, lane.value(0));
         assertThat(breaches.count(Breach.DUPLICATED)).isOne();
     }
 
@@ -103,15 +112,14 @@ class LaneReadingTest {
         write(Keeping.ALL);
         byte[] flipped = lane.value(0);
         flipped[RecordContents.VALUE_BYTES - 1] ^= 1;
-        reading.add(0, null, flipped, END_MS);
-        reading.add(0, null, lane.value(1), END_MS);
-        reading.add(0, null, null, END_MS);
+        reading.add(0, null, flipped);
+        reading.add(0, null, lane.value(1));
+        reading.add(0, null, null);
         reading.add(
                 0,
                 null,
-                Lane.of(new SoakTopic("orders", 2, Keeping.ALL, false)).get(1).value(0),
-                END_MS);
-        reading.add(WRITTEN, null, lane.value(WRITTEN), END_MS);
+                Lane.of(new SoakTopic("orders", 2, Keeping.ALL, false)).get(1).value(0));
+        reading.add(WRITTEN, null, lane.value(WRITTEN));
         assertThat(breaches.count(Breach.WRONG)).isEqualTo(5);
     }
 
@@ -128,7 +136,7 @@ class LaneReadingTest {
     @Test
     void compactionExcusesAllButTheLastValueOfEachKey() {
         write(Keeping.COMPACTED);
-        assertThat(lane.due(0, WRITTEN, END_MS).boxed())
+        assertThat(lane.due(0, WRITTEN).boxed())
                 .containsExactlyElementsOf(compacted())
                 .contains(100L);
     }
@@ -146,29 +154,38 @@ class LaneReadingTest {
 
     @ParameterizedTest
     @CsvSource({"BY_SIZE", "BY_SIZE_IN_TRANSACTIONS", "BY_TIME"})
-    void retentionExcusesNoHoleInARestoredLog(Keeping keeping) {
+    void retentionExcusesOnlyTheRecordsBelowALogStartThatTheReaderHasMet(Keeping keeping) {
         write(keeping);
-        reading = new Reading(lane, "the reader", breaches, true);
-        read(LongStream.range(100, WRITTEN).filter(number -> number != 200));
-        assertThat(breaches.examples(Breach.LOST)).containsExactly("the reader lacks records 200 to 200 of orders-0");
+        reading.metStart(offset(100), END_MS);
+        read(LongStream.range(101, WRITTEN).filter(number -> number != 200));
+
+        assertThat(breaches.examples(Breach.LOST))
+                .containsExactly(
+                        "the reader lacks records 100 to 100 of orders-0",
+                        "the reader lacks records 200 to 200 of orders-0");
     }
 
     @Test
-    void theWriterWaitsBeforeRetentionCanOvertakeAReader() {
+    void deletedAbortDoesNotExcuseTheRecordThatWasWrittenAgain() {
+        write(Keeping.BY_SIZE_IN_TRANSACTIONS);
+        LongStream.range(500, WRITTEN).forEach(number -> lane.written(number, 3_000 + number));
+        reading.metStart(3_000, END_MS);
+        read(LongStream.range(510, WRITTEN));
+
+        assertThat(breaches.examples(Breach.LOST)).containsExactly("the reader lacks records 500 to 509 of orders-0");
+    }
+
+    @Test
+    void theWriterWaitsOnlyForAQueue() {
         write(Keeping.BY_SIZE);
         read(LongStream.range(0, WRITTEN - Lane.MOST_AHEAD));
-        assertThat(lane.hasRoom(END_MS)).isFalse();
-        read(LongStream.of(reading.next()));
-        assertThat(lane.hasRoom(END_MS)).isTrue();
-        assertThat(lane.topic().keptRecords()).isGreaterThanOrEqualTo(Lane.MOST_AHEAD);
-    }
+        assertThat(lane.hasRoom()).isTrue();
 
-    @Test
-    void theWriterDoesNotWaitForRecordsThatHaveExpired() {
-        write(Keeping.BY_TIME);
-        assertThat(lane.hasRoom(END_MS)).isFalse();
-        assertThat(lane.hasRoom(END_MS + SoakTopic.RETENTION_MS)).isTrue();
-        assertThat(lane.readersBehind(END_MS + SoakTopic.RETENTION_MS)).isEmpty();
+        lane.waitFor(reading::next);
+        assertThat(lane.hasRoom()).isFalse();
+        read(LongStream.of(reading.next()));
+        assertThat(lane.hasRoom()).isTrue();
+        assertThat(lane.topic().keptOffsets()).isGreaterThanOrEqualTo(Lane.MOST_AHEAD);
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.tidemark.drill.soak;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,7 +34,7 @@ class SeenTransactionsTest {
         TransactionOutcomes.Seen seen = transactions.new Seen("the reader", breaches);
 
         partitions.chars().forEach(digit -> seen.add(digit - '0', 0, TransactionOutcomes.value(digit - '0', number)));
-        seen.judgeKept(transactions.committedEnd());
+        seen.judgeAll(transactions.committedEnd());
 
         assertThat(String.join(
                         " ",
@@ -42,5 +43,25 @@ class SeenTransactionsTest {
                                 .map(Breach::key)
                                 .toList()))
                 .isEqualTo(expected);
+    }
+
+    /** The reader gets partition 0 whole, and partition 1 from the transaction {@code first} on. Each has two offsets. */
+    @ParameterizedTest
+    @CsvSource({"50, 100, 0", "50, 98, 1", "50, 0, 50", "201, 402, 1"})
+    void retentionTearsATransactionOnlyBelowALogStartThatItMayHaveReached(int first, long logStart, long torn) {
+        TransactionOutcomes transactions =
+                new TransactionOutcomes(new SoakTopic("payments", 2, SoakTopic.Keeping.BY_SIZE_IN_TRANSACTIONS, false));
+        Breaches breaches = new Breaches(words -> {});
+        TransactionOutcomes.Seen seen = transactions.new Seen("the reader", breaches);
+        for (int number = 0; number < 300; number++) {
+            transactions.commit(transactions.begin(true));
+            transactions.written(1, number, 2L * number);
+            seen.add(0, 2L * number, TransactionOutcomes.value(0, number));
+        }
+        seen.metStart(1, logStart);
+        IntStream.range(first, 300).forEach(number -> seen.add(1, 2L * number, TransactionOutcomes.value(1, number)));
+        seen.judgeAll(300);
+
+        assertThat(breaches.count(Breach.TORN)).isEqualTo(torn);
     }
 }

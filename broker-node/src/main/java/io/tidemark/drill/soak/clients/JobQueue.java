@@ -31,6 +31,8 @@ final class JobQueue {
         this.breaches = breaches;
         bytes = new Reading(lane, "the queue", breaches);
         lane.addReader("the queue", this::firstOpen);
+        // A share group passes over deleted records in silence.
+        lane.waitFor(this::firstOpen);
     }
 
     String name() {

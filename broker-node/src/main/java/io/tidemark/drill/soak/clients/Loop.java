@@ -22,7 +22,7 @@ import org.apache.kafka.common.TopicPartition;
 record Loop(String name, List<Lane> input, List<Lane> output) {
     private static final int ABORT_ONE_IN = 10;
 
-    /** Most records of one partition in a transaction. Retention must keep the results beside several that are aborted. */
+    /** Most records of one partition in a transaction. */
     private static final int SHARE = 100;
 
     void run(Stint stint) {
@@ -34,13 +34,18 @@ record Loop(String name, List<Lane> input, List<Lane> output) {
             consumer.subscribe(List.of(input.get(0).topic().name()));
             for (boolean last = false; !last; stint.pace()) {
                 last = !stint.goesOn();
-                ConsumerRecords<byte[], byte[]> records = takeShares(consumer);
+                ConsumerRecords<byte[], byte[]> records = takeShares(consumer, this::metStart);
                 if (records.isEmpty()) {
                     continue;
                 }
                 producer.beginTransaction();
                 for (ConsumerRecord<byte[], byte[]> record : records) {
-                    producer.send(Writer.record(output.get(record.partition()), record.offset()));
+                    Lane results = output.get(record.partition());
+                    producer.send(Writer.record(results, record.offset()), (written, error) -> {
+                        if (error == null && written.hasOffset()) {
+                            results.written(record.offset(), written.offset());
+                        }
+                    });
                 }
                 producer.sendOffsetsToTransaction(records.nextOffsets(), consumer.groupMetadata());
                 producer.flush();
@@ -53,12 +58,19 @@ record Loop(String name, List<Lane> input, List<Lane> output) {
         }
     }
 
+    /** Input that retention has deleted gets no results. Any other gap stays for the readers of the results to find. */
+    void metStart(TopicPartition partition, long logStart) {
+        Lane results = output.get(partition.partition());
+        results.omit(
+                results.acked(), input.get(partition.partition()).deletedBelow(logStart, System.currentTimeMillis()));
+    }
+
     /**
      * Takes a share of each partition that has records. A consumer left to itself empties one partition after the
      * other, and a short stint on a slow machine would never reach the last.
      */
-    static ConsumerRecords<byte[], byte[]> takeShares(Consumer<byte[], byte[]> consumer) {
-        ConsumerRecords<byte[], byte[]> polled = consumer.poll(Stint.POLL);
+    static ConsumerRecords<byte[], byte[]> takeShares(Consumer<byte[], byte[]> consumer, Stint.Reset reset) {
+        ConsumerRecords<byte[], byte[]> polled = Stint.poll(consumer, reset);
         Map<TopicPartition, List<ConsumerRecord<byte[], byte[]>>> shares = new HashMap<>();
         Map<TopicPartition, OffsetAndMetadata> next = new HashMap<>(polled.nextOffsets());
         for (TopicPartition partition : polled.partitions()) {

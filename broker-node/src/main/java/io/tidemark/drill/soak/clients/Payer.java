@@ -9,10 +9,8 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 /**
  * Writes transactions, each to all partitions of one topic, and aborts some. Every stint has a new transactional id, and
  * some leave their last transaction open until the coordinator aborts it.
- *
- * @param reader the producer waits for it, so that retention cannot overtake it
  */
-record Payer(TransactionOutcomes transactions, TransactionOutcomes.Seen reader) {
+record Payer(TransactionOutcomes transactions) {
     /** Readers wait this long behind an abandoned transaction. */
     private static final int TIMEOUT_MS = 15_000;
 
@@ -25,9 +23,7 @@ record Payer(TransactionOutcomes transactions, TransactionOutcomes.Seen reader) 
         try {
             producer.initTransactions();
             for (; stint.goesOn(); stint.pace()) {
-                if (transactions.committedEnd() - reader.next() >= TransactionOutcomes.MOST_AHEAD) {
-                    continue;
-                }
+
                 if (stint.onceIn(ABORT_ONE_IN)) {
                     write(producer, false);
                     producer.abortTransaction();
@@ -51,8 +47,14 @@ record Payer(TransactionOutcomes transactions, TransactionOutcomes.Seen reader) 
         int number = transactions.begin(willCommit);
         producer.beginTransaction();
         for (int partition = 0; partition < transactions.topic().partitions(); partition++) {
-            producer.send(new ProducerRecord<>(
-                    transactions.topic().name(), partition, null, TransactionOutcomes.value(partition, number)));
+            producer.send(
+                    new ProducerRecord<>(
+                            transactions.topic().name(), partition, null, TransactionOutcomes.value(partition, number)),
+                    (written, error) -> {
+                        if (error == null && written.hasOffset()) {
+                            transactions.written(written.partition(), number, written.offset());
+                        }
+                    });
         }
         // Otherwise an abort would drop the records before a broker has them.
         producer.flush();

@@ -36,12 +36,12 @@ public final class Promised {
 
     /** Checks the soak's own cluster. */
     void checkOriginal(String bootstrap) {
-        check(bootstrap, "the last reader", System::currentTimeMillis, false);
+        check(bootstrap, "the last reader", System::currentTimeMillis);
     }
 
     /** Checks a cluster that was restored from a backup of this time. Returns the number of records. */
     public long checkRestored(String bootstrap, long backupMs) {
-        return check(bootstrap, "the restored cluster's reader", () -> backupMs, true);
+        return check(bootstrap, "the restored cluster's reader", () -> backupMs);
     }
 
     /**
@@ -49,12 +49,12 @@ public final class Promised {
      *
      * @param clockMs gives the time up to which retention may have acted
      */
-    private long check(String bootstrap, String name, LongSupplier clockMs, boolean retentionRests) {
+    private long check(String bootstrap, String name, LongSupplier clockMs) {
         Stint stint = Workload.single(bootstrap, "drill");
         Reader reader = new Reader(clockMs);
         Map<Lane, Reading> readings = new HashMap<>();
         for (Lane lane : acked.keySet()) {
-            readings.put(lane, new Reading(lane, name, workload.breaches, retentionRests));
+            readings.put(lane, new Reading(lane, name, workload.breaches));
             reader.add(lane.partition(), readings.get(lane));
         }
         TransactionOutcomes.Seen payments = workload.payments.new Seen(name, workload.breaches);
@@ -62,13 +62,13 @@ public final class Promised {
         Map<TopicPartition, Long> ends = reader.readAll(stint);
         readings.forEach((lane, reading) -> {
             if (lane.hasNumbersAsOffsets()) {
-                reading.skipTo(ends.get(lane.partition()), clockMs.getAsLong());
+                reading.skipTo(ends.get(lane.partition()));
                 checkEnd(name, lane, ends.get(lane.partition()));
             }
-            reading.skipTo(acked.get(lane), clockMs.getAsLong());
+            reading.skipTo(acked.get(lane));
             reading.checkDeletions();
         });
-        payments.judgeKept(committedEnd);
+        payments.judgeAll(committedEnd);
         try (Admin admin = Admin.create(stint.settings(Map.of()))) {
             offsets.forEach((group, promised) ->
                     checkGroup(name, group.name(), promised, stored(admin, stint, group.name()), ends));

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -23,6 +24,7 @@ final class Reader {
     private static final Duration NO_LIMIT = Duration.ofDays(1);
 
     private final Map<TopicPartition, Consumer<ConsumerRecord<byte[], byte[]>>> checks = new HashMap<>();
+    private final Map<TopicPartition, LongConsumer> starts = new HashMap<>();
     private final Map<TopicPartition, Long> positions = new HashMap<>();
     private final LongSupplier clockMs;
 
@@ -32,15 +34,15 @@ final class Reader {
     }
 
     void add(TopicPartition partition, Reading reading) {
-        checks.put(
-                partition, record -> reading.add(record.offset(), record.key(), record.value(), clockMs.getAsLong()));
+        checks.put(partition, record -> reading.add(record.offset(), record.key(), record.value()));
+        starts.put(partition, logStart -> reading.metStart(logStart, clockMs.getAsLong()));
     }
 
     void add(TransactionOutcomes transactions, TransactionOutcomes.Seen seen) {
         for (int number = 0; number < transactions.topic().partitions(); number++) {
-            checks.put(
-                    new TopicPartition(transactions.topic().name(), number),
-                    record -> seen.add(record.partition(), record.offset(), record.value()));
+            TopicPartition partition = new TopicPartition(transactions.topic().name(), number);
+            checks.put(partition, record -> seen.add(record.partition(), record.offset(), record.value()));
+            starts.put(partition, logStart -> seen.metStart(partition.partition(), logStart));
         }
     }
 
@@ -67,7 +69,7 @@ final class Reader {
                                 <= (lane.hasNumbersAsOffsets()
                                         ? consumer.position(now.apply(lane), NO_LIMIT)
                                         : readings.get(lane).next())));
-        readings.forEach((lane, reading) -> reading.skipTo(ends.get(lane), System.currentTimeMillis()));
+        readings.forEach((lane, reading) -> reading.skipTo(ends.get(lane)));
         return readings.values().stream().mapToLong(Reading::count).sum();
     }
 
@@ -84,9 +86,10 @@ final class Reader {
     private void read(Stint stint, Predicate<KafkaConsumer<byte[], byte[]>> done) {
         try (KafkaConsumer<byte[], byte[]> consumer = stint.consumer(Map.of())) {
             consumer.assign(checks.keySet());
-            positions.forEach(consumer::seek);
+            checks.keySet().forEach(partition -> consumer.seek(partition, positions.getOrDefault(partition, 0L)));
             while (!done.test(consumer)) {
-                for (ConsumerRecord<byte[], byte[]> record : consumer.poll(Stint.POLL)) {
+                for (ConsumerRecord<byte[], byte[]> record : Stint.poll(
+                        consumer, (partition, logStart) -> starts.get(partition).accept(logStart))) {
                     TopicPartition partition = new TopicPartition(record.topic(), record.partition());
                     checks.get(partition).accept(record);
                     positions.put(partition, record.offset() + 1);

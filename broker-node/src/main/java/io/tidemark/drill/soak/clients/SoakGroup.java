@@ -44,6 +44,11 @@ final class SoakGroup {
         return name;
     }
 
+    /** Returns how many records retention had deleted before the group came. */
+    long deleted() {
+        return readings.values().stream().mapToLong(Reading::deleted).sum();
+    }
+
     /** Returns the offsets whose commit was confirmed. */
     Map<TopicPartition, Long> committed() {
         return Map.copyOf(committed);
@@ -59,12 +64,14 @@ final class SoakGroup {
         try (KafkaConsumer<byte[], byte[]> member = stint.consumer(settings)) {
             member.subscribe(List.of(topic), floors);
             for (; stint.goesOn(); stint.pace()) {
-                ConsumerRecords<byte[], byte[]> records = member.poll(Stint.POLL);
+                ConsumerRecords<byte[], byte[]> records = Stint.poll(
+                        member,
+                        (partition, logStart) ->
+                                readings.get(partition).metStart(logStart, System.currentTimeMillis()));
                 for (TopicPartition partition : records.partitions()) {
                     floors.check(partition, records.records(partition).get(0).offset());
                     for (ConsumerRecord<byte[], byte[]> record : records.records(partition)) {
-                        readings.get(partition)
-                                .addOrRepeat(record.offset(), record.key(), record.value(), System.currentTimeMillis());
+                        readings.get(partition).addOrRepeat(record.offset(), record.key(), record.value());
                     }
                 }
                 if (!records.isEmpty()) {

@@ -11,9 +11,14 @@ import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.clients.consumer.ConsumerRecords;
+import org.apache.kafka.clients.consumer.InvalidOffsetException;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.LogTruncationException;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
@@ -58,11 +63,33 @@ record Stint(String bootstrap, String id, RandomGenerator random, BooleanSupplie
     /** Returns a consumer of committed records that commits only when it is told to. */
     KafkaConsumer<byte[], byte[]> consumer(Map<String, ?> own) {
         Map<String, Object> all = settings(own);
-        // A lost position then shows as a gap or a repetition, which the readers judge.
-        all.put("auto.offset.reset", "earliest");
+        // A silent reset would not tell retention from a loss; see poll.
+        all.put("auto.offset.reset", "none");
         all.put("enable.auto.commit", false);
         all.put("isolation.level", "read_committed");
         return new KafkaConsumer<>(all, new ByteArrayDeserializer(), new ByteArrayDeserializer());
+    }
+
+    /** Learns that a consumer had no valid position, and goes on at the log start offset. */
+    interface Reset {
+        void to(TopicPartition partition, long logStart);
+    }
+
+    /** Polls, and resets positions as {@code auto.offset.reset=earliest} would. */
+    static ConsumerRecords<byte[], byte[]> poll(Consumer<byte[], byte[]> consumer, Reset reset) {
+        try {
+            return consumer.poll(POLL);
+        } catch (LogTruncationException e) {
+            throw e;
+        } catch (InvalidOffsetException e) {
+            consumer.beginningOffsets(e.partitions()).forEach((partition, logStart) -> {
+                if (consumer.assignment().contains(partition)) {
+                    reset.to(partition, logStart);
+                    consumer.seek(partition, logStart);
+                }
+            });
+            return ConsumerRecords.empty();
+        }
     }
 
     /** Repeats a request while it fails with a retriable error, and throws any other error. */

@@ -42,6 +42,7 @@ public final class Workload {
 
     private final String bootstrap;
     private final TransactionOutcomes.Seen paymentsSeen;
+    private final List<Reading> followed = new ArrayList<>();
     private final Crew writers;
     private final Crew readers;
     private final LongAdder passedTopics = new LongAdder();
@@ -104,11 +105,10 @@ public final class Workload {
         Reader follower = new Reader(System::currentTimeMillis);
         follower.add(payments, paymentsSeen);
         for (Lane lane : together(history, accounts, profiles)) {
-            follower.add(lane.partition(), Reading.following(lane, "the follower", breaches));
+            follow(follower, lane);
         }
         for (Lane lane : invoices) {
-            Reading results = Reading.following(lane, "the follower", breaches);
-            follower.add(lane.partition(), results);
+            Reading results = follow(follower, lane);
             orders.get(lane.partition().partition()).addReader("the reader of the loop's results", results::next);
         }
         readers.start("follower", follower::follow);
@@ -119,9 +119,16 @@ public final class Workload {
         }
         writers.start("writer", new Writer(together(orders, clicks, jobs), breaches, latencyUs)::run);
         writers.start("archiver", new Writer(together(history, accounts, profiles), breaches, latencyUs)::run);
-        writers.start("payer", new Payer(payments, paymentsSeen)::run);
+        writers.start("payer", new Payer(payments)::run);
         writers.start("passing", new PassingTopics(breaches, diskWasFullSince, passedTopics, restoredTopics)::run);
         writers.start("rereader", this::reread);
+    }
+
+    private Reading follow(Reader follower, Lane lane) {
+        Reading reading = Reading.following(lane, "the follower", breaches);
+        follower.add(lane.partition(), reading);
+        followed.add(reading);
+        return reading;
     }
 
     /**
@@ -170,7 +177,7 @@ public final class Workload {
 
     private List<String> readersBehind() {
         List<String> behind = new ArrayList<>();
-        lanes().forEach(lane -> behind.addAll(lane.readersBehind(System.currentTimeMillis())));
+        lanes().forEach(lane -> behind.addAll(lane.readersBehind()));
         if (paymentsSeen.next() < payments.committedEnd()) {
             behind.add("the follower is at transaction " + paymentsSeen.next() + " of " + payments.committedEnd());
         }
@@ -186,6 +193,11 @@ public final class Workload {
         work.put("transactions", (long) payments.committedCount());
         work.put("jobs", (long) queue.firstOpen());
         work.put("reread", reread.sum());
+        work.put(
+                "deleted-before-read",
+                followed.stream().mapToLong(Reading::deleted).sum()
+                        + groups.stream().mapToLong(SoakGroup::deleted).sum()
+                        + invoices.stream().mapToLong(Lane::omitted).sum());
         work.put("deleted-topics", passedTopics.sum());
         work.put("restored-topics", restoredTopics.sum());
         work.put("interrupted-clients", writers.interruptions() + readers.interruptions());

@@ -42,7 +42,7 @@ record Writer(List<Lane> lanes, Breaches breaches, LongConsumer latencyUs) {
     /** Sends up to so many records to each lane. */
     void round(KafkaProducer<byte[], byte[]> producer, Stint stint, int records) {
         for (Lane lane : lanes) {
-            for (int count = 0; count < records && lane.hasRoom(System.currentTimeMillis()); count++) {
+            for (int count = 0; count < records && lane.hasRoom(); count++) {
                 long number = lane.sent();
                 long began = System.nanoTime();
                 producer.send(record(lane, number), (written, error) -> {
