@@ -24,10 +24,16 @@ record WarmUp(int brokerId, Partitions partitions, Supplier<ClusterImage> image,
     private static final long LOOK_MS = 100;
     private static final long PATIENCE_MS = 700;
 
+    /**
+     * A look that finds fewer new bytes counts as idle. That is 100 KB/s. Under so light a load few writes meet code that is
+     * not compiled, and every restart would take seconds longer for them.
+     */
+    private static final long BUSY_BYTES = 10_000;
+
     /** Idleness is counted in looks and not in time: a loop that runs its code for the first time answers late. */
     private static final int IDLE_LOOKS = 7;
 
-    /** Blocks for {@code longestMs} at most. Returns earlier if no records arrive, or if a partition needs this broker. */
+    /** Blocks for {@code longestMs} at most. Returns earlier if few records arrive, or if a partition needs this broker. */
     void run(long longestMs) throws InterruptedException {
         MonoTime start = MonoClock.SYSTEM.now();
         MonoTime now = start;
@@ -38,7 +44,7 @@ record WarmUp(int brokerId, Partitions partitions, Supplier<ClusterImage> image,
             long before = bytes;
             bytes = fetchedBytes();
             now = MonoClock.SYSTEM.now();
-            idleLooks = bytes == before ? idleLooks + 1 : 0;
+            idleLooks = bytes - before < BUSY_BYTES ? idleLooks + 1 : 0;
         }
         if (bytes > 0) {
             LOG.info("replicated for {} ms before asking to be unfenced (broker.warm.up.max.ms)", now.since(start));

@@ -24,7 +24,7 @@ class WarmUpTest {
             GroupClients.createTopic(cluster, "t", 1, 3);
             AckLedger ledger = new AckLedger();
             SteadyWriter writer = new SteadyWriter(
-                    new TopicPartition("t", 0), ledger, 200, SteadyWriter.impatient(cluster.bootstrap()));
+                    new TopicPartition("t", 0), ledger, 2_000, SteadyWriter.impatient(cluster.bootstrap()));
             writer.start();
             try {
                 await().atMost(PATIENCE).until(() -> ledger.ackedCount() > 0);
@@ -36,7 +36,7 @@ class WarmUpTest {
                 CompletableFuture<Void> ready = CompletableFuture.runAsync(() -> cluster.start(3));
                 await().atMost(PATIENCE).until(() -> copy.length() > size);
                 long acked = ledger.ackedCount();
-                await().atMost(PATIENCE).until(() -> ledger.ackedCount() > acked + 400);
+                await().atMost(PATIENCE).until(() -> ledger.ackedCount() > acked + 4_000);
                 assertThat(cluster.partition("t", 0).isr()).containsExactlyInAnyOrder(1, 2);
                 cluster.stop(2);
                 assertThat(ready).succeedsWithin(PATIENCE);
@@ -50,6 +50,29 @@ class WarmUpTest {
             AtomicInteger looks = new AtomicInteger();
             new WarmUp(3, null, cluster::image, () -> looks.incrementAndGet() > 1).run(Long.MAX_VALUE);
             assertThat(looks).as("looks of a broker that a partition needs").hasValue(1);
+        }
+    }
+
+    @Test
+    void lightLoadDoesNotKeepARestartedBrokerOut(@TempDir Path root) throws Exception {
+        try (BrokerCluster cluster = new BrokerCluster(root, 1, 3, Map.of("broker.warm.up.max.ms", "30000"))) {
+            GroupClients.createTopic(cluster, "t", 1, 3);
+            AckLedger ledger = new AckLedger();
+            SteadyWriter writer = new SteadyWriter(
+                    new TopicPartition("t", 0), ledger, 50, SteadyWriter.impatient(cluster.bootstrap()));
+            writer.start();
+            try {
+                await().atMost(PATIENCE).until(() -> ledger.ackedCount() > 0);
+                cluster.stop(3);
+                long acked = ledger.ackedCount();
+                cluster.start(3);
+
+                assertThat(ledger.ackedCount() - acked)
+                        .as("writes during the start; a whole warm-up has 1,500")
+                        .isLessThan(1_400);
+            } finally {
+                writer.abandon();
+            }
         }
     }
 }
