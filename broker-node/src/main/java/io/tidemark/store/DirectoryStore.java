@@ -2,10 +2,12 @@ package io.tidemark.store;
 
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
+import com.google.common.io.ByteSource;
 import io.tidemark.node.MemoryBudget;
 import io.tidemark.store.StoreException.Kind;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryIteratorException;
@@ -25,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.function.IntFunction;
 
 /**
@@ -72,9 +75,28 @@ final class DirectoryStore implements Store {
 
     @Override
     public void put(String name, ByteBuffer content) throws StoreException {
+        ByteBuffer bytes = content.slice();
+        write(name, channel -> {
+            int done = 0;
+            while (done < bytes.limit()) {
+                done += channel.write(chunk(bytes, done));
+            }
+        });
+    }
+
+    @Override
+    public void put(String name, ByteSource content) throws StoreException {
+        write(name, channel -> content.copyTo(Channels.newOutputStream(channel)));
+    }
+
+    private interface Content {
+        void writeTo(FileChannel file) throws IOException;
+    }
+
+    private void write(String name, Content content) throws StoreException {
         for (int attempt = 1; ; attempt++) {
             try {
-                replace(resolve(FileNames.file(name), true), content.slice());
+                replace(resolve(FileNames.file(name), true), content);
                 return;
             } catch (IOException e) {
                 if (!(e instanceof NoSuchFileException) || attempt == PUT_ATTEMPTS) {
@@ -84,7 +106,7 @@ final class DirectoryStore implements Store {
         }
     }
 
-    private void replace(Path file, ByteBuffer content) throws IOException {
+    private void replace(Path file, Content content) throws IOException {
         Path unfinished = file.resolveSibling(UNFINISHED + UUID.randomUUID());
         try {
             write(unfinished, content);
@@ -95,13 +117,10 @@ final class DirectoryStore implements Store {
         syncFolderOf(file);
     }
 
-    private static void write(Path file, ByteBuffer content) throws IOException {
+    private static void write(Path file, Content content) throws IOException {
         try (FileChannel channel = FileChannel.open(
                 file, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), mode("rw-------"))) {
-            int done = 0;
-            while (done < content.limit()) {
-                done += channel.write(chunk(content, done));
-            }
+            content.writeTo(channel);
             channel.force(true);
         }
     }
@@ -138,28 +157,46 @@ final class DirectoryStore implements Store {
 
     @Override
     public List<Entry> list(String folder) throws StoreException {
-        List<Entry> files = filesBelow(FileNames.folder(folder));
-        files.removeIf(file -> !FileNames.isLegal(file.name()));
+        List<Entry> files = new ArrayList<>();
+        list(folder, files::add);
+        return files;
+    }
+
+    @Override
+    public void list(String folder, Consumer<Entry> each) throws StoreException {
+        visit(FileNames.folder(folder), file -> {
+            if (FileNames.isLegal(file.name())) {
+                each.accept(file);
+            }
+        });
+    }
+
+    private List<Entry> unfinishedBelow(String folder) throws StoreException {
+        List<Entry> files = new ArrayList<>();
+        visit(folder, file -> {
+            if (isUnfinished(file)) {
+                files.add(file);
+            }
+        });
         return files;
     }
 
     /** Includes files with illegal names, but enters no such folder: only root may read {@code lost+found}. */
-    private List<Entry> filesBelow(String folder) throws StoreException {
-        List<Entry> files = new ArrayList<>();
+    private void visit(String folder, Consumer<Entry> each) throws StoreException {
         try (DirectoryStream<Path> children = Files.newDirectoryStream(resolve(folder, false))) {
             for (Path child : children) {
                 String name = folder + child.getFileName();
                 BasicFileAttributes found = attributes(child);
                 if (found != null && found.isRegularFile()) {
-                    files.add(new Entry(name, found.size()));
+                    each.accept(new Entry(name, found.size()));
                 } else if (found != null && FileNames.isLegal(name)) {
                     // This fails for a link. If it were left out, the caller would take its files for deleted.
-                    files.addAll(filesBelow(name + "/"));
+                    visit(name + "/", each);
                 }
             }
-            return files;
         } catch (NoSuchFileException e) {
-            return files;
+            // A folder exists only while it has files.
+
         } catch (DirectoryIteratorException e) {
             throw failure("list", folder, e.getCause());
         } catch (IOException e) {
@@ -174,22 +211,19 @@ final class DirectoryStore implements Store {
 
     @Override
     public void discardUnfinished() throws StoreException {
-        for (Entry file : filesBelow("")) {
-            if (isUnfinished(file)) {
-                remove(file.name());
-            }
+        for (Entry file : unfinishedBelow("")) {
+            remove(file.name());
         }
     }
 
     @Override
     public void discardAbandoned(String folder) throws StoreException {
         Instant yesterday = Instant.now().minus(Duration.ofDays(1));
-        for (Entry file : filesBelow(FileNames.folder(folder))) {
+        for (Entry file : unfinishedBelow(FileNames.folder(folder))) {
             try {
-                if (isUnfinished(file)
-                        && Files.getLastModifiedTime(root.resolve(file.name()))
-                                .toInstant()
-                                .isBefore(yesterday)) {
+                if (Files.getLastModifiedTime(root.resolve(file.name()))
+                        .toInstant()
+                        .isBefore(yesterday)) {
                     remove(file.name());
                 }
             } catch (IOException e) {

@@ -1,11 +1,15 @@
 package io.tidemark.store;
 
 import com.fasterxml.jackson.databind.util.ByteBufferBackedInputStream;
+import com.google.common.hash.HashCode;
+import com.google.common.hash.HashFunction;
 import com.google.common.hash.Hashing;
+import com.google.common.io.ByteSource;
 import com.google.common.io.ByteStreams;
 import io.tidemark.store.StoreException.Kind;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,6 +20,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.awscore.AwsRequestOverrideConfiguration;
@@ -36,6 +41,7 @@ final class S3Store implements Store {
     private static final int BAD_REQUEST = 400;
     private static final int RANGE_BEHIND_THE_END = 416;
     private static final int NOT_IMPLEMENTED = 501;
+    private static final String CONTENT_TYPE = "application/octet-stream";
     private static final int KEYS_PER_PAGE = 1_000;
 
     /** The deadline of a read assumes at most this size, because the size of a whole file is unknown. */
@@ -111,6 +117,21 @@ final class S3Store implements Store {
     }
 
     @Override
+    public void put(String name, ByteSource content) throws IOException {
+        RequestBody body = RequestBody.fromContentProvider(
+                () -> {
+                    try {
+                        return content.openStream();
+                    } catch (IOException e) {
+                        throw new UncheckedIOException(e);
+                    }
+                },
+                content.size(),
+                CONTENT_TYPE);
+        write(name, body, base64(content.hash(md5())), limits);
+    }
+
+    @Override
     public void putBriefly(String name) throws StoreException {
         ByteBuffer empty = ByteBuffer.allocate(0);
         String version = write(name, empty, md5(empty), limits);
@@ -121,13 +142,16 @@ final class S3Store implements Store {
 
     /** Returns the new version; null without versioning, or if an earlier attempt may have left another one. */
     private String write(String name, ByteBuffer content, String md5, StoreRetry limits) throws StoreException {
-        String key = prefix + FileNames.file(name);
         RequestBody body = RequestBody.fromContentProvider(
-                () -> new ByteBufferBackedInputStream(content.duplicate()),
-                content.remaining(),
-                "application/octet-stream");
+                () -> new ByteBufferBackedInputStream(content.duplicate()), content.remaining(), CONTENT_TYPE);
+        return write(name, body, md5, limits);
+    }
+
+    private String write(String name, RequestBody body, String md5, StoreRetry limits) throws StoreException {
+        String key = prefix + FileNames.file(name);
+        int bytes = Math.toIntExact(body.optionalContentLength().orElseThrow());
         AtomicInteger attempts = new AtomicInteger();
-        String version = call(cannot("write", name), content.remaining(), limits, deadline -> {
+        String version = call(cannot("write", name), bytes, limits, deadline -> {
                     attempts.incrementAndGet();
                     return client.putObject(
                             put -> put.bucket(bucket).key(key).contentMD5(md5).overrideConfiguration(deadline), body);
@@ -141,9 +165,16 @@ final class S3Store implements Store {
     }
 
     @SuppressWarnings("deprecation") // S3 prescribes MD5, which only has to detect damage here.
+    private static HashFunction md5() {
+        return Hashing.md5();
+    }
+
     private static String md5(ByteBuffer content) {
-        return Base64.getEncoder()
-                .encodeToString(Hashing.md5().hashBytes(content.duplicate()).asBytes());
+        return base64(md5().hashBytes(content.duplicate()));
+    }
+
+    private static String base64(HashCode hash) {
+        return Base64.getEncoder().encodeToString(hash.asBytes());
     }
 
     @Override
@@ -197,8 +228,18 @@ final class S3Store implements Store {
         return list(folder, KEYS_PER_PAGE);
     }
 
+    @Override
+    public void list(String folder, Consumer<Entry> each) throws StoreException {
+        list(folder, KEYS_PER_PAGE, each);
+    }
+
     private List<Entry> list(String folder, int keysPerPage) throws StoreException {
         List<Entry> files = new ArrayList<>();
+        list(folder, keysPerPage, files::add);
+        return files;
+    }
+
+    private void list(String folder, int keysPerPage, Consumer<Entry> each) throws StoreException {
         String token = null;
         do {
             ListObjectsV2Response page = page(FileNames.folder(folder), token, keysPerPage, limits);
@@ -206,10 +247,9 @@ final class S3Store implements Store {
                     .filter(object -> object.key().startsWith(prefix + folder))
                     .map(object -> new Entry(object.key().substring(prefix.length()), object.size()))
                     .filter(file -> FileNames.isLegal(file.name()))
-                    .forEach(files::add);
+                    .forEach(each);
             token = page.isTruncated() ? page.nextContinuationToken() : null;
         } while (token != null);
-        return files;
     }
 
     /** Refuses a page that neither ends the listing nor continues it, since the caller would take files for missing. */

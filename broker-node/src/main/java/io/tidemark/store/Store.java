@@ -1,9 +1,12 @@
 package io.tidemark.store;
 
+import com.google.common.io.ByteSource;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.IntFunction;
 
 /**
@@ -118,6 +121,11 @@ public interface Store extends AutoCloseable {
      */
     void put(String name, ByteBuffer content) throws StoreException;
 
+    /** Like the other {@code put}, for a file that need not fit into memory. The content may be read several times. */
+    default void put(String name, ByteSource content) throws IOException {
+        put(name, ByteBuffer.wrap(content.read()));
+    }
+
     /**
      * Writes an empty file that this process will delete soon. That leaves no version behind, if the store allows it.
      */
@@ -147,6 +155,11 @@ public interface Store extends AutoCloseable {
      * whole store. Files with illegal names are left out.
      */
     List<Entry> list(String folder) throws StoreException;
+
+    /** Like the other {@code list}, but holds no list of all files in memory. */
+    default void list(String folder, Consumer<Entry> each) throws StoreException {
+        list(folder).forEach(each);
+    }
 
     /** Deletes a file, if it exists. */
     void delete(String name) throws StoreException;

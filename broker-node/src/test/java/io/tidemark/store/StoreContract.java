@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.io.ByteSource;
 import io.tidemark.store.Store.Entry;
 import io.tidemark.store.StoreException.Kind;
 import java.nio.ByteBuffer;
@@ -54,6 +55,16 @@ abstract class StoreContract {
             assertThat(store.get("packs/large")).isEqualTo(buffer);
             assertThat(store.get("packs/large", 1_000_000, 1_500_000)).isEqualTo(buffer.slice(1_000_007, 1_500_000));
         }
+    }
+
+    @Test
+    void putTakesAStreamOfSeveralParts() throws Exception {
+        byte[] random = new byte[3_000_000];
+        new Random(2).nextBytes(random);
+        ByteSource whole = ByteSource.wrap(random);
+        store.put("catalogs/large", ByteSource.concat(whole.slice(0, 40), whole.slice(40, random.length)));
+
+        assertThat(store.get("catalogs/large")).isEqualTo(ByteBuffer.wrap(random));
     }
 
     @Test

@@ -112,6 +112,8 @@ public final class BackupRun {
             // Another cluster's first backup may have ended during the wait for the lock.
             Lineage.requireOwn(ports.backups(), clusterId, image.historyId());
             return new BackupRun(ports, choices, clusterId, image.backups().last(), lock).run(image);
+        } finally {
+            ports.backups().forgetCatalogs();
         }
     }
 

@@ -80,12 +80,12 @@ final class Lineage {
         }
         lastBackup = last;
         brokenInLast = last == null ? Map.of() : backups.broken(last, listing);
-        int lastPack = listing.lastPack();
+        int lastPack = listing.packs().last();
         for (Catalog catalog :
                 Stream.of(lastBackup, newest).filter(Objects::nonNull).toList()) {
             runs.putAll(catalog.runs());
-            for (PackRange piece : Iterables.concat(catalog.pieces().values())) {
-                lastPack = Math.max(lastPack, piece.pack());
+            for (PackRanges pieces : catalog.pieces().values()) {
+                lastPack = Math.max(lastPack, pieces.lastPack());
             }
         }
         runs.put(Math.max(lastPack, runs.isEmpty() ? 0 : runs.lastKey()) + 1, run);

@@ -1,6 +1,5 @@
 package io.tidemark.backup.create;
 
-import com.google.common.collect.EvictingQueue;
 import com.google.common.collect.Iterables;
 import io.tidemark.backup.format.Contents;
 import io.tidemark.backup.format.PackBlock;
@@ -20,7 +19,6 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Queue;
 
 /**
  * Decides what the backup of one partition keeps, drops and copies anew, as a follower does for its log (W6, W7). It
@@ -151,14 +149,13 @@ final class PartitionCopy {
      * topic would keep a piece and a file of every run. The first must grow eightfold, so no record is copied often.
      */
     private void dropSmallPieces(CompactedTo leader) {
-        Queue<PackRange> last = EvictingQueue.create(JOINED_PIECES);
-        pieces.forEach(last::add);
+        List<PackRange> last = pieces.newest(JOINED_PIECES);
         long bytes = last.stream().mapToLong(PackRange::length).sum();
         if (last.size() == JOINED_PIECES
                 && bytes <= sizes.fetchBytes()
-                && bytes >= 8L * last.element().length()
-                && last.element().first() >= Math.max(completeFrom, leader.completeFrom())) {
-            truncate(last.element().first());
+                && bytes >= 8L * last.get(0).length()
+                && last.get(0).first() >= Math.max(completeFrom, leader.completeFrom())) {
+            truncate(last.get(0).first());
         }
     }
 

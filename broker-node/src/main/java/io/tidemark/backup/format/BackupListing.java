@@ -5,15 +5,15 @@ import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import io.tidemark.model.PartitionId;
 import io.tidemark.store.Store;
+import io.tidemark.store.StoreException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Function;
+import java.util.function.IntUnaryOperator;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -29,12 +29,9 @@ public final class BackupListing {
     static final String RUN = "[0-9a-f]{16}";
 
     private static final Pattern CATALOG = Pattern.compile(CATALOGS + "(\\d{8}-" + RUN + ")\\.(full|delta)");
-    private static final Pattern PACK = Pattern.compile("packs/(\\d{9})-" + RUN + "\\.pack");
 
     /** Follows the name of a pack in that of the empty file with which {@code verify} marks it as damaged. */
     private static final String MARK = ".damaged";
-
-    private static final Pattern MARKED = Pattern.compile("(" + PACK.pattern() + ")" + Pattern.quote(MARK));
 
     /** The files that macOS and Windows leave in a folder unasked. */
     private static final Pattern LITTER = Pattern.compile("(.*/)?(\\.DS_Store|Thumbs\\.db|\\._[^/]*)");
@@ -42,31 +39,35 @@ public final class BackupListing {
     /** The file of each catalog by its id. If a catalog has both files, the full one counts. */
     private final NavigableMap<String, String> catalogs = new TreeMap<>();
 
-    private final Map<String, Long> packSizes = new HashMap<>();
+    private final PackFiles packs;
     private final Set<String> marked = new HashSet<>();
     private final List<String> replaced = new ArrayList<>();
     private final List<String> strangers = new ArrayList<>();
-    private int lastPack;
 
-    BackupListing(List<Store.Entry> files) {
-        for (Store.Entry file : files) {
-            Matcher catalog = CATALOG.matcher(file.name());
-            Matcher pack = PACK.matcher(file.name());
-            if (pack.matches()) {
-                packSizes.put(file.name(), file.size());
-                lastPack = Math.max(lastPack, Integer.parseInt(pack.group(1)));
-            } else if (MARKED.matcher(file.name()).matches()) {
-                marked.add(file.name().substring(0, file.name().length() - MARK.length()));
-            } else if (!catalog.matches()) {
-                strangers.add(file.name());
-            } else if (catalogs.put(catalog.group(1), file.name()) != null) {
-                catalogs.put(catalog.group(1), catalog(catalog.group(1), true));
-                replaced.add(catalog(catalog.group(1), false));
+    BackupListing(Store store, String folder) throws StoreException {
+        PackFiles.Builder found = new PackFiles.Builder();
+        store.list(folder, file -> {
+            if (!found.add(file)) {
+                add(file.name());
             }
-        }
+        });
+        packs = found.build();
         strangers.removeIf(name -> isLock(name)
                 || name.startsWith(Store.CHECKS)
                 || LITTER.matcher(name).matches());
+    }
+
+    private void add(String name) {
+        Matcher catalog = CATALOG.matcher(name);
+        String unmarked = name.endsWith(MARK) ? name.substring(0, name.length() - MARK.length()) : "";
+        if (PackFiles.isName(unmarked)) {
+            marked.add(unmarked);
+        } else if (!catalog.matches()) {
+            strangers.add(name);
+        } else if (catalogs.put(catalog.group(1), name) != null) {
+            catalogs.put(catalog.group(1), catalog(catalog.group(1), true));
+            replaced.add(catalog(catalog.group(1), false));
+        }
     }
 
     public static String lock(String process, String random) {
@@ -105,18 +106,13 @@ public final class BackupListing {
         return catalogs;
     }
 
-    public Map<String, Long> packSizes() {
-        return packSizes;
+    public PackFiles packs() {
+        return packs;
     }
 
     /** Returns the packs in which {@code verify} has found damage. */
     public Set<String> marked() {
         return marked;
-    }
-
-    /** Returns the highest number of a pack; 0 if there is none. */
-    public int lastPack() {
-        return lastPack;
     }
 
     /** Returns the files of catalogs that a full file has replaced. */
@@ -142,13 +138,11 @@ public final class BackupListing {
 
     /** Returns the first piece of each partition whose pack is missing or too short. */
     public Map<PartitionId, PackRange> missing(Map<PartitionId, PackRanges> all, NavigableMap<Integer, String> runs) {
-        Map<Integer, Long> sizes = new HashMap<>();
-        Function<Integer, Long> size = number ->
-                packSizes.getOrDefault(pack(number, runs.floorEntry(number).getValue()), 0L);
+        IntUnaryOperator sizes = packs.sizes(runs);
         Map<PartitionId, PackRange> missing = new TreeMap<>();
         all.forEach((partition, pieces) -> {
             for (PackRange piece : pieces) {
-                if (sizes.computeIfAbsent(piece.pack(), size) < (long) piece.position() + piece.length()) {
+                if (sizes.applyAsInt(piece.pack()) < (long) piece.position() + piece.length()) {
                     missing.putIfAbsent(partition, piece);
                 }
             }

@@ -7,7 +7,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -16,6 +18,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.WeakHashMap;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -25,12 +28,24 @@ import java.util.stream.Collectors;
  * calls block. Only {@link #read} may be called by several threads.
  */
 public final class Backups implements Archive {
+    /** The pieces of a catalog go into a scratch file if they take more bytes than this. */
+    private static final int HEAP_BYTES = 8 << 20;
+
     private final Store store;
+    private final int heapBytes;
+    /** Has weak references, so that the file of an unused catalog is closed even without {@link #forgetCatalogs}. */
+    private final Set<ScratchFile> scratchFiles = Collections.newSetFromMap(new WeakHashMap<>());
     /** Keeps the small heads by file name. Files never change, and a repeated backup would read thousands each time. */
     private final Map<String, Head> heads = new HashMap<>();
 
     public Backups(Store store) {
+        this(store, HEAP_BYTES);
+    }
+
+    /** @param heapBytes the largest list of pieces that stays on the heap */
+    public Backups(Store store, int heapBytes) {
         this.store = store;
+        this.heapBytes = heapBytes;
     }
 
     public Store store() {
@@ -39,14 +54,14 @@ public final class Backups implements Archive {
 
     /** Lists all files of the store. */
     public BackupListing files() throws IOException {
-        BackupListing files = new BackupListing(store.list(""));
+        BackupListing files = new BackupListing(store, "");
         heads.keySet().retainAll(new HashSet<>(files.catalogs().values()));
         return files;
     }
 
     /** Returns the file name of each catalog by its id, oldest first. */
     public NavigableMap<String, String> catalogs() throws IOException {
-        return new BackupListing(store.list(BackupListing.CATALOGS)).catalogs();
+        return new BackupListing(store, BackupListing.CATALOGS).catalogs();
     }
 
     /**
@@ -126,8 +141,7 @@ public final class Backups implements Archive {
             chain.addFirst(new CatalogFile(store, fileOf(next, files)));
             Head head = chain.getFirst().head();
             head.packs()
-                    .forEach((run, numbers) ->
-                            numbers.stream().min(Integer::compare).ifPresent(lowest -> runs.put(lowest, run)));
+                    .forEach((run, numbers) -> Arrays.stream(numbers).min().ifPresent(lowest -> runs.put(lowest, run)));
             next = head.parent();
         } while (!next.isEmpty()
                 && (known == null || !next.equals(known.summary().id())));
@@ -140,9 +154,23 @@ public final class Backups implements Archive {
             depth += known.depth() + 1;
         }
         for (CatalogFile file : chain) {
-            pieces = file.pieces(pieces, runs);
+            pieces = file.pieces(pieces, runs, file.piecesBytes() > heapBytes ? scratchFile() : null);
         }
         return new Catalog(chain.getLast().head().summary(), chain.getLast().contents(pieces), pieces, runs, depth);
+    }
+
+    private ScratchFile scratchFile() throws IOException {
+        ScratchFile file = new ScratchFile();
+        scratchFiles.add(file);
+        return file;
+    }
+
+    /** Frees the disk that large catalogs take. No catalog that was loaded before may be used afterwards. */
+    public void forgetCatalogs() throws IOException {
+        for (ScratchFile file : scratchFiles) {
+            file.close();
+        }
+        scratchFiles.clear();
     }
 
     /** Returns the file of a catalog that a backup needs. */

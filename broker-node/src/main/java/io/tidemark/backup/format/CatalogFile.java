@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.util.ByteBufferBackedInputStream;
+import com.google.common.io.ByteSource;
 import com.google.common.io.ByteStreams;
 import io.tidemark.model.Check;
 import io.tidemark.model.PartitionId;
@@ -14,17 +15,20 @@ import io.tidemark.store.Store;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.zip.CRC32C;
+import java.util.zip.CheckedOutputStream;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 
@@ -45,6 +49,9 @@ final class CatalogFile {
     private static final int PIECES = 2;
     /** The first read takes this much, which is enough for most heads. */
     private static final int FIRST_READ = 4096;
+
+    /** A section that goes into a scratch file is read in parts of this size. */
+    private static final int PART_BYTES = 8 << 20;
 
     private static final long MAX_JSON_BYTES = 1L << 30;
     private static final ObjectMapper JSON = JsonMapper.builder()
@@ -75,47 +82,66 @@ final class CatalogFile {
     }
 
     /** @param parent null to list all pieces */
-    static ByteBuffer encode(Catalog catalog, Catalog parent) throws IOException {
+    static ByteSource encode(Catalog catalog, Catalog parent) throws IOException {
         Map<PartitionId, PackRanges> listed = new TreeMap<>();
-        Set<Integer> numbers = new HashSet<>();
+        BitSet numbers = new BitSet();
         catalog.pieces().forEach((partition, all) -> {
             PackRanges own = parent == null ? all : all.from(all.sharedTo(parent.piecesOf(partition)));
-            own.forEach(piece -> numbers.add(piece.pack()));
+            own.forEach(piece -> numbers.set(piece.pack()));
             if (!all.isEmpty()) {
                 listed.put(partition, own);
             }
         });
-        Map<String, List<Integer>> packs = numbers.stream().sorted().collect(Collectors.groupingBy(catalog::run));
-        byte[] head = packed(new Head(
-                catalog.summary(), parent == null ? "" : parent.summary().id(), packs));
-        byte[] contents = packed(catalog.contents());
-        int rows = listed.values().stream()
-                .mapToInt(own -> ROW_BYTES + own.encoded.length)
-                .reduce(0, Math::addExact);
-
-        ByteBuffer file = ByteBuffer.allocate(PREFIX_BYTES + head.length + contents.length + rows);
-        file.position(PREFIX_BYTES).put(head).put(contents);
+        Map<String, IntStream.Builder> byRun = new HashMap<>();
+        numbers.stream()
+                .forEach(number -> byRun.computeIfAbsent(catalog.run(number), run -> IntStream.builder())
+                        .add(number));
+        Map<String, int[]> packs = new HashMap<>();
+        byRun.forEach((run, own) -> packs.put(run, own.build().toArray()));
+        List<ByteSource> rows = new ArrayList<>();
         listed.forEach((partition, own) -> {
-            PackRanges all = catalog.piecesOf(partition);
-            file.putLong(partition.topicId().high())
-                    .putLong(partition.topicId().low())
-                    .putInt(partition.partition());
-            file.putLong(all.first).putLong(own.isEmpty() ? all.end : own.first).putLong(all.end);
-            file.putInt(own.encoded.length).put(own.encoded);
+            rows.add(row(partition, catalog.piecesOf(partition), own));
+            rows.add(own.encoded.source());
         });
-        file.rewind().putLong(MAGIC).putInt(VERSION);
-        int at = PREFIX_BYTES;
-        for (int length : List.of(head.length, contents.length, rows)) {
-            file.putInt(length).putInt(PackBlock.checksum(file.slice(at, length)));
-            at += length;
-        }
-        return file.putInt(PackBlock.checksum(file.slice(0, CHECKSUM_AT))).rewind();
+        return file(List.of(
+                packed(new Head(
+                        catalog.summary(),
+                        parent == null ? "" : parent.summary().id(),
+                        packs)),
+                packed(catalog.contents()),
+                ByteSource.concat(rows)));
     }
 
-    private static byte[] packed(Object value) throws IOException {
+    private static ByteSource row(PartitionId partition, PackRanges all, PackRanges own) {
+        ByteBuffer row = ByteBuffer.allocate(ROW_BYTES);
+        row.putLong(partition.topicId().high())
+                .putLong(partition.topicId().low())
+                .putInt(partition.partition());
+        row.putLong(all.first).putLong(own.isEmpty() ? all.end : own.first).putLong(all.end);
+        return ByteSource.wrap(row.putInt(own.encoded.size()).array());
+    }
+
+    private static ByteSource file(List<ByteSource> sections) throws IOException {
+        ByteBuffer prefix = ByteBuffer.allocate(PREFIX_BYTES).putLong(MAGIC).putInt(VERSION);
+        long size = PREFIX_BYTES;
+        for (ByteSource section : sections) {
+            CRC32C checksum = new CRC32C();
+            long length = section.copyTo(new CheckedOutputStream(OutputStream.nullOutputStream(), checksum));
+            prefix.putInt((int) length).putInt((int) checksum.getValue());
+            size += length;
+        }
+        if (size > Integer.MAX_VALUE) {
+            throw new BackupException(
+                    "the catalog would be larger than 2 GiB; begin a new folder, and back up less often");
+        }
+        prefix.putInt(PackBlock.checksum(prefix.slice(0, CHECKSUM_AT)));
+        return ByteSource.concat(ByteSource.wrap(prefix.array()), ByteSource.concat(sections));
+    }
+
+    private static ByteSource packed(Object value) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         JSON.writeValue(new GZIPOutputStream(bytes), value);
-        return bytes.toByteArray();
+        return ByteSource.wrap(bytes.toByteArray());
     }
 
     /** Fails if the sections do not fit into a file of this size. */
@@ -138,7 +164,7 @@ final class CatalogFile {
         require(
                 head.packs().keySet().stream().allMatch(run -> run.matches(BackupListing.RUN)),
                 "it names an illegal file");
-        require(head.packs().values().stream().allMatch(numbers -> !numbers.contains(null)), "a pack has no number");
+
         return head;
     }
 
@@ -160,32 +186,35 @@ final class CatalogFile {
         return contents;
     }
 
-    /** Returns all pieces of this catalog. Empties {@code ofParent} on the way, so that no list is held twice. */
-    Map<PartitionId, PackRanges> pieces(Map<PartitionId, PackRanges> ofParent, NavigableMap<Integer, String> runs)
+    /** Returns the size of the section with the pieces. */
+    int piecesBytes() {
+        return beginning.getInt(SECTIONS_AT + PIECES * Long.BYTES);
+    }
+
+    /**
+     * Returns all pieces of this catalog. Empties {@code ofParent} on the way, so that no list is held twice.
+     *
+     * @param scratch an empty file for the pieces; null to keep them on the heap
+     */
+    Map<PartitionId, PackRanges> pieces(
+            Map<PartitionId, PackRanges> ofParent, NavigableMap<Integer, String> runs, ScratchFile scratch)
             throws IOException {
-        ByteBuffer rows = section(PIECES);
+        PieceBytes rows = scratch == null ? PieceBytes.of(section(PIECES)) : copyPieces(scratch);
         int firstPack = runs.isEmpty() ? Integer.MAX_VALUE : runs.firstKey();
         Map<PartitionId, PackRanges> all = new HashMap<>();
         try {
-            while (rows.hasRemaining()) {
-                PartitionId partition = new PartitionId(new TopicId(rows.getLong(), rows.getLong()), rows.getInt());
-                long first = rows.getLong();
-                long offset = rows.getLong();
-                long end = rows.getLong();
-                int length = rows.getInt();
-                require(length >= 0 && length <= rows.remaining(), "a list of pieces has a wrong length");
-                PackRanges own = new PackRanges(offset, end, new byte[length]);
-                rows.get(own.encoded);
-                for (PackRange piece : own) {
-                    require(
-                            piece.pack() >= firstPack
-                                    && piece.position() >= 0
-                                    && piece.length() > 0
-                                    && piece.end() > offset,
-                            "a piece is impossible");
-                    offset = piece.end();
-                }
-                require(offset == end, "a list of pieces has a wrong end");
+            for (int at = 0; at < rows.size(); ) {
+                require(ROW_BYTES <= rows.size() - at, "its pieces cannot be read");
+                ByteBuffer row = rows.read(at, at + ROW_BYTES);
+                at += ROW_BYTES;
+                PartitionId partition = new PartitionId(new TopicId(row.getLong(), row.getLong()), row.getInt());
+                long first = row.getLong();
+                long offset = row.getLong();
+                long end = row.getLong();
+                int length = row.getInt();
+                require(length >= 0 && length <= rows.size() - at, "a list of pieces has a wrong length");
+                PackRanges own = checked(offset, end, rows.slice(at, at + length), firstPack);
+                at += length;
                 PackRanges earlier = ofParent.remove(partition);
                 all.put(
                         partition,
@@ -200,6 +229,22 @@ final class CatalogFile {
         return all;
     }
 
+    private PackRanges checked(long first, long end, PieceBytes encoded, int firstPack) throws BackupException {
+        long offset = first;
+        long bytes = 0;
+        int lastPack = 0;
+        for (PackRange piece : new PackRanges(first, end, encoded, 0, 0)) {
+            require(
+                    piece.pack() >= firstPack && piece.position() >= 0 && piece.length() > 0 && piece.end() > offset,
+                    "a piece is impossible");
+            offset = piece.end();
+            bytes += piece.length();
+            lastPack = Math.max(lastPack, piece.pack());
+        }
+        require(offset == end, "a list of pieces has a wrong end");
+        return new PackRanges(first, end, encoded, bytes, lastPack);
+    }
+
     private <T> T unpacked(int section, Class<T> type) throws IOException {
         InputStream packed = new ByteBufferBackedInputStream(section(section));
         T value;
@@ -212,24 +257,47 @@ final class CatalogFile {
         return value;
     }
 
-    private ByteBuffer section(int index) throws IOException {
-        long position = PREFIX_BYTES;
-        int length = 0;
-        for (int i = 0; i <= index; i++) {
-            position += length;
-            length = beginning.getInt(SECTIONS_AT + i * Long.BYTES);
-            require(length >= 0, "a section has a wrong length");
+    private PieceBytes copyPieces(ScratchFile scratch) throws IOException {
+        long position = position(PIECES);
+        CRC32C checksum = new CRC32C();
+        for (int done = 0; done < piecesBytes(); ) {
+            int length = Math.min(PART_BYTES, piecesBytes() - done);
+            ByteBuffer part = Backups.get(store, name, position + done, length, length);
+            checksum.update(part.duplicate());
+            scratch.append(part);
+            done += length;
         }
+        requireChecksum(PIECES, (int) checksum.getValue());
+        return PieceBytes.in(scratch, piecesBytes());
+    }
+
+    private long position(int section) throws BackupException {
+        long position = PREFIX_BYTES;
+        for (int i = 0; i <= section; i++) {
+            int length = beginning.getInt(SECTIONS_AT + i * Long.BYTES);
+            require(length >= 0, "a section has a wrong length");
+            position += i < section ? length : 0;
+        }
+        return position;
+    }
+
+    private ByteBuffer section(int index) throws IOException {
+        long position = position(index);
+        int length = beginning.getInt(SECTIONS_AT + index * Long.BYTES);
         if (length == 0) {
             return ByteBuffer.allocate(0);
         }
         ByteBuffer bytes = position + length <= beginning.limit()
                 ? beginning.slice((int) position, length)
                 : Backups.get(store, name, position, length, length);
-        require(
-                PackBlock.checksum(bytes) == beginning.getInt(SECTIONS_AT + index * Long.BYTES + Integer.BYTES),
-                "a section has a wrong checksum");
+        requireChecksum(index, PackBlock.checksum(bytes));
         return bytes;
+    }
+
+    private void requireChecksum(int section, int checksum) throws BackupException {
+        require(
+                checksum == beginning.getInt(SECTIONS_AT + section * Long.BYTES + Integer.BYTES),
+                "a section has a wrong checksum");
     }
 
     private void require(boolean condition, String otherwise) throws BackupException {

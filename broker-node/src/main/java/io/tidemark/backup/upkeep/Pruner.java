@@ -1,17 +1,18 @@
 package io.tidemark.backup.upkeep;
 
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Sets;
 import com.google.common.collect.Streams;
 import io.tidemark.backup.format.BackupException;
 import io.tidemark.backup.format.BackupListing;
 import io.tidemark.backup.format.Backups;
 import io.tidemark.backup.format.Catalog;
 import io.tidemark.backup.format.Head;
+import io.tidemark.backup.format.PackFiles;
 import io.tidemark.backup.format.PackRange;
 import io.tidemark.backup.format.Summary;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -127,10 +128,13 @@ public final class Pruner {
             long freed = damage.isEmpty() ? sweep(lock) : 0;
             if (!doomed.isEmpty()) {
                 requireWhole(backups.load(best(all).id()));
+                backups.forgetCatalogs();
                 deleteCatalogs(files, doomed, lock);
                 freed += sweep(lock);
             }
             return new Result(expired, kept.size(), freed);
+        } finally {
+            backups.forgetCatalogs();
         }
     }
 
@@ -166,25 +170,25 @@ public final class Pruner {
     /** Deletes the packs that no catalog names, with the files that mark them as damaged, and returns their size. */
     private long sweep(WriterLock lock) throws IOException {
         BackupListing files = backups.files();
-        Map<String, Long> unused = new TreeMap<>(files.packSizes());
+        PackFiles unused = files.packs();
+        Set<String> markedAndGone = Set.copyOf(Sets.filter(files.marked(), pack -> !unused.contains(pack)));
         for (String file : files.catalogs().values()) {
             lock.keep();
-            head(file).packFiles().forEach(unused::remove);
+            unused.remove(head(file));
         }
         delete(files.replaced(), lock);
-        delete(unused.keySet(), lock);
+        delete(unused.names(), lock);
         delete(
                 files.marked().stream()
-                        .filter(pack ->
-                                unused.containsKey(pack) || !files.packSizes().containsKey(pack))
+                        .filter(pack -> unused.contains(pack) || markedAndGone.contains(pack))
                         .map(BackupListing::mark)
                         .toList(),
                 lock);
-        return unused.values().stream().mapToLong(Long::longValue).sum();
+        return unused.bytes();
     }
 
-    private void delete(Collection<String> files, WriterLock lock) throws IOException {
-        if (!files.isEmpty()) {
+    private void delete(Iterable<String> files, WriterLock lock) throws IOException {
+        if (!Iterables.isEmpty(files)) {
             lock.confirm();
         }
         for (String file : files) {

@@ -63,9 +63,7 @@ public final class Verifier {
     /** Verifies all backups, oldest first. Leaves out those that another command prunes meanwhile. */
     public List<Verdict> verifyAll() throws IOException {
         BackupListing files = backups.files();
-        meter.begin(
-                "verifying",
-                files.packSizes().values().stream().mapToLong(Long::longValue).sum());
+        meter.begin("verifying", files.packs().bytes());
         List<Verdict> verdicts = new ArrayList<>();
         Map<String, String> catalogs = files.catalogs();
         for (String id : files.catalogs().keySet()) {
@@ -90,7 +88,7 @@ public final class Verifier {
         }
         BackupListing files = backups.files();
         for (String pack : new TreeSet<>(damagedPacks)) {
-            if (files.packSizes().containsKey(pack) && !files.marked().contains(pack)) {
+            if (files.packs().contains(pack) && !files.marked().contains(pack)) {
                 backups.store().put(BackupListing.mark(pack), ByteBuffer.allocate(0));
             }
         }

@@ -81,6 +81,12 @@ public final class ScriptedCluster implements BackupSource, Brokers, BackupHost 
             return this;
         }
 
+        /** Stands for records up to this offset that earlier backups have copied, and that no run asks for. */
+        Log skipTo(long offset) {
+            end = offset;
+            return this;
+        }
+
         public Log deleteBelow(long offset) {
             start = offset;
             batches.headMap(offset - 1).clear();
@@ -189,17 +195,21 @@ public final class ScriptedCluster implements BackupSource, Brokers, BackupHost 
         return log;
     }
 
-    /** Returns the store as a new process sees it. */
+    /** Returns the store as a new process sees it. All but the shortest lists of pieces go into scratch files. */
     public Backups backups() {
-        return new Backups(store);
+        return new Backups(store, 100);
     }
 
     public Summary backUp() throws IOException {
+        return backUp(backups());
+    }
+
+    Summary backUp(Backups backups) throws IOException {
         cuts = 0;
         fetchedBytes = 0;
         nowMs += 1_000;
         return BackupRun.create(
-                new BackupRun.Ports(backups(), this, this, this, new Meter(this::nowMs), notes::add),
+                new BackupRun.Ports(backups, this, this, this, new Meter(this::nowMs), notes::add),
                 new BackupRun.Choices(excluded::contains, bytesPerSecond, sizes));
     }
 

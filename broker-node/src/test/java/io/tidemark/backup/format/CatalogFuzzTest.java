@@ -92,10 +92,10 @@ class CatalogFuzzTest {
     }
 
     static Stream<byte[]> catalogs() throws IOException {
-        String full = input(CatalogFile.encode(filled(), null));
+        String full = input(ByteBuffer.wrap(CatalogFile.encode(filled(), null).read()));
         return Stream.of(
                         full,
-                        input(CatalogFile.encode(second, first)),
+                        input(ByteBuffer.wrap(CatalogFile.encode(second, first).read())),
                         full.replaceFirst(".*", "null"),
                         full.replaceFirst("\n.*", "\nnull"),
                         full.replace("[1]", "[null]"),

@@ -1,6 +1,7 @@
 package io.tidemark.broker.sim;
 
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Sets;
 import io.tidemark.backup.format.BackupListing;
 import io.tidemark.backup.format.Backups;
 import io.tidemark.backup.format.BlockReader;
@@ -163,7 +164,7 @@ final class KeptBackups {
     void checkNothingElseIsLeft() throws IOException {
         Catalog last = byId.lastEntry().getValue().catalog;
         BackupListing listing = new Backups(files).files();
-        Set<String> left = new TreeSet<>(listing.packSizes().keySet());
+        Set<String> left = Sets.newTreeSet(listing.packs().names());
         left.addAll(listing.catalogs().keySet());
         left.remove(last.summary().id());
         Iterables.concat(last.pieces().values()).forEach(piece -> left.remove(last.pack(piece.pack())));
