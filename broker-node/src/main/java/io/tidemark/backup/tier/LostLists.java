@@ -146,7 +146,9 @@ public final class LostLists {
 
     /** Lists an object that does not exist for each gap. The leader then uploads it again, or {@code tier skip} gives it up. */
     private List<RemoteObject> filled(ObjectChain chain, long start, long end) {
-        exact &= chain.exact();
+        // Without compaction, all objects with the same offsets have the same records.
+        exact &= chain.fit() == ObjectChain.Fit.ONLY
+                || chain.fit() == ObjectChain.Fit.ONE_OF_SEVERAL && pointer.compactedTo() == 0;
         List<RemoteObject> all = new ArrayList<>();
         long next = start;
         for (RemoteObject object : chain.objects()) {
@@ -159,7 +161,11 @@ public final class LostLists {
     }
 
     private void fill(List<RemoteObject> all, long first, long end) {
-        if (first < end) {
+        if (first < pointer.localStart() && pointer.localStart() < end) {
+            // The leader can upload the part that is on the disks, but only as an object of its own.
+            fill(all, first, pointer.localStart());
+            fill(all, pointer.localStart(), end);
+        } else if (first < end) {
             long ms = pointer.newestMs();
             RemoteObject absent =
                     new RemoteObject(RemoteName.object(pointer.number(), first), first, end, ms, ms, ms, 1, 1);
@@ -182,7 +188,7 @@ public final class LostLists {
         return missing;
     }
 
-    /** True if the objects that were found have the offsets and the size of those in the lost lists. */
+    /** True if the objects that were found are known to have the records of those in the lost lists. */
     public boolean exact() {
         return exact;
     }

@@ -1,5 +1,6 @@
 package io.tidemark.backup.tier;
 
+import com.google.common.hash.Hashing;
 import io.tidemark.broker.storage.remote.RemoteObject;
 import java.util.ArrayDeque;
 import java.util.Collection;
@@ -11,16 +12,21 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.BinaryOperator;
 import java.util.stream.Stream;
 
 /**
  * A choice of objects that do not overlap, for the offsets of a lost manifest or page (H24). A folder can also have the
  * objects of failed rounds, and those that compaction has replaced. The size that the metadata has kept tells them apart.
- *
- * @param exact true if the objects have all offsets, and together the size of those that were listed
  */
-record ObjectChain(List<RemoteObject> objects, boolean exact) {
+record ObjectChain(List<RemoteObject> objects, Fit fit) {
+    /** Says whether the objects have all offsets, and together the size of those that were listed. */
+    enum Fit {
+        ONLY,
+        /** They do, but so do objects with other bounds or sizes. */
+        ONE_OF_SEVERAL,
+        NONE
+    }
+
     /** Each dead object can double the number of possible sizes, so only the best chains to an offset are followed. */
     private static final int MOST_CHAINS = 1_000;
 
@@ -32,9 +38,12 @@ record ObjectChain(List<RemoteObject> objects, boolean exact) {
      * The last object of a chain, with the sums over all its objects.
      *
      * @param commits the sum of the commit numbers, with one for each offset
+     * @param shape a hash of the bounds and sizes of the objects
+     * @param rivalled true if a chain of another shape has the same end and size
      */
-    private record Link(Link before, RemoteObject object, long bytes, long offsets, double commits) {
-        static final Link START = new Link(null, null, 0, 0, 0);
+    private record Link(
+            Link before, RemoteObject object, long bytes, long offsets, double commits, long shape, boolean rivalled) {
+        static final Link START = new Link(null, null, 0, 0, 0, 0, false);
 
         Link then(RemoteObject next, long start) {
             long more = Math.max(0, next.end() - Math.max(start, next.first()));
@@ -43,7 +52,28 @@ record ObjectChain(List<RemoteObject> objects, boolean exact) {
                     next,
                     bytes + next.bytes(),
                     offsets + more,
-                    commits + (double) more * next.name().commit());
+                    commits + (double) more * next.name().commit(),
+                    Hashing.farmHashFingerprint64()
+                            .newHasher()
+                            .putLong(shape)
+                            .putLong(next.first())
+                            .putInt(next.bytes())
+                            .hash()
+                            .asLong(),
+                    rivalled);
+        }
+
+        /** Chooses between two chains with the same end and size. */
+        Link or(Link other) {
+            Link best = MERIT.compare(this, other) >= 0 ? this : other;
+            return new Link(
+                    best.before,
+                    best.object,
+                    bytes,
+                    best.offsets,
+                    best.commits,
+                    best.shape,
+                    rivalled || other.rivalled || shape != other.shape);
         }
 
         List<RemoteObject> objects() {
@@ -62,8 +92,8 @@ record ObjectChain(List<RemoteObject> objects, boolean exact) {
                 .sorted(Comparator.comparingLong(RemoteObject::first))
                 .toList();
         return exact(sorted, start, end, bytes)
-                .map(chain -> new ObjectChain(chain.objects(), true))
-                .orElseGet(() -> new ObjectChain(longest(sorted, start).objects(), false));
+                .map(chain -> new ObjectChain(chain.objects(), chain.rivalled ? Fit.ONE_OF_SEVERAL : Fit.ONLY))
+                .orElseGet(() -> new ObjectChain(longest(sorted, start).objects(), Fit.NONE));
     }
 
     private static Optional<Link> exact(List<RemoteObject> sorted, long start, long end, long bytes) {
@@ -76,7 +106,7 @@ record ObjectChain(List<RemoteObject> objects, boolean exact) {
             Map<Long, Link> chains = byEndAndSize.computeIfAbsent(object.end(), offset -> new HashMap<>());
             Stream.concat(object.first() <= start ? Stream.of(Link.START) : Stream.empty(), before)
                     .map(link -> link.then(object, start))
-                    .forEach(link -> chains.merge(link.bytes, link, BinaryOperator.maxBy(MERIT)));
+                    .forEach(link -> chains.merge(link.bytes, link, Link::or));
         }
         return start == end && bytes == 0
                 ? Optional.of(Link.START)

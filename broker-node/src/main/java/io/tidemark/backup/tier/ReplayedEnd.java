@@ -19,7 +19,10 @@ record ReplayedEnd(ProducerStates producers, EpochHistory epochs) {
     /** Brokers forget an idle producer after a day by default. A replay of months must forget them too. */
     private static final long PRODUCER_EXPIRY_MS = TimeUnit.DAYS.toMillis(7);
 
-    /** Reads all objects, and passes over their damaged blocks. Blocks. */
+    /**
+     * Reads all objects, and passes over their damaged blocks. Lost batches may have had the markers of open transactions,
+     * so those count as ended until their producers write again. Blocks.
+     */
     static ReplayedEnd of(
             RemoteFiles files, List<RemoteObject> objects, TierPointer pointer, long wallMs, LongConsumer bytesRead)
             throws IOException {
@@ -30,6 +33,9 @@ record ReplayedEnd(ProducerStates producers, EpochHistory epochs) {
             for (Footer.Block block : files.footer(object).blocks()) {
                 ByteBuffer batches = StoredPartition.unlessLost(() -> files.block(object, block));
                 if (batches != null) {
+                    if (readTo < block.first()) {
+                        producers.closeDeletedTransactions(block.first(), block.first());
+                    }
                     epochs = replay(batches, producers, epochs);
                     readTo = block.end();
                 }
@@ -38,7 +44,8 @@ record ReplayedEnd(ProducerStates producers, EpochHistory epochs) {
             bytesRead.accept(object.bytes());
         }
         long end = pointer.remoteEnd();
-        producers.closeDeletedTransactions(pointer.settlement().forgottenBelow(), end);
+        producers.closeDeletedTransactions(
+                readTo < end ? end : pointer.settlement().forgottenBelow(), end);
         if (pointer.lastEpoch() >= 0 && epochs.epochAt(end - 1) != pointer.lastEpoch()) {
             if (readTo == end) {
                 throw new IOException(

@@ -38,7 +38,7 @@ final class RebuildTier extends PartitionRepair {
     @Option(names = "--dry-run", description = "only shows what it would rebuild")
     private boolean dryRun;
 
-    @Option(names = "--incomplete", description = "rebuilds a list although some of its objects are lost too")
+    @Option(names = "--incomplete", description = "rebuilds a list although some of its objects may be lost too")
     private boolean incomplete;
 
     @Mixin
@@ -85,7 +85,8 @@ final class RebuildTier extends PartitionRepair {
                 lines.isEmpty() ? List.of("nothing to rebuild: the store has all files of " + row.name()) : lines);
         if (!onDisks.get(false).isEmpty()) {
             throw new Failure(
-                    "the brokers' disks need not have those records any more; put their objects back, or give them up with 'tidemark tier skip'");
+                    "the brokers' disks need not have those records any more; put their objects back, or give them up with 'tidemark tier skip',"
+                            + " which needs --local if the disks have a part of an object");
         }
     }
 
@@ -94,7 +95,7 @@ final class RebuildTier extends PartitionRepair {
         if (!incomplete) {
             loss.forEach(terminal::note);
             throw new Failure(row.name()
-                    + ": the objects in the store are not all those that were listed, so nothing was rebuilt;"
+                    + ": the objects in the store may not be those that were listed, so nothing was rebuilt;"
                     + " put the others back from a copy of the store, or add --incomplete");
         }
         loss.add("the brokers then delete the files that the new lists leave out, also those that you put back later");

@@ -13,6 +13,7 @@ import io.tidemark.model.metadata.TierPointer;
 import io.tidemark.store.StoreException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.record.internal.ControlRecordType;
@@ -138,5 +139,39 @@ class LostListsTest extends StoredTransactions {
         store.before((call, name) -> {});
         leave(3, END, END + 10);
         assertThatThrownBy(this::find).hasMessageContaining("later commits");
+    }
+
+    @Test
+    void gapIsSplitAtTheLocalStartSoThatTheLeaderCanUploadItsPart() throws IOException {
+        pointer = manifest.pointer(60);
+        lose(manifest.name());
+        lose(objects.get(1).name());
+        lose(objects.get(2).name());
+
+        assertThat(find().missing()).containsExactly(new LostRecords.Offsets(30, 59), new LostRecords.Offsets(60, 89));
+    }
+
+    /** The last block has the markers of all producers. */
+    @Test
+    void damagedBlockLeavesNoEndedTransactionOpen() throws IOException {
+        lose(manifest.name());
+        flipBitAt(145);
+
+        assertThat(rebuild().producers().oldestOpenTransaction()).isEmpty();
+    }
+
+    /** Compaction has replaced the first object, and its next commit has failed. Both steps have removed 100 bytes. */
+    @Test
+    void choiceIsInDoubtOnlyIfObjectsOfOtherSizesFitToo() {
+        List<RemoteObject> found = new ArrayList<>(
+                List.of(object(1, 0, 1_000), object(2, 0, 900), object(1, 30, 1_000), object(3, 30, 1_000)));
+        assertThat(ObjectChain.choose(found, 0, 60, 1_900).fit()).isEqualTo(ObjectChain.Fit.ONLY);
+
+        found.add(object(4, 30, 900));
+        assertThat(ObjectChain.choose(found, 0, 60, 1_900).fit()).isEqualTo(ObjectChain.Fit.ONE_OF_SEVERAL);
+    }
+
+    private static RemoteObject object(long commit, long first, int bytes) {
+        return new RemoteObject(RemoteName.object(commit, first), first, first + 30, 1, 1, 1, bytes, 50);
     }
 }
