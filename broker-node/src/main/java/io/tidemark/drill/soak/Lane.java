@@ -191,6 +191,11 @@ public final class Lane {
         return Math.min(logStart, expired == null ? sent() - topic.keptOffsets() : expired.getValue());
     }
 
+    /** Returns the number after the last acknowledged record below an offset. */
+    long confirmedBelow(long offset) {
+        return Math.min(acked(), hasNumbersAsOffsets() ? offset : offsets.below(offset));
+    }
+
     /** Returns those numbers of a range that were written, and that compaction cannot have removed. */
     LongStream due(long from, long to) {
         long written = sent();

@@ -51,7 +51,8 @@ public final class Reading {
     }
 
     /** Notes that the cluster has refused the reader's position, and has then named this log start offset. */
-    public synchronized void metStart(long logStart, long nowMs) {
+    public synchronized void metStart(long refused, long logStart, long nowMs) {
+        skipTo(lane.confirmedBelow(refused));
         long below = lane.deletedBelow(logStart, nowMs);
         if (below > next) {
             deleted += lane.due(next, below).count();

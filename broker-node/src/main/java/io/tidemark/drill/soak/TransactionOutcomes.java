@@ -70,8 +70,9 @@ public final class TransactionOutcomes {
         private final List<BitSet> byPartition =
                 Stream.generate(BitSet::new).limit(topic.partitions()).toList();
 
-        /** For each partition, the number below which retention had deleted the records before the reader came. */
-        private final int[] deletedBelow = new int[topic.partitions()];
+        /** For each partition, the records that retention had deleted before the reader came. */
+        private final List<BitSet> deleted =
+                Stream.generate(BitSet::new).limit(topic.partitions()).toList();
 
         public Seen(String reader, Breaches breaches) {
             this.reader = reader;
@@ -96,10 +97,11 @@ public final class TransactionOutcomes {
         }
 
         /** Notes that the cluster has refused the reader's position, and has then named this log start offset. */
-        public void metStart(int partition, long logStart) {
+        public void metStart(int partition, long refused, long logStart) {
             synchronized (TransactionOutcomes.this) {
                 int proved = (int) Math.min(offsets.get(partition).below(logStart), begun - KEPT);
-                deletedBelow[partition] = Math.max(deletedBelow[partition], proved);
+                int from = (int) offsets.get(partition).below(refused);
+                deleted.get(partition).set(from, Math.max(from, proved));
             }
         }
 
@@ -107,7 +109,9 @@ public final class TransactionOutcomes {
         public int next() {
             synchronized (TransactionOutcomes.this) {
                 return IntStream.range(0, topic.partitions())
-                        .map(partition -> Math.max(byPartition.get(partition).length(), deletedBelow[partition]))
+                        .map(partition -> Math.max(
+                                byPartition.get(partition).length(),
+                                deleted.get(partition).length()))
                         .min()
                         .orElseThrow();
             }
@@ -133,7 +137,7 @@ public final class TransactionOutcomes {
                     for (int partition = 0; partition < topic.partitions(); partition++) {
                         boolean got = byPartition.get(partition).get(number);
                         parts += got ? 1 : 0;
-                        lacksOne |= !got && number >= deletedBelow[partition];
+                        lacksOne |= !got && !deleted.get(partition).get(number);
                     }
                     if (lacksOne && (parts > 0 || (number < promised && committed.get(number)))) {
                         breaches.add(

@@ -80,7 +80,7 @@ class LaneReadingTest {
     })
     void retentionExcusesOnlyWhatItMayDelete(Keeping keeping, long first, long lost) {
         write(keeping);
-        reading.metStart(offset(first), END_MS);
+        reading.metStart(0, offset(first), END_MS);
         read(LongStream.range(first, WRITTEN));
 
         assertThat(breaches.count(Breach.LOST)).isEqualTo(lost);
@@ -156,7 +156,7 @@ class LaneReadingTest {
     @CsvSource({"BY_SIZE", "BY_SIZE_IN_TRANSACTIONS", "BY_TIME"})
     void retentionExcusesOnlyTheRecordsBelowALogStartThatTheReaderHasMet(Keeping keeping) {
         write(keeping);
-        reading.metStart(offset(100), END_MS);
+        reading.metStart(0, offset(100), END_MS);
         read(LongStream.range(101, WRITTEN).filter(number -> number != 200));
 
         assertThat(breaches.examples(Breach.LOST))
@@ -165,11 +165,20 @@ class LaneReadingTest {
                         "the reader lacks records 200 to 200 of orders-0");
     }
 
+    @ParameterizedTest
+    @CsvSource({"BY_SIZE", "BY_SIZE_IN_TRANSACTIONS"})
+    void retentionExcusesNoRecordThatTheReaderHadPassedBeforeItWasRefused(Keeping keeping) {
+        write(keeping);
+        reading.metStart(offset(40), offset(100), END_MS);
+
+        assertThat(breaches.examples(Breach.LOST)).containsExactly("the reader lacks records 0 to 39 of orders-0");
+    }
+
     @Test
     void deletedAbortDoesNotExcuseTheRecordThatWasWrittenAgain() {
         write(Keeping.BY_SIZE_IN_TRANSACTIONS);
         LongStream.range(500, WRITTEN).forEach(number -> lane.written(number, 3_000 + number));
-        reading.metStart(3_000, END_MS);
+        reading.metStart(0, 3_000, END_MS);
         read(LongStream.range(510, WRITTEN));
 
         assertThat(breaches.examples(Breach.LOST)).containsExactly("the reader lacks records 500 to 509 of orders-0");

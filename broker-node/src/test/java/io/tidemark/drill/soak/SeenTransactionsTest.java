@@ -47,8 +47,9 @@ class SeenTransactionsTest {
 
     /** The reader gets partition 0 whole, and partition 1 from the transaction {@code first} on. Each has two offsets. */
     @ParameterizedTest
-    @CsvSource({"50, 100, 0", "50, 98, 1", "50, 0, 50", "201, 402, 1"})
-    void retentionTearsATransactionOnlyBelowALogStartThatItMayHaveReached(int first, long logStart, long torn) {
+    @CsvSource({"50, 0, 100, 0", "50, 0, 98, 1", "50, 20, 100, 10", "201, 0, 402, 1"})
+    void retentionTearsATransactionOnlyBelowALogStartThatItMayHaveReached(
+            int first, long refused, long logStart, long torn) {
         TransactionOutcomes transactions =
                 new TransactionOutcomes(new SoakTopic("payments", 2, SoakTopic.Keeping.BY_SIZE_IN_TRANSACTIONS, false));
         Breaches breaches = new Breaches(words -> {});
@@ -58,7 +59,7 @@ class SeenTransactionsTest {
             transactions.written(1, number, 2L * number);
             seen.add(0, 2L * number, TransactionOutcomes.value(0, number));
         }
-        seen.metStart(1, logStart);
+        seen.metStart(1, refused, logStart);
         IntStream.range(first, 300).forEach(number -> seen.add(1, 2L * number, TransactionOutcomes.value(1, number)));
         seen.judgeAll(300);
 

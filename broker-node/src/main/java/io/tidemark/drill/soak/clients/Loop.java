@@ -59,10 +59,11 @@ record Loop(String name, List<Lane> input, List<Lane> output) {
     }
 
     /** Input that retention has deleted gets no results. Any other gap stays for the readers of the results to find. */
-    void metStart(TopicPartition partition, long logStart) {
+    void metStart(TopicPartition partition, long refused, long logStart) {
         Lane results = output.get(partition.partition());
         results.omit(
-                results.acked(), input.get(partition.partition()).deletedBelow(logStart, System.currentTimeMillis()));
+                Math.max(refused, results.acked()),
+                input.get(partition.partition()).deletedBelow(logStart, System.currentTimeMillis()));
     }
 
     /**

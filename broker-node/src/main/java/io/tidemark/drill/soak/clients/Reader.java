@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -24,7 +23,7 @@ final class Reader {
     private static final Duration NO_LIMIT = Duration.ofDays(1);
 
     private final Map<TopicPartition, Consumer<ConsumerRecord<byte[], byte[]>>> checks = new HashMap<>();
-    private final Map<TopicPartition, LongConsumer> starts = new HashMap<>();
+    private final Map<TopicPartition, Stint.Reset> resets = new HashMap<>();
     private final Map<TopicPartition, Long> positions = new HashMap<>();
     private final LongSupplier clockMs;
 
@@ -35,14 +34,14 @@ final class Reader {
 
     void add(TopicPartition partition, Reading reading) {
         checks.put(partition, record -> reading.add(record.offset(), record.key(), record.value()));
-        starts.put(partition, logStart -> reading.metStart(logStart, clockMs.getAsLong()));
+        resets.put(partition, (same, refused, logStart) -> reading.metStart(refused, logStart, clockMs.getAsLong()));
     }
 
     void add(TransactionOutcomes transactions, TransactionOutcomes.Seen seen) {
         for (int number = 0; number < transactions.topic().partitions(); number++) {
             TopicPartition partition = new TopicPartition(transactions.topic().name(), number);
             checks.put(partition, record -> seen.add(record.partition(), record.offset(), record.value()));
-            starts.put(partition, logStart -> seen.metStart(partition.partition(), logStart));
+            resets.put(partition, (same, refused, logStart) -> seen.metStart(same.partition(), refused, logStart));
         }
     }
 
@@ -89,7 +88,8 @@ final class Reader {
             checks.keySet().forEach(partition -> consumer.seek(partition, positions.getOrDefault(partition, 0L)));
             while (!done.test(consumer)) {
                 for (ConsumerRecord<byte[], byte[]> record : Stint.poll(
-                        consumer, (partition, logStart) -> starts.get(partition).accept(logStart))) {
+                        consumer,
+                        (partition, refused, logStart) -> resets.get(partition).to(partition, refused, logStart))) {
                     TopicPartition partition = new TopicPartition(record.topic(), record.partition());
                     checks.get(partition).accept(record);
                     positions.put(partition, record.offset() + 1);

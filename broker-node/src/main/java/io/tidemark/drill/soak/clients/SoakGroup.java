@@ -66,8 +66,8 @@ final class SoakGroup {
             for (; stint.goesOn(); stint.pace()) {
                 ConsumerRecords<byte[], byte[]> records = Stint.poll(
                         member,
-                        (partition, logStart) ->
-                                readings.get(partition).metStart(logStart, System.currentTimeMillis()));
+                        (partition, refused, logStart) ->
+                                readings.get(partition).metStart(refused, logStart, System.currentTimeMillis()));
                 for (TopicPartition partition : records.partitions()) {
                     floors.check(partition, records.records(partition).get(0).offset());
                     for (ConsumerRecord<byte[], byte[]> record : records.records(partition)) {

@@ -16,6 +16,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.InvalidOffsetException;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.LogTruncationException;
+import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
@@ -72,7 +73,8 @@ record Stint(String bootstrap, String id, RandomGenerator random, BooleanSupplie
 
     /** Learns that a consumer had no valid position, and goes on at the log start offset. */
     interface Reset {
-        void to(TopicPartition partition, long logStart);
+        /** @param refused the position that the cluster has refused; 0 if the consumer had none */
+        void to(TopicPartition partition, long refused, long logStart);
     }
 
     /** Polls, and resets positions as {@code auto.offset.reset=earliest} would. */
@@ -82,9 +84,11 @@ record Stint(String bootstrap, String id, RandomGenerator random, BooleanSupplie
         } catch (LogTruncationException e) {
             throw e;
         } catch (InvalidOffsetException e) {
+            Map<TopicPartition, Long> refused =
+                    e instanceof OffsetOutOfRangeException range ? range.offsetOutOfRangePartitions() : Map.of();
             consumer.beginningOffsets(e.partitions()).forEach((partition, logStart) -> {
                 if (consumer.assignment().contains(partition)) {
-                    reset.to(partition, logStart);
+                    reset.to(partition, refused.getOrDefault(partition, 0L), logStart);
                     consumer.seek(partition, logStart);
                 }
             });

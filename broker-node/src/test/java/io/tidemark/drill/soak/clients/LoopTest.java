@@ -35,7 +35,7 @@ class LoopTest {
                 }
             });
 
-            ConsumerRecords<byte[], byte[]> taken = Loop.takeShares(consumer, (partition, logStart) -> {});
+            ConsumerRecords<byte[], byte[]> taken = Loop.takeShares(consumer, (partition, refused, logStart) -> {});
 
             Map.of(LONG, 100, SHORT, 7).forEach((partition, count) -> {
                 assertThat(taken.records(partition)).hasSize(count);
@@ -47,8 +47,9 @@ class LoopTest {
 
     /** Retention by size may delete the first 824 of 2,000 records. */
     @ParameterizedTest
-    @CsvSource({"252, 252, 0", "252, 260, 8", "900, 900, 76"})
-    void resultsMayLackOnlyTheInputThatRetentionIsProvedToHaveDeleted(long logStart, long firstResult, long lost) {
+    @CsvSource({"0, 252, 252, 0", "0, 252, 260, 8", "252, 260, 260, 252", "0, 900, 900, 76"})
+    void resultsMayLackOnlyTheInputThatRetentionIsProvedToHaveDeleted(
+            long refused, long logStart, long firstResult, long lost) {
         Lane input = Lane.of(new SoakTopic("orders", 1, SoakTopic.Keeping.BY_SIZE, false))
                 .get(0);
         Lane output = Lane.of(new SoakTopic("invoices", 1, SoakTopic.Keeping.BY_SIZE_IN_TRANSACTIONS, false))
@@ -59,7 +60,7 @@ class LoopTest {
         try (MockConsumer<byte[], byte[]> consumer = new MockConsumer<>("none")) {
             consumer.assign(List.of(LONG));
             consumer.updateBeginningOffsets(Map.of(LONG, logStart));
-            consumer.setPollException(new OffsetOutOfRangeException(Map.of(LONG, 0L)));
+            consumer.setPollException(new OffsetOutOfRangeException(Map.of(LONG, refused)));
 
             assertThat(Loop.takeShares(consumer, new Loop("billing", List.of(input), List.of(output))::metStart))
                     .isEmpty();
