@@ -45,7 +45,7 @@ public final class PackFiles {
         PackFiles build() {
             PackFiles packs = new PackFiles();
             byRun.forEach((run, entries) ->
-                    packs.byRun.put(run, entries.build().sorted().toArray()));
+                    packs.byRun.put(run, entries.build().sorted().distinct().toArray()));
             return packs;
         }
     }
