@@ -18,6 +18,7 @@ cluster:
       metadata.max.retention.ms: 60000
     broker:
       auto.create.topics.enable: false
+      request.history.ms: 120000
       log.roll.ms: 10000
       log.retention.check.interval.ms: 5000
       log.scrub.interval.ms: 120000

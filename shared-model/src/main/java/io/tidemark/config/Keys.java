@@ -371,6 +371,9 @@ public final class Keys {
                 integer(NetworkConfig.SLOW_MS, 50, 1, MAX_INT)
                         .dynamic()
                         .says("A request that takes this long is slow, and `tidemark latency` explains it."),
+                number("request.history.ms", 3_600_000, 10_000, 3_600_000)
+                        .says(
+                                "Milliseconds for which slow requests and the times of all are kept for `tidemark latency`."),
                 KeyRow.of("audit.log.enable", Key.Type.BOOLEAN)
                         .says("Whether audit.log is written; by default with TLS, SASL or an authorizer."),
                 integer("quota.window.num", 11, 1, MAX_INT)

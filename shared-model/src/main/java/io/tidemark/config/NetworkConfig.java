@@ -23,6 +23,7 @@ import java.util.Map;
  * @param fetchSessionSlots most fetch sessions kept for consumers
  * @param fetchMaxBytes largest response to a fetch, whatever the client requests; one batch is always sent
  * @param slowMs the time from which on a request is explained as slow
+ * @param historyMs the time for which the times of requests are kept
  * @param quotaWindows the samples over which clients are measured against their quotas
  */
 public record NetworkConfig(
@@ -41,6 +42,7 @@ public record NetworkConfig(
         int fetchSessionSlots,
         int fetchMaxBytes,
         int slowMs,
+        long historyMs,
         QuotaWindows quotaWindows) {
     public static final String SLOW_MS = "request.slow.ms";
 
@@ -67,6 +69,7 @@ public record NetworkConfig(
                 reader.integer("max.incremental.fetch.session.cache.slots"),
                 reader.integer("fetch.max.bytes"),
                 reader.integer(SLOW_MS),
+                reader.number("request.history.ms"),
                 QuotaWindows.read(reader));
     }
 

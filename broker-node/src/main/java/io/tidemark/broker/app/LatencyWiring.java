@@ -39,6 +39,7 @@ final class LatencyWiring implements Part {
     LatencyWiring(BrokerContext broker, NetworkWiring network, Partitions partitions) {
         this.broker = broker;
         this.times = network.server().times();
+        times.keepFor(broker.config().network().historyMs());
         this.waiter = MoreExecutors.newSequentialExecutor(network.server().workers());
         this.survey = new LatencySurvey(broker.id(), broker.image(), network.relay("latency", partitions));
     }

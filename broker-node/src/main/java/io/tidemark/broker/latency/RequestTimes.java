@@ -18,7 +18,7 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * The times of all requests of one broker. It merges the {@link LoopCounts} of the event loops, and keeps the histograms
- * in slices of five seconds: Kafka's for a minute, and the delays for an hour. Metrics, charts and {@code tidemark
+ * in slices of five seconds: Kafka's for a minute, and the delays for {@code request.history.ms}. Metrics, charts and {@code tidemark
  * latency} read them here. Thread-safe; no loop takes its lock.
  */
 public final class RequestTimes {
@@ -64,14 +64,14 @@ public final class RequestTimes {
             return sum;
         }
 
-        private void endSlice(long now) {
+        private void endSlice(long now, long keptNanos) {
             slices.forEach((measure, kept) -> {
                 if (open.of(measure).getTotalCount() > 0) {
                     kept.add(new Slice(now, Histograms.pack(open.of(measure))));
                     open.of(measure).reset();
                 }
                 while (!kept.isEmpty()
-                        && now - kept.peek().end > (measure == RequestMeasure.DELAY ? KEPT_NANOS : MINUTE_NANOS)) {
+                        && now - kept.peek().end > (measure == RequestMeasure.DELAY ? keptNanos : MINUTE_NANOS)) {
                     kept.poll();
                 }
             });
@@ -84,6 +84,7 @@ public final class RequestTimes {
     private final Map<String, Series> series = new TreeMap<>();
     private final long started;
     private long sliceBegan;
+    private long keptNanos = KEPT_NANOS;
 
     public RequestTimes(ProcessClocks process, long now) {
         this.process = process;
@@ -96,6 +97,11 @@ public final class RequestTimes {
         return loops.get(loops.size() - 1);
     }
 
+    /** Sets {@code request.history.ms}. */
+    public synchronized void keepFor(long ms) {
+        keptNanos = TimeUnit.MILLISECONDS.toNanos(ms);
+    }
+
     public ProcessClocks process() {
         return process;
     }
@@ -106,9 +112,9 @@ public final class RequestTimes {
 
     /** Ends the slice if it is due, and lets the history catch up. Called about once a second. */
     public synchronized void tick(long now) {
-        history.tick(now);
+        history.tick(now - keptNanos);
         if (now - sliceBegan >= SLICE_NANOS) {
-            read((request, one) -> one.endSlice(now));
+            read((request, one) -> one.endSlice(now, keptNanos));
             sliceBegan = now;
         }
     }
@@ -129,7 +135,7 @@ public final class RequestTimes {
 
     public synchronized LatencyReport report(LatencyReport.Wanted wanted, long now, long timeMs) {
         drainLoops();
-        long from = now - Math.min(KEPT_NANOS, TimeUnit.MILLISECONDS.toNanos(wanted.sinceMs()));
+        long from = now - Math.min(keptNanos, TimeUnit.MILLISECONDS.toNanos(wanted.sinceMs()));
         List<LatencyReport.OfKind> kinds = Stream.of(Explained.values())
                 .map(kind -> history.report(kind, Histograms.pack(delays(kind, from)), wanted, from, now))
                 .toList();

@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Keeps the slow requests and the stalls of a broker for an hour, in memory. For each five seconds it has one sum for
+ * Keeps the slow requests and the stalls of a broker for {@code request.history.ms}, in memory. For each five seconds it has one sum for
  * each kind of request, culprit, partition and client, with the slowest request of that sum. Loops only put their
  * findings into a queue; the thread that ticks or reads does the adding. Thread-safe.
  */
@@ -177,9 +177,10 @@ public final class SlowHistory {
         }
     }
 
-    synchronized void tick(long now) {
+    /** Forgets the sums from before that time. */
+    synchronized void tick(long keptFrom) {
         catchUp();
-        long oldest = (now - RequestTimes.KEPT_NANOS) / RequestTimes.SLICE_NANOS;
+        long oldest = keptFrom / RequestTimes.SLICE_NANOS;
         for (Map<Key, Sum> sums : List.of(named, unnamed)) {
             for (Iterator<Key> keys = sums.keySet().iterator(); keys.hasNext() && keys.next().slice < oldest; ) {
                 keys.remove();

@@ -84,6 +84,16 @@ public final class ProcessCluster implements AutoCloseable {
         return of(Files.createDirectories(data), lines, settings);
     }
 
+    /** Like {@link #unformatted}, with only the controller 101 and the brokers 1 and 2. */
+    static ProcessCluster ofTwoBrokers(Path data, String... settings) throws Exception {
+        List<String> lines = onFreePorts();
+        lines.removeIf(line -> !line.matches("(101|1|2)\\s.*"));
+        for (String topic : List.of("offsets.topic", "transaction.state.log")) {
+            lines.add("set broker " + topic + ".replication.factor=2");
+        }
+        return of(data, lines, settings);
+    }
+
     /** Returns an unformatted cluster with the seven nodes of config/two-sites.conf, but without its keys about racks. */
     public static ProcessCluster inTwoSites(Path data, String... settings) throws Exception {
         List<Integer> ports = new ArrayList<>(FreePorts.next(7));

@@ -54,6 +54,7 @@ class KeysOfKafkaTest {
             "mirror.sources.dir",
             "num.network.threads.min",
             "replica.slow.time.min.ms",
+            "request.history.ms",
             "request.slow.ms",
             "schema.registry.basic.auth.user.info",
             "schema.registry.ssl.truststore.location",
