@@ -62,7 +62,7 @@ class BackupMemoryTest {
         System.out.printf("live heap: %d MB after a day, %d MB after a month%n", day >> 20, month >> 20);
 
         long morePieces = (long) (MONTH - DAY) * PARTITIONS;
-        assertThat(month - day).as("the growth in bytes; a piece takes ten").isLessThan(morePieces * 2 / 3);
+        assertThat(month - day).as("the growth in bytes; a piece takes ten").isLessThan(morePieces / 4);
     }
 
     private static long liveHeap() {
