@@ -40,7 +40,8 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Ages a cluster by counts and not by the clock. One broker gets 1,000,000 connections, 100,000 producers, groups and
  * transactional ids, 20,000 topics and 1,000 changes of leaders. When all have expired, no node may have kept an
- * object for each of them since the first tenth, and its memory must be about the same. The histograms of classes and the native memory stay in {@code target/ageing}.
+ * object for each of them since the first tenth, and its memory must be about the same. The histograms of classes
+ * and the native memory stay in {@code target/ageing}.
  */
 @Tag("long")
 class AgeingTest {
