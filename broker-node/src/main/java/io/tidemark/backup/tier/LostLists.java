@@ -28,6 +28,14 @@ import java.util.stream.Collectors;
  * Calls block.
  */
 public final class LostLists {
+    /** What the cluster says of the topic, for a restore from the store alone. */
+    public record Topic(String name, int partitions, int replicationFactor, Map<String, String> settings) {
+        /** Nothing tells whether a mirror has written the batches, so a restore must expect the producers of another cluster. */
+        Manifest.Topic inManifest() {
+            return new Manifest.Topic(name, partitions, replicationFactor, true, settings);
+        }
+    }
+
     private final RemoteFiles files;
     private final TierPointer pointer;
     private final long wallMs;
@@ -52,11 +60,7 @@ public final class LostLists {
      * @param topic is asked only if the manifest is lost
      */
     public static LostLists find(
-            StoredPartition stored,
-            TierPointer pointer,
-            Supplier<Manifest.Topic> topic,
-            long wallMs,
-            LongConsumer bytesRead)
+            StoredPartition stored, TierPointer pointer, Supplier<Topic> topic, long wallMs, LongConsumer bytesRead)
             throws IOException {
         stored.requireNotAheadOf(pointer);
         if (stored.names().stream().anyMatch(name -> name.commit() > pointer.number() + 1)) {
@@ -67,7 +71,7 @@ public final class LostLists {
         LostLists lists = new LostLists(stored.files, pointer, wallMs);
         Manifest manifest = StoredPartition.unlessLost(() -> stored.files.manifest(name(pointer)));
         if (manifest == null) {
-            lists.findManifest(stored, topic.get(), bytesRead);
+            lists.findManifest(stored, topic.get().inManifest(), bytesRead);
         } else {
             lists.findPages(stored, manifest);
         }

@@ -3,7 +3,6 @@ package io.tidemark.cli.tier;
 import io.tidemark.backup.tier.LostLists;
 import io.tidemark.backup.tier.LostRecords;
 import io.tidemark.backup.tier.StoredPartition;
-import io.tidemark.broker.storage.remote.Manifest;
 import io.tidemark.cli.common.Cluster;
 import io.tidemark.cli.common.Confirmation;
 import io.tidemark.cli.common.Failure;
@@ -103,8 +102,7 @@ final class RebuildTier extends PartitionRepair {
         confirmation.require(terminal, loss);
     }
 
-    /** Nothing tells whether a mirror has written the batches, so a restore must expect the producers of another cluster. */
-    private Manifest.Topic describe(Target target) {
+    private LostLists.Topic describe(Target target) {
         Cluster cluster = target.cluster();
         Config described = cluster.await(cluster.config(ConfigResource.Type.TOPIC, topic));
         Map<String, String> settings =
@@ -118,6 +116,6 @@ final class RebuildTier extends PartitionRepair {
                         .collect(Collectors.toMap(ConfigEntry::name, ConfigEntry::value));
         List<TopicPartitionInfo> partitions = cluster.topic(topic).partitions();
         int replicas = partitions.get(target.row().id().partition()).replicas().size();
-        return new Manifest.Topic(topic, partitions.size(), replicas, true, settings);
+        return new LostLists.Topic(topic, partitions.size(), replicas, settings);
     }
 }

@@ -44,7 +44,11 @@ class LostListsTest extends StoredTransactions {
 
     private LostLists find() throws IOException {
         return LostLists.find(
-                StoredPartition.list(store, "c", folder.partition()), pointer, manifest::topic, 0, bytes -> {});
+                StoredPartition.list(store, "c", folder.partition()),
+                pointer,
+                () -> new LostLists.Topic("t", 1, 1, Map.of()),
+                0,
+                bytes -> {});
     }
 
     private Manifest rebuild() throws IOException {
