@@ -148,7 +148,7 @@ final class CatalogFile {
     CatalogFile within(long size) throws BackupException {
         long end = PREFIX_BYTES;
         for (int i = HEAD; i <= PIECES; i++) {
-            end += beginning.getInt(SECTIONS_AT + i * Long.BYTES);
+            end += length(i);
         }
         require(end <= size, "it is too short");
         return this;
@@ -188,7 +188,11 @@ final class CatalogFile {
 
     /** Returns the size of the section with the pieces. */
     int piecesBytes() {
-        return beginning.getInt(SECTIONS_AT + PIECES * Long.BYTES);
+        return length(PIECES);
+    }
+
+    private int length(int section) {
+        return beginning.getInt(SECTIONS_AT + section * Long.BYTES);
     }
 
     /**
@@ -274,7 +278,7 @@ final class CatalogFile {
     private long position(int section) throws BackupException {
         long position = PREFIX_BYTES;
         for (int i = 0; i <= section; i++) {
-            int length = beginning.getInt(SECTIONS_AT + i * Long.BYTES);
+            int length = length(i);
             require(length >= 0, "a section has a wrong length");
             position += i < section ? length : 0;
         }
@@ -283,7 +287,7 @@ final class CatalogFile {
 
     private ByteBuffer section(int index) throws IOException {
         long position = position(index);
-        int length = beginning.getInt(SECTIONS_AT + index * Long.BYTES);
+        int length = length(index);
         if (length == 0) {
             return ByteBuffer.allocate(0);
         }

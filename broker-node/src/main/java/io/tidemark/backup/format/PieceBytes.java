@@ -1,5 +1,6 @@
 package io.tidemark.backup.format;
 
+import com.google.common.base.Optional;
 import com.google.common.io.ByteSource;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
@@ -63,6 +64,12 @@ record PieceBytes(ScratchFile file, long position, int inFile, ByteBuffer newer)
 
     ByteSource source() {
         return new ByteSource() {
+            /** Without this, an upload to a bucket would read the whole catalog only to count its bytes. */
+            @Override
+            public Optional<Long> sizeIfKnown() {
+                return Optional.of((long) PieceBytes.this.size());
+            }
+
             @Override
             public InputStream openStream() {
                 return new ByteArrayInputStream(

@@ -28,7 +28,7 @@ import java.util.stream.Collectors;
  * Calls block.
  */
 public final class LostLists {
-    /** What the cluster says of the topic, for a restore from the store alone. */
+    /** Describes the topic in a rebuilt manifest. A restore needs this if only the store has survived. */
     public record Topic(String name, int partitions, int replicationFactor, Map<String, String> settings) {
         /** Nothing tells whether a mirror has written the batches, so a restore must expect the producers of another cluster. */
         Manifest.Topic inManifest() {

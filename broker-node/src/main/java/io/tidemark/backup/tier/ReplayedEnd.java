@@ -16,7 +16,7 @@ import java.util.function.LongConsumer;
 
 /** The producers and leader epochs at a partition's remote end, as the batches of its objects show them (H24). */
 record ReplayedEnd(ProducerStates producers, EpochHistory epochs) {
-    /** Brokers forget an idle producer after a day by default. A replay of months must forget them too. */
+    /** A replay of months must forget idle producers. It waits longer than the default of a day, which a cluster may have raised. */
     private static final long PRODUCER_EXPIRY_MS = TimeUnit.DAYS.toMillis(7);
 
     /**
