@@ -7,6 +7,7 @@ import io.tidemark.tls.Certificates;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.SocketException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
@@ -72,6 +73,9 @@ final class IdleConnection {
     private boolean questionWaits;
     private boolean answered;
 
+    /** Set if the connection was reset before this controller saw that it had been accepted. */
+    private SocketException earlyReset;
+
     /** @param certificates only used by a manner with TLS */
     IdleConnection(Target target, Manner manner, Certificates certificates, long nowMs) {
         this.target = target;
@@ -99,15 +103,28 @@ final class IdleConnection {
         return address;
     }
 
+    /** Counts a connection as accepted even if it has been reset since. {@link #greet} then reports its end. */
     void finishConnect() throws IOException {
-        if (channel.finishConnect()) {
-            key.interestOps(SelectionKey.OP_READ);
+        try {
+            if (channel.finishConnect()) {
+                key.interestOps(SelectionKey.OP_READ);
+                connected = true;
+            }
+        } catch (SocketException e) {
+            // Only its message tells a reset from an unreachable network.
+            if (!String.valueOf(e.getMessage()).contains("reset")) {
+                throw e;
+            }
+            earlyReset = e;
             connected = true;
         }
     }
 
     /** Begins the handshake, if the manner has one. Called once, after the connection was accepted. */
     void greet() throws IOException {
+        if (earlyReset != null) {
+            throw earlyReset;
+        }
         if (manner.tls) {
             tls = new TlsStream(channel, certificates, target.endpoint);
         }

@@ -7,6 +7,7 @@ import io.tidemark.config.SecurityProtocol;
 import io.tidemark.model.MonoTime;
 import io.tidemark.model.WallTime;
 import io.tidemark.model.metadata.ErrorCode;
+import io.tidemark.quorum.FreePorts;
 import io.tidemark.quorum.TestNodes;
 import io.tidemark.quorum.core.ControllerSettings;
 import io.tidemark.tls.Certificates;
@@ -73,7 +74,7 @@ class SecuredListenersTest {
         SSLServerSocket socket = (SSLServerSocket) certificates
                 .context()
                 .getServerSocketFactory()
-                .createServerSocket(0, 50, InetAddress.getLoopbackAddress());
+                .createServerSocket(FreePorts.next(), 50, InetAddress.getLoopbackAddress());
         socket.setNeedClientAuth(true);
         return socket;
     }
