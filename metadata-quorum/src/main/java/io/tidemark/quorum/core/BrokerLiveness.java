@@ -13,8 +13,10 @@ import io.tidemark.model.metadata.QuorumCommand.UnfenceBroker;
 import io.tidemark.model.metadata.QuorumQuery.Heartbeat;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Tracks which brokers are alive, on the active controller. This is soft state: no log holds it, and it starts anew
@@ -62,6 +64,10 @@ public final class BrokerLiveness {
     private final long tickMs;
     private final Map<Integer, Session> sessions = new HashMap<>();
     private final Map<Integer, Outstanding> outstanding = new HashMap<>();
+
+    /** The brokers whose sessions have expired in this term, and that have sent no heartbeat since. */
+    private final Set<Integer> timedOut = new HashSet<>();
+
     private long term = NOT_ACTIVE;
     private MonoTime lastTick;
 
@@ -101,6 +107,7 @@ public final class BrokerLiveness {
         term = NOT_ACTIVE;
         sessions.clear();
         outstanding.clear();
+        timedOut.clear();
     }
 
     /** The term given to {@link #activate}, or -1. */
@@ -126,6 +133,7 @@ public final class BrokerLiveness {
             sessions.put(broker.id(), session);
         }
         session.deadline = now.plus(sessionMs);
+        timedOut.remove(broker.id());
         session.metadataIndex = Math.max(session.metadataIndex, beat.metadataIndex());
         boolean caughtUp = session.metadataIndex >= broker.epoch();
         QuorumCommand next = next(image, broker, beat, caughtUp);
@@ -197,9 +205,15 @@ public final class BrokerLiveness {
             BrokerRef ref = new BrokerRef(broker.id(), broker.epoch());
             if (now.compareTo(session.deadline) >= 0 && !alreadyUnderWay(new FenceBrokers(List.of(ref), ""), now)) {
                 result.add(ref);
+                timedOut.add(broker.id());
             }
         }
         return result;
+    }
+
+    /** True if that broker's session has expired in this term, and it has been silent since. */
+    public boolean timedOut(int brokerId) {
+        return timedOut.contains(brokerId);
     }
 
     private void forgiveLateness(MonoTime now) {

@@ -20,6 +20,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.IntToLongFunction;
+import java.util.stream.IntStream;
 
 /**
  * Lets partitions go on in the racks that are left, once the others have been gone for {@code
@@ -35,16 +37,25 @@ public final class RackWaivers {
     /**
      * The wait of a partition that lacks racks. The times add up, so that a flapping link cannot put the waiver off for ever.
      *
-     * @param goneMs for how long the missing racks have been gone since they left the ISR
+     * @param goneMs for how long the missing racks have been gone in all
      * @param gone true if they were gone at the last search
      */
     private record Wait(long goneMs, boolean gone) {
         private static final Wait NEW = new Wait(0, false);
     }
 
+    private final IntToLongFunction goneBeforeFenceMs;
     private Map<PartitionId, Wait> waiting = new HashMap<>();
     /** Null before the first search. */
     private MonoTime searched;
+
+    /**
+     * @param goneBeforeFenceMs gives for a broker's id how long it had surely been gone when it was fenced; 0 if that is
+     *     unknown
+     */
+    public RackWaivers(IntToLongFunction goneBeforeFenceMs) {
+        this.goneBeforeFenceMs = goneBeforeFenceMs;
+    }
 
     /** This node begins a term as the active controller. */
     public void activate() {
@@ -81,7 +92,9 @@ public final class RackWaivers {
         for (PartitionId id : applied.lackingRacks()) {
             PartitionState state = applied.partition(id);
             Wait before = waiting.getOrDefault(id, Wait.NEW);
-            Wait wait = new Wait(before.goneMs + (before.gone ? passedMs : 0), areGone(applied, outOfService, state));
+            boolean gone = areGone(applied, outOfService, state);
+            long addedMs = before.gone ? passedMs : gone ? goneUnnoticedMs(state) : 0;
+            Wait wait = new Wait(before.goneMs + addedMs, gone);
             stillWaiting.put(id, wait);
             long limitMs = limits.computeIfAbsent(id.topicId(), topic -> limitMs(applied, topic));
             if (limitMs != RackSettings.NEVER && wait.goneMs >= limitMs && allows(applied, outOfService, state)) {
@@ -92,6 +105,11 @@ public final class RackWaivers {
         List<PartitionId> first =
                 over.stream().sorted().limit(EntryBound.USUAL.changes()).toList();
         return first.isEmpty() ? Optional.empty() : Optional.of(new WaiveRacks(first));
+    }
+
+    /** Returns how long the missing racks had been gone when the last of their brokers was fenced. */
+    private long goneUnnoticedMs(PartitionState state) {
+        return awaited(state).mapToLong(goneBeforeFenceMs).min().orElse(0);
     }
 
     /** Checks each partition again, because its ISR, a broker or the setting may have changed since the search. */
@@ -136,12 +154,18 @@ public final class RackWaivers {
      * without a seat counts as gone: it may have returned with empty disks, and must stop no writes while it copies.
      */
     private static boolean areGone(ClusterImage image, OutOfService outOfService, PartitionState state) {
-        RackRule rule = state.racks();
-        List<String> awaited = new ArrayList<>(rule.racksOf(state.elr()));
-        awaited.removeAll(rule.racksOf(state.isr()));
-        return state.replicas().stream()
-                .filter(replica -> awaited.contains(rule.racks().get(replica)))
+        return awaited(state)
                 .allMatch(replica ->
                         image.broker(replica).fenced() || outOfService.barsFromIsr(image, state.id(), replica));
+    }
+
+    /** Returns the replicas in the racks that have a member of the ELR, but none of the ISR. */
+    private static IntStream awaited(PartitionState state) {
+        RackRule rule = state.racks();
+        List<String> racks = new ArrayList<>(rule.racksOf(state.elr()));
+        racks.removeAll(rule.racksOf(state.isr()));
+        return state.replicas().stream()
+                .mapToInt(Integer::intValue)
+                .filter(replica -> racks.contains(rule.racks().get(replica)));
     }
 }

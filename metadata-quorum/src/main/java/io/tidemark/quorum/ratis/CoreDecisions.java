@@ -46,7 +46,7 @@ public final class CoreDecisions implements DecisionMaker {
     private final FenceRemainder fences = new FenceRemainder();
     private final ElectionRemainder elections = new ElectionRemainder();
     private final ReportWaits reports = new ReportWaits();
-    private final RackWaivers waivers = new RackWaivers();
+    private final RackWaivers waivers;
     private final LeadersMoved moved = new LeadersMoved();
     private final RivalProcesses rivals = new RivalProcesses();
     private OutOfService outOfService = OutOfService.NONE;
@@ -67,6 +67,9 @@ public final class CoreDecisions implements DecisionMaker {
         this.balance = balance;
         this.liveness = new BrokerLiveness(sessionMs, LeaderDuties.TICK_MS);
         this.processes = new ProcessWatch(sessionMs, heartbeatIntervalMs, LeaderDuties.TICK_MS);
+        // A broker may have lived until its next heartbeat was due, and that one may have been late.
+        long silentMs = sessionMs - 2 * heartbeatIntervalMs;
+        this.waivers = new RackWaivers(broker -> liveness.timedOut(broker) ? silentMs : 0);
     }
 
     @Override

@@ -62,6 +62,19 @@ class BrokerLivenessTest {
     }
 
     @Test
+    void brokerHasTimedOutFromTheEndOfItsSessionUntilAHeartbeatOrANewTerm() {
+        pass(SESSION - 1);
+        assertThat(liveness.timedOut(1)).isFalse();
+        pass(1);
+        assertThat(liveness.timedOut(1)).isTrue();
+        beat(1, false, false);
+        assertThat(liveness.timedOut(1)).isFalse();
+        assertThat(liveness.timedOut(2)).isTrue();
+        liveness.activate(8, c.image, now);
+        assertThat(liveness.timedOut(2)).isFalse();
+    }
+
+    @Test
     void anIncarnationThatIsNotTheRegisteredOneIsRefused() {
         assertThat(beat(9, 1, 0, false, false).error()).isEqualTo(ErrorCode.BROKER_ID_NOT_REGISTERED);
         assertThat(beat(1, c.epoch(1) - 1, 0, false, false).error()).isEqualTo(ErrorCode.STALE_BROKER_EPOCH);

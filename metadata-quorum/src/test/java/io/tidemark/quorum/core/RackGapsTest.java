@@ -31,7 +31,7 @@ class RackGapsTest {
 
     private final TestCluster c = TestCluster.inRacks(
             "east east west west east", Map.of(ClusterImage.MIN_ISR_KEY, "2", Deletion.RETENTION, "86400000"));
-    private final RackWaivers waivers = new RackWaivers();
+    private final RackWaivers waivers = new RackWaivers(broker -> 0);
 
     @AfterEach
     void snapshotHoldsTheSameState() {

@@ -16,6 +16,7 @@ import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.RackRule;
 import io.tidemark.model.metadata.RackSettings;
 import io.tidemark.quorum.core.balance.FullDisks;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -35,7 +36,8 @@ class RackRulesTest {
 
     private final TestCluster c = TestCluster.inRacks(
             "east east west west east", Map.of(ClusterImage.MIN_ISR_KEY, "2", RackSettings.MIN, "2"));
-    private final RackWaivers waivers = new RackWaivers();
+    private final Map<Integer, Long> goneBeforeFenceMs = new HashMap<>();
+    private final RackWaivers waivers = new RackWaivers(broker -> goneBeforeFenceMs.getOrDefault(broker, 0L));
 
     @BeforeEach
     void createTopic() {
@@ -186,6 +188,15 @@ class RackRulesTest {
         assertThat(c.state().racks().waived()).isFalse();
         isr(1, 2);
         assertThat(c.state().underMinIsr()).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2000, 2000, 8000", "2000, 0, 10000", "2000, 1000, 9000"})
+    void silenceOfTheWholeRackBeforeItsFenceCountsOnce(long thirdMs, long fourthMs, long waitMs) {
+        goneBeforeFenceMs.putAll(Map.of(3, thirdMs, 4, fourthMs));
+        c.fence(3, 4);
+        assertThat(waivedAfter(waitMs - RackWaivers.SEARCH_MS)).isFalse();
+        assertThat(waivedAfter(RackWaivers.SEARCH_MS)).isTrue();
     }
 
     @Test
