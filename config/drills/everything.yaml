@@ -7,11 +7,15 @@ promise: >
 soak: {seed: 1}
 length: 300s
 cluster:
+  racks: {east: [1, 2, 101], west: [3, 102], witness: [103]}
   # These shorten what takes days by default, so that it happens many times in a run.
   settings:
     all:
       ssl.reload.interval.ms: 1000
     controller:
+      min.insync.racks: 2
+      # Most faults of broker 3 outlast this, so waivers begin and end all the time.
+      min.insync.racks.waive.ms: 5000
       leader.imbalance.check.interval.seconds: 20
       metadata.log.max.snapshot.interval.ms: 15000
       metadata.log.kept.entries: 100

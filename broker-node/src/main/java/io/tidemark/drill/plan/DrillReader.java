@@ -92,7 +92,7 @@ public final class DrillReader {
     private static Drill soak(YamlNode root) {
         Map<String, YamlNode> fields = root.fields(Set.of("name", "promise", "soak", "cluster", "length"));
         Map<String, YamlNode> cluster =
-                required(root, fields, "cluster").fields(Set.of("brokers", "controllers", "settings"));
+                required(root, fields, "cluster").fields(Set.of("brokers", "controllers", "racks", "settings"));
         Layout layout = layout(cluster);
         YamlNode length = required(root, fields, "length");
         if (!SoakPlan.allows(length.durationMs())) {

@@ -39,10 +39,15 @@ public record Layout(List<Integer> brokers, List<Integer> controllers, Map<Strin
 
     /** Returns the replicas of the partition with this number. Leaders take turns, and replicas are spread over racks. */
     List<Integer> replicas(int partition, int count) {
+        return replicas(partition, count, List.of());
+    }
+
+    /** @param takenRacks the racks of further replicas that the partition has already */
+    public List<Integer> replicas(int partition, int count, List<String> takenRacks) {
         List<Integer> free = new ArrayList<>(brokers);
         Collections.rotate(free, -partition);
         List<Integer> replicas = new ArrayList<>();
-        List<String> racks = new ArrayList<>();
+        List<String> racks = new ArrayList<>(takenRacks);
         while (replicas.size() < count) {
             Integer next =
                     Collections.min(free, Comparator.comparingInt(id -> Collections.frequency(racks, rackOf(id))));

@@ -3,6 +3,7 @@ package io.tidemark.drill.run;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import io.tidemark.drill.plan.ClusterPlan;
+import io.tidemark.drill.plan.Layout;
 import io.tidemark.drill.soak.Breach;
 import io.tidemark.drill.soak.Breaches;
 import io.tidemark.drill.soak.SoakTopic;
@@ -61,7 +62,7 @@ final class Guests {
     void add(List<SoakTopic> topics) {
         Network network = cluster.surroundings().network();
         network.add(id);
-        // The guest has a network of its own, so it can have the port of another broker.
+        // The guest joins the rack of the first broker. It has a network of its own, so it can have the same port.
         String[] words = lineOf(cluster.brokers().first()).split(" ");
         words[0] = Integer.toString(id);
         words[2] = network.address(id);
@@ -73,13 +74,15 @@ final class Guests {
         }
         SoakSite.insist("the start of broker " + id, tell, () -> cluster.query("start", Integer.toString(id), "--new"));
         given.clear();
+        Layout layout = cluster.layout();
+        List<String> ownRack = List.of(layout.rackOf(cluster.brokers().first()));
         for (SoakTopic topic : topics) {
-            List<Integer> replicas = new ArrayList<>(cluster.brokers());
-            replicas.remove(random.nextInt(replicas.size()));
+            List<Integer> replicas =
+                    layout.replicas(random.nextInt(layout.brokers().size()), 2, ownRack);
             replicas.add(random.nextInt(2), id);
             TopicPartition partition = new TopicPartition(topic.name(), random.nextInt(topic.partitions()));
             given.add(partition);
-            SoakSite.insist("the move of " + partition, tell, () -> admins.reassign(partition, replicas.subList(0, 3)));
+            SoakSite.insist("the move of " + partition, tell, () -> admins.reassign(partition, replicas));
         }
     }
 
