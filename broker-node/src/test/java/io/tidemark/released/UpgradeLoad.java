@@ -2,6 +2,7 @@ package io.tidemark.released;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Maps;
 import io.tidemark.broker.app.ProcessCluster;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -43,7 +44,7 @@ final class UpgradeLoad implements AutoCloseable {
     /** Has a transaction that stays open across restarts. */
     static final String PENDING = "pending";
 
-    private static final int PARTITIONS = 3;
+    static final int PARTITIONS = 3;
     private static final int KEYS = 5;
     private static final int PATIENCE_MS = (int) ProcessCluster.PATIENCE.toMillis();
     private static final Comparator<Written> IN_LOG_ORDER =
@@ -189,15 +190,8 @@ final class UpgradeLoad implements AutoCloseable {
     void check() throws Exception {
         awaitProgress();
         whilePaused(() -> {
-            try (KafkaConsumer<String, String> consumer = consumer()) {
-                assertThat(consumer.committed(committed.keySet())).isEqualTo(committed);
-                assertThat(read(consumer, PENDING)).isEqualTo(acked(PENDING));
-                List<Written> compacted = read(consumer, COMPACTED);
-                assertThat(compacted)
-                        .isSortedAccordingTo(IN_LOG_ORDER)
-                        .allMatch(Set.copyOf(acked(COMPACTED))::contains, "was acknowledged");
-                assertThat(latest(compacted)).isEqualTo(latest(acked(COMPACTED)));
-                assertThat(read(consumer, PLAIN)).isEqualTo(acked(PLAIN));
+            try (KafkaConsumer<String, String> consumer = consumer(client)) {
+                promises().check(consumer);
                 committed = new HashMap<>();
                 consumer.assignment()
                         .forEach(each -> committed.put(each, new OffsetAndMetadata(consumer.position(each))));
@@ -207,10 +201,37 @@ final class UpgradeLoad implements AutoCloseable {
         });
     }
 
+    /** The records and the group's offsets that the cluster had acknowledged at one moment. */
+    record Promises(Map<String, List<Written>> records, Map<TopicPartition, OffsetAndMetadata> offsets) {
+        /** Checks a copy of the cluster, whose address and login the client has. */
+        void checkCopy(Map<String, Object> client) {
+            try (KafkaConsumer<String, String> consumer = consumer(client)) {
+                check(consumer);
+            }
+        }
+
+        /** Leaves the consumer at the end of {@link #PLAIN}. */
+        private void check(KafkaConsumer<String, String> consumer) {
+            assertThat(consumer.committed(offsets.keySet())).isEqualTo(offsets);
+            assertThat(read(consumer, PENDING, records.get(PENDING))).isEqualTo(records.get(PENDING));
+            List<Written> compacted = read(consumer, COMPACTED, records.get(COMPACTED));
+            assertThat(compacted)
+                    .isSortedAccordingTo(IN_LOG_ORDER)
+                    .allMatch(Set.copyOf(records.get(COMPACTED))::contains, "was acknowledged");
+            assertThat(latest(compacted)).isEqualTo(latest(records.get(COMPACTED)));
+            assertThat(read(consumer, PLAIN, records.get(PLAIN))).isEqualTo(records.get(PLAIN));
+        }
+    }
+
+    /** The writers must be paused. */
+    Promises promises() {
+        return new Promises(Maps.toMap(acked.keySet(), this::acked), committed);
+    }
+
     /** Waits until the leader of every partition has removed the first overwritten record that it has now. */
     void awaitCompaction() {
-        try (KafkaConsumer<String, String> consumer = consumer()) {
-            List<Written> before = read(consumer, COMPACTED);
+        try (KafkaConsumer<String, String> consumer = consumer(client)) {
+            List<Written> before = read(consumer, COMPACTED, acked(COMPACTED));
             List<Written> doomed = IntStream.range(0, PARTITIONS)
                     .mapToObj(partition -> before.stream()
                             .filter(each ->
@@ -223,8 +244,17 @@ final class UpgradeLoad implements AutoCloseable {
                     .atMost(ProcessCluster.PATIENCE)
                     .pollInSameThread()
                     .pollInterval(Duration.ofMillis(300))
-                    .untilAsserted(() -> assertThat(read(consumer, COMPACTED)).doesNotContainAnyElementsOf(doomed));
+                    .untilAsserted(() -> assertThat(read(consumer, COMPACTED, acked(COMPACTED)))
+                            .doesNotContainAnyElementsOf(doomed));
         }
+    }
+
+    /** Ends the writers between two rounds. */
+    void stop() {
+        threads.shutdown();
+        Awaitility.await("the writers' last rounds")
+                .atMost(ProcessCluster.PATIENCE)
+                .until(threads::isTerminated);
     }
 
     <T> T whilePaused(Callable<T> action) throws Exception {
@@ -250,14 +280,14 @@ final class UpgradeLoad implements AutoCloseable {
     }
 
     /** Reads up to the last stable offset, and at least to the last acknowledged record: markers follow a commit. */
-    private List<Written> read(KafkaConsumer<String, String> consumer, String topic) {
+    private static List<Written> read(KafkaConsumer<String, String> consumer, String topic, List<Written> acked) {
         List<TopicPartition> partitions = IntStream.range(0, PARTITIONS)
                 .mapToObj(partition -> new TopicPartition(topic, partition))
                 .toList();
         consumer.assign(partitions);
         consumer.seekToBeginning(partitions);
         Map<TopicPartition, Long> ends = new HashMap<>(consumer.endOffsets(partitions));
-        acked(topic).forEach(each -> ends.merge(partitions.get(each.partition()), each.offset() + 1, Math::max));
+        acked.forEach(each -> ends.merge(partitions.get(each.partition()), each.offset() + 1, Math::max));
         List<Written> records = new ArrayList<>();
         Awaitility.await("the records of " + topic + " up to " + ends)
                 .atMost(ProcessCluster.PATIENCE)
@@ -285,7 +315,7 @@ final class UpgradeLoad implements AutoCloseable {
         return producer;
     }
 
-    private KafkaConsumer<String, String> consumer() {
+    private static KafkaConsumer<String, String> consumer(Map<String, Object> client) {
         Map<String, Object> settings = new HashMap<>(client);
         settings.putAll(Map.of(
                 "group.id",
