@@ -38,7 +38,8 @@
 #   racks [--json]    shows for each rack or site what its loss would cost, with the remedies; exit status 0 only if no
 #                     such loss can lose a record or stop the writes (docs/operating/sites.md)
 #   safe-to-stop N... [--json]  exit status 0 only if, without these nodes, every partition still has a leader that
-#                     accepts acks=all, and the controllers still have a majority; shows the affected partitions
+#                     accepts acks=all, and the controllers still have a majority; shows the affected partitions.
+#                     With --node-file it also takes --wait and --settle (docs/operating/monitoring.md)
 #   roll [--only brokers|controllers] [--timeout S] [N...]  restarts all nodes, or the nodes N, one at a time and the
 #                     active controller last. Stops at a node that is not safe to stop, or if the cluster is not healthy
 #                     again within S, such as 90 or 2m (60). Exit status 1 if a node was not restarted

@@ -40,7 +40,8 @@ import picocli.CommandLine.Spec;
  */
 @Command(
         name = "tidemark cluster",
-        description = "Reports on the cluster of a node, with the addresses and the certificate in that node's file.")
+        description = "Reports on the cluster of a node, with the addresses and the certificate in that node's file.",
+        footer = "%nThe commands check and bundle take --node-file too.")
 public final class NodeFileMain {
     @Option(
             names = "--node-file",

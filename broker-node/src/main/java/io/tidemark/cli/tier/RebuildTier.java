@@ -30,6 +30,7 @@ import picocli.CommandLine.Option;
  */
 @Command(
         name = "rebuild",
+        customSynopsis = "tidemark tier rebuild TOPIC --partition=N [OPTIONS]",
         description =
                 "Rebuilds the lost manifest or pages of one partition, and has its leader upload missing objects again.",
         footer = "%nExample:%n  tidemark tier rebuild orders --partition 3 --dry-run")

@@ -16,6 +16,7 @@ import picocli.CommandLine.Option;
 /** Runs {@code tidemark tier skip}, which lets consumers and compaction get past damaged or missing objects (H18). */
 @Command(
         name = "skip",
+        customSynopsis = "tidemark tier skip TOPIC --partition=N [OPTIONS]",
         description = "Gives up the records of one partition that are damaged or missing in the store, for good.",
         footer = "%nExample:%n  tidemark tier skip orders --partition 3 --dry-run")
 final class SkipLost extends PartitionRepair {
