@@ -73,6 +73,10 @@ final class ShareHost implements MarkListener, Watcher, ShareLoad.Receiver {
     void start() {
         watch = loop.watch(this);
         place.partition().receive(new ReplicaEvent.Watch(watch, false));
+        if (place.partition().paused()) {
+            // The watch begins behind the waiting work, and nobody would report what that work commits.
+            place.partition().afterPause(() -> changed(place.partition().id(), true));
+        }
         place.partition().coordinator().addLastingListener(place.epoch(), this);
     }
 

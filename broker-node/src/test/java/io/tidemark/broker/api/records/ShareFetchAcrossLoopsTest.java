@@ -79,4 +79,20 @@ class ShareFetchAcrossLoopsTest extends QueueBroker {
         rounds();
         assertThat(served(resumed)).containsExactly(0);
     }
+
+    @Test
+    void groupThatArrivesDuringAPauseGetsWhatTheWaitingWorkCommits() throws IOException {
+        openQueues(1, 1);
+        keepBusy(host(topic, 0));
+        send(topic, 0);
+        rounds();
+        // A second pause begins by writing the record, which commits it.
+        keepBusy(host(topic, 0));
+        FakeCall call = ask(FOR_EVER_MS, 500, 1);
+        rounds();
+        assertThat(call.answer).isNotDone();
+
+        settle();
+        assertThat(served(call)).containsExactly(0);
+    }
 }
