@@ -62,7 +62,7 @@ record BackupChecks(Simulation sim, BackupChecks.Run run, KeptBackups.Backup bac
         if (!isComparable(id, log)) {
             saw("log not comparable");
             if (!history.deleted()) {
-                StoredRecord stray = history.unexplained(backup.records().get(id));
+                StoredRecord stray = history.unexplained(backup.records(id));
                 require(stray == null, "log at the cut", () -> id + " has " + stray + ", which was never exposed");
             }
             return;
@@ -85,7 +85,7 @@ record BackupChecks(Simulation sim, BackupChecks.Run run, KeptBackups.Backup bac
         // A partition that could not be read may end within its compacted part. The backup says so (W5).
         if (log.end() >= log.completeFrom() || (atCut && !history.compaction.hadIncompleteLeader())) {
             List<StoredRecord> written = history.records(log.start(), log.end());
-            List<StoredRecord> copied = backup.records().get(id);
+            List<StoredRecord> copied = backup.records(id);
             boolean exact = sim.plan().get(Setting.EXACT_BACKUPS) == 1 && !history.compaction.hadIncompleteLeader();
             String difference = exact
                     ? StoredRecord.difference(written, copied, sim.compacts())
@@ -104,14 +104,13 @@ record BackupChecks(Simulation sim, BackupChecks.Run run, KeptBackups.Backup bac
     /** Notes the situations in which a run could not have kept the previous backup's copy of a compacted log (W7). */
     private void noteChangedKeys(PartitionId id, Contents.Log log) {
         Map.Entry<String, KeptBackups.Backup> previous = sim.backups().kept.byId.lowerEntry(backup.id());
-        if (previous == null || !previous.getValue().records().containsKey(id)) {
+        if (previous == null || !previous.getValue().batches().containsKey(id)) {
             return;
         }
         Contents.Log before = previous.getValue().catalog().contents().logs().get(id);
         Map<String, StoredRecord> then = StoredRecord.lastOfEachKey(
-                StoredRecord.committed(previous.getValue().records().get(id)));
-        Map<String, StoredRecord> now = StoredRecord.lastOfEachKey(
-                StoredRecord.committed(backup.records().get(id)));
+                StoredRecord.committed(previous.getValue().records(id)));
+        Map<String, StoredRecord> now = StoredRecord.lastOfEachKey(StoredRecord.committed(backup.records(id)));
         then.forEach((key, old) -> {
             StoredRecord last = now.get(key);
             if (last == null) {
@@ -124,7 +123,7 @@ record BackupChecks(Simulation sim, BackupChecks.Run run, KeptBackups.Backup bac
                     && last.offset() < old.offset()
                     && last.epoch() <= old.epoch()
                     && last.offset() >= before.start()
-                    && !previous.getValue().records().get(id).contains(last)) {
+                    && !previous.getValue().records(id).contains(last)) {
                 saw("a value returns that the previous backup had lost to compaction");
             }
         });

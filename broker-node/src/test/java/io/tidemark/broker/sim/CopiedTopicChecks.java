@@ -60,7 +60,8 @@ final class CopiedTopicChecks {
             int number = state.id().partition();
             Contents.Log log = origin.topic.partitions().get(number);
             PartitionHistory history = sim.checks().history(state.id());
-            history.beginAsCopy(origin.backup.records().get(origin.topic.partition(number)), log.end());
+            // A restore writes whole batches, and sets the log start offset only in the end (W9).
+            history.beginAsCopy(origin.backup.batches().get(origin.topic.partition(number)), log.end());
             history.mayDelete(log.start());
         }
     }

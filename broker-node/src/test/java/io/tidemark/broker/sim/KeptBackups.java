@@ -31,10 +31,16 @@ final class KeptBackups {
     /**
      * A backup that was read completely.
      *
-     * @param records of each partition, from its log start offset on
+     * @param batches the records of each partition; the first batch can have some below the log start offset
      * @param files those that the reading needed
      */
-    record Backup(Catalog catalog, Map<PartitionId, List<StoredRecord>> records, Set<String> files) {
+    record Backup(Catalog catalog, Map<PartitionId, List<StoredRecord>> batches, Set<String> files) {
+        /** Returns the records of a partition from its log start offset on. */
+        List<StoredRecord> records(PartitionId id) {
+            Contents.Log log = catalog.contents().logs().get(id);
+            return StoredRecord.within(batches.get(id), log.start(), log.end());
+        }
+
         String id() {
             return catalog.summary().id();
         }
@@ -105,7 +111,7 @@ final class KeptBackups {
         if (next != log.end()) {
             throw new Violation("backup whole", log + " has batches up to " + next);
         }
-        return StoredRecord.within(records, log.start(), log.end());
+        return records;
     }
 
     /** Deletes a file for the tool. */
@@ -121,7 +127,8 @@ final class KeptBackups {
             byId.put(
                     backup.id(),
                     tryToRead(backup.id())
-                            .filter(now -> now.records.equals(backup.records))
+                            .filter(now -> now.batches.keySet().stream()
+                                    .allMatch(id -> now.records(id).equals(backup.records(id))))
                             .orElseThrow(
                                     () -> new Violation("backup whole", backup.id() + " needs the deleted " + file)));
         }
