@@ -52,6 +52,9 @@ public final class BrokerLiveness {
         /** Highest entry the broker has reported as applied; -1 before its first heartbeat of this term. */
         long metadataIndex = -1;
 
+        /** True if the session has ended early, because the process is gone. */
+        boolean cutShort;
+
         Session(long brokerEpoch, MonoTime deadline) {
             this.brokerEpoch = brokerEpoch;
             this.deadline = deadline;
@@ -133,6 +136,7 @@ public final class BrokerLiveness {
             sessions.put(broker.id(), session);
         }
         session.deadline = now.plus(sessionMs);
+        session.cutShort = false;
         timedOut.remove(broker.id());
         session.metadataIndex = Math.max(session.metadataIndex, beat.metadataIndex());
         boolean caughtUp = session.metadataIndex >= broker.epoch();
@@ -205,7 +209,9 @@ public final class BrokerLiveness {
             BrokerRef ref = new BrokerRef(broker.id(), broker.epoch());
             if (now.compareTo(session.deadline) >= 0 && !alreadyUnderWay(new FenceBrokers(List.of(ref), ""), now)) {
                 result.add(ref);
-                timedOut.add(broker.id());
+                if (!session.cutShort) {
+                    timedOut.add(broker.id());
+                }
             }
         }
         return result;
@@ -244,6 +250,7 @@ public final class BrokerLiveness {
         Session session = sessions.get(broker.brokerId());
         if (session != null && session.brokerEpoch == broker.brokerEpoch()) {
             session.deadline = now;
+            session.cutShort = true;
             alreadyUnderWay(new FenceBrokers(List.of(broker), ""), now);
         }
     }

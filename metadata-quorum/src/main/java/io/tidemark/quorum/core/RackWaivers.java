@@ -93,7 +93,8 @@ public final class RackWaivers {
             PartitionState state = applied.partition(id);
             Wait before = waiting.getOrDefault(id, Wait.NEW);
             boolean gone = areGone(applied, outOfService, state);
-            long addedMs = before.gone ? passedMs : gone ? goneUnnoticedMs(state) : 0;
+            // Only the first silence counts, because a later change of the missing racks would count it again.
+            long addedMs = before.gone ? passedMs : gone && before.goneMs == 0 ? goneUnnoticedMs(state) : 0;
             Wait wait = new Wait(before.goneMs + addedMs, gone);
             stillWaiting.put(id, wait);
             long limitMs = limits.computeIfAbsent(id.topicId(), topic -> limitMs(applied, topic));
