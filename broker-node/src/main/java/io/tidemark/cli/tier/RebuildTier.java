@@ -26,7 +26,7 @@ import picocli.CommandLine.Option;
 
 /**
  * Runs {@code tidemark tier rebuild}, which lists a partition's objects anew (H24). Its commit begins a leader epoch, so the
- * leader then looks for missing objects, and uploads those again whose records it has (H23).
+ * leader then looks for missing objects. It uploads those again whose records it has (H23), and reports the others.
  */
 @Command(
         name = "rebuild",
@@ -69,7 +69,7 @@ final class RebuildTier extends PartitionRepair {
         if (!dryRun && !lists.exact()) {
             confirm(row, lists);
         }
-        if (!dryRun && !(lists.lost().isEmpty() && onDisks.get(true).isEmpty())) {
+        if (!dryRun && !(lists.lost().isEmpty() && lists.missing().isEmpty())) {
             target.commit(current -> lists.replace(current, new SecureRandom()::nextLong));
         }
         print(
@@ -82,11 +82,14 @@ final class RebuildTier extends PartitionRepair {
                         lists.exact(),
                         "missing",
                         table(lists.missing()).rows()),
-                lines.isEmpty() ? List.of("nothing to rebuild: the store has all files of " + row.name()) : lines);
+                lines.isEmpty()
+                        ? List.of("nothing to rebuild: the store has all files of " + row.name()
+                                + "; for a damaged object, see docs/operating/tier-repair.md")
+                        : lines);
         if (!onDisks.get(false).isEmpty()) {
             throw new Failure(
-                    "the brokers' disks need not have those records any more; put their objects back, or give them up with 'tidemark tier skip',"
-                            + " which needs --local if the disks have a part of an object");
+                    "the leader cannot upload those records again, because they lie below its local log start offset; put their"
+                            + " objects back, or give them up with 'tidemark tier skip', which needs --local if the disks have a part of an object");
         }
     }
 

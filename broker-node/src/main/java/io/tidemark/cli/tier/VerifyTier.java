@@ -74,8 +74,9 @@ final class VerifyTier extends TierCommand {
         print(new Verified(verdicts.size(), objects, bytes, dead, problems), lines);
         if (!problems.isEmpty()) {
             throw new Failure(
-                    "put lost files back from a copy of the store, try 'tidemark tier rebuild', or give their records up with"
-                            + " 'tidemark tier skip'; see docs/operating/tier.md");
+                    "run 'tidemark tier rebuild' at once for a missing file, before local retention deletes its records; or put"
+                            + " the file back from a copy of the store, or give its records up with 'tidemark tier skip';"
+                            + " see docs/operating/tier-repair.md");
         }
     }
 }

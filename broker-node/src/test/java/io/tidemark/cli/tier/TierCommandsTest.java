@@ -300,4 +300,23 @@ class TierCommandsTest {
         cluster.assertReads(partition, 50, 100);
         soon(() -> assertThat(page("/problems")).doesNotContain("torn"));
     }
+
+    /** Without a commit, the leader would notice the loss only in its weekly search. */
+    @Test
+    void rebuildMakesTheLeaderLookAlsoForAnObjectThatItCannotUploadAgain() throws Exception {
+        TopicPartition partition = cold("holed");
+        cluster.awaitCold(partition, cluster.produce(partition, 50));
+        Files.delete(files(partition, "objects").get(0));
+        int epoch = cluster.brokers().partition("holed", 0).leaderEpoch();
+
+        assertThat(shell.run(1, "tier rebuild holed --partition 0").err())
+                .contains("cannot upload those records again");
+        soon(() -> assertThat(cluster.brokers().partition("holed", 0).leaderEpoch())
+                .isGreaterThan(epoch));
+        soon(() -> assertThat(page("/problems")).contains("holed-0: the store of the cold tier lacks the file"));
+
+        cluster.brokers().awaitSameMetadata();
+        shell.run(0, "tier skip holed --partition 0 --yes");
+        soon(() -> assertThat(page("/problems")).doesNotContain("holed"));
+    }
 }
