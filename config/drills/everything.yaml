@@ -14,7 +14,7 @@ cluster:
       ssl.reload.interval.ms: 1000
     controller:
       min.insync.racks: 2
-      # Most faults of broker 3 outlast this, so waivers begin and end all the time.
+      # This is short, so that the longer faults of broker 3 begin a waiver.
       min.insync.racks.waive.ms: 5000
       leader.imbalance.check.interval.seconds: 20
       metadata.log.max.snapshot.interval.ms: 15000
