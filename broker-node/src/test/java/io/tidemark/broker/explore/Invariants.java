@@ -13,10 +13,13 @@ final class Invariants {
 
     /** Throws {@link Breach} if an invariant is broken. */
     static void check(Exposed exposed, Images images, Brokers brokers, Draft state) {
+        PartitionState partition = images.partition(state.image());
+        if (partition.isr().size() >= partition.minIsr() && !partition.elr().isEmpty()) {
+            throw new Breach("B21: an ISR at the min ISR has the ELR " + partition.elr());
+        }
         if (exposed.end() == 0) {
             return;
         }
-        PartitionState partition = images.partition(state.image());
         Floor floor = partition.floor();
         if (floor.kind() == Floor.Kind.KNOWN && exposed.end() > floor.offset()) {
             throw new Breach(
