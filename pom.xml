@@ -343,6 +343,10 @@
               <!-- As in every process of Tidemark (ProcessStart). -->
               <keystore.pkcs12.keyPbeIterationCount>1</keystore.pkcs12.keyPbeIterationCount>
             </systemPropertyVariables>
+            <environmentVariables>
+              <!-- As for every node: some errors of the system are known only by their English text. -->
+              <LANGUAGE>C</LANGUAGE>
+            </environmentVariables>
             <trimStackTrace>false</trimStackTrace>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
           </configuration>
