@@ -136,6 +136,10 @@ final class MetadataStateMachine extends BaseStateMachine {
         return snapshots;
     }
 
+    RatisSyncs syncs() {
+        return syncs;
+    }
+
     PendingImage pending() {
         return proposals.pending();
     }
@@ -226,8 +230,25 @@ final class MetadataStateMachine extends BaseStateMachine {
     }
 
     @Override
-    public DataApi data() {
-        return syncs;
+    public CompletableFuture<Void> flush(long index) {
+        syncs.beforeLogSync();
+        return CompletableFuture.completedFuture(null);
+    }
+
+    /**
+     * Ends the node if the leader replaces an entry that counts as committed here. The image may hold that entry, and
+     * would differ from that of the other controllers for ever. The next start computes it again from the log.
+     */
+    @Override
+    public CompletableFuture<Void> truncate(long index) {
+        if (index <= raftLog().getLastCommittedIndex()) {
+            fatal.fatal(
+                    "the active controller replaces the metadata entry at index " + index
+                            + ", which counts as committed here; start this controller again",
+                    null);
+        }
+        syncs.beforeTruncation();
+        return CompletableFuture.completedFuture(null);
     }
 
     @Override

@@ -76,11 +76,9 @@ final class PortGuard implements ServerInterceptor {
      * @param identity empty for a plain port
      */
     static Parameters parameters(
-            Optional<NodeIdentity> identity, RatisSyncs syncs, Hangups hangups, DirectAnswers direct, LeaderGate gate) {
+            Optional<NodeIdentity> identity, Hangups hangups, DirectAnswers direct, LeaderGate gate) {
         Parameters parameters = RatisProperties.parameters(identity);
-        SyncedNetty.configure(parameters, syncs);
         PortGuard guard = new PortGuard(identity.isPresent());
-        CommitBound bound = new CommitBound();
         GrpcConfigKeys.Server.setServicesCustomizer(parameters, (builder, services) -> {
             builder.protocolNegotiator(identity.isPresent() ? new Handshakes(identity.get()) : new FirstBytes());
             // The first interceptor is called last, so it sees only what the guard allows.
@@ -88,8 +86,6 @@ final class PortGuard implements ServerInterceptor {
                     .intercept(gate)
                     .intercept(hangups)
                     .intercept(guard)
-                    .intercept(bound)
-                    .intercept(syncs.beforeAnswers())
                     .maxInboundMessageSize(MAX_REQUEST_BYTES)
                     .maxConcurrentCallsPerConnection(MAX_CALLS)
                     .maxRstFramesPerWindow(MAX_RESETS, RESET_WINDOW_S);

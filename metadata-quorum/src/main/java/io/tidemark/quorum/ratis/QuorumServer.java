@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftGroup;
@@ -83,11 +84,13 @@ public final class QuorumServer implements AutoCloseable {
         Hangups hangups = new Hangups();
         DirectAnswers direct = new DirectAnswers(machine.answers());
         RaftProperties properties = RatisProperties.server(settings, forming ? votersBefore() : 0);
+        Parameters parameters = PortGuard.parameters(settings.security().identity(), hangups, direct, gate);
+        GuardedRpc.configure(parameters, settings.rpc(), syncs);
         server = RaftServer.newBuilder()
                 .setServerId(RatisProperties.peerId(settings.nodeId()))
                 .setGroup(group)
                 .setProperties(properties)
-                .setParameters(PortGuard.parameters(settings.security().identity(), syncs, hangups, direct, gate))
+                .setParameters(parameters)
                 .setStateMachineRegistry(id -> {
                     RatisProperties.beforeDivision(properties, settings);
                     return machine;

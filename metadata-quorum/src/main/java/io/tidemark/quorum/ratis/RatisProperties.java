@@ -103,9 +103,7 @@ public final class RatisProperties {
      */
     static RaftProperties server(QuorumSettings settings, int turn) {
         RaftProperties properties = common(settings.rpc());
-        if (settings.rpc() == QuorumRpc.NETTY) {
-            RaftConfigKeys.Rpc.setType(properties, new SyncedNetty());
-        }
+        RaftConfigKeys.Rpc.setType(properties, new GuardedRpc());
         QuorumVoter self = settings.self();
         if (!settings.bindHost().isEmpty()) {
             GrpcConfigKeys.Server.setHost(properties, settings.bindHost());
@@ -160,6 +158,10 @@ public final class RatisProperties {
     }
 
     private static void log(RaftProperties properties, QuorumSettings settings) {
+        // By default a follower queues appends, and treats their entries as if its log had them. A heartbeat then
+        // commits
+        // the stale entries that they are to replace, and a longer repeat of an append is confirmed but never stored.
+        RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false);
         // Twice the limit of a decision, so that Ratis never refuses an entry after it was decided.
         RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, MAX_APPEND);
         RaftServerConfigKeys.Log.setWriteBufferSize(properties, SizeInBytes.valueOf(MAX_APPEND.getSize() + 1024));

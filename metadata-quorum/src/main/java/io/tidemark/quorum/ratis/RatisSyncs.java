@@ -15,24 +15,16 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
-import org.apache.ratis.statemachine.StateMachine;
-import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
-import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
-import org.apache.ratis.thirdparty.io.grpc.Metadata;
-import org.apache.ratis.thirdparty.io.grpc.ServerCall;
-import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
-import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 
 /**
  * Syncs what Ratis 3.3.0 leaves unsynced, before a controller promises anything that rests on it (R7.101). Ratis syncs
  * the content of its log and of its vote, but no directory and no snapshot that it receives. A failed sync ends the
  * node. Thread-safe.
  */
-final class RatisSyncs implements StateMachine.DataApi, AutoCloseable {
+final class RatisSyncs implements AutoCloseable {
     private final Path group;
     private final Path current;
     private final FatalHandler fatal;
@@ -135,9 +127,8 @@ final class RatisSyncs implements StateMachine.DataApi, AutoCloseable {
         orEnd(() -> QuorumStorage.sync(group));
     }
 
-    /** Ratis calls this before each sync of the log. Syncs the folder if the entries are in a new file. */
-    @Override
-    public synchronized CompletableFuture<Void> flush(long index) {
+    /** Called before each sync of the log. Syncs the folder if the entries are in a new file. */
+    synchronized void beforeLogSync() {
         orEnd(() -> {
             if (open == null || !isStillThere(open)) {
                 QuorumStorage.sync(current);
@@ -145,15 +136,12 @@ final class RatisSyncs implements StateMachine.DataApi, AutoCloseable {
                 open = openSegment();
             }
         });
-        return CompletableFuture.completedFuture(null);
     }
 
-    /** Ratis calls this before it removes entries that the leader does not have, which may delete the newest file. */
-    @Override
-    public synchronized CompletableFuture<Void> truncate(long index) {
+    /** Called before Ratis removes entries that the leader does not have, which may delete the newest file. */
+    synchronized void beforeTruncation() {
         orEnd(() -> NewestLogFile.forget(group));
         close();
-        return CompletableFuture.completedFuture(null);
     }
 
     private static boolean isStillThere(OpenSegment segment) throws IOException {
@@ -194,43 +182,6 @@ final class RatisSyncs implements StateMachine.DataApi, AutoCloseable {
             termBegins();
         } else if (answer instanceof InstallSnapshotReplyProto) {
             snapshotInstalled();
-        }
-    }
-
-    /**
-     * Returns an interceptor that calls {@link #beforeAnswer}. {@link SyncedNetty} does that for the other transport.
-     */
-    ServerInterceptor beforeAnswers() {
-        return new ServerInterceptor() {
-            @Override
-            public <Q, A> ServerCall.Listener<Q> interceptCall(
-                    ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-                SyncedAnswers<Q, A> answers = new SyncedAnswers<>(call);
-                return new SimpleForwardingServerCallListener<>(next.startCall(answers, headers)) {
-                    @Override
-                    public void onMessage(Q request) {
-                        if (request instanceof RequestVoteRequestProto vote) {
-                            answers.vote = vote;
-                        }
-                        super.onMessage(request);
-                    }
-                };
-            }
-        };
-    }
-
-    private final class SyncedAnswers<Q, A> extends SimpleForwardingServerCall<Q, A> {
-        /** Null unless this call asks for a vote. */
-        private volatile RequestVoteRequestProto vote;
-
-        SyncedAnswers(ServerCall<Q, A> call) {
-            super(call);
-        }
-
-        @Override
-        public void sendMessage(A answer) {
-            beforeAnswer(vote, answer);
-            super.sendMessage(answer);
         }
     }
 

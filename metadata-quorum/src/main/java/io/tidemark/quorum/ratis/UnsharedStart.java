@@ -16,10 +16,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Repairs a controller that led for a moment while its cluster was formed, and wrote a first entry that no other
- * controller has. {@link CommitBound} lets the log of the others replace that entry. Without it, that is with
- * quorum.rpc=netty or in an earlier version, the controller is stuck until its next start, which comes here. Such a log
- * holds no metadata but only Ratis' configuration of the group, which is the same on all controllers. So the log is
- * deleted, and the controller fetches that of the others. Its votes are kept.
+ * controller has. {@link PeerCalls#bounded} lets the log of the others replace that entry. A controller of an earlier
+ * version can be stuck until its next start, which comes here. Such a log holds no metadata but only Ratis'
+ * configuration of the group, which is the same on all controllers. So the log is deleted, and the controller fetches
+ * that of the others. Its votes are kept.
  *
  * <p>This is safe at every start: a controller whose log holds no metadata has never helped to commit any.
  */

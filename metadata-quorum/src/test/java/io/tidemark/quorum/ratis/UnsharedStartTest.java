@@ -37,7 +37,7 @@ class UnsharedStartTest {
         comesBack(folder, false);
     }
 
-    /** A controller that does not restart keeps such a log; {@link CommitBound} must then let it follow the others. */
+    /** A controller that does not restart keeps such a log; {@link PeerCalls} must then let it follow the others. */
     @Test
     void controllerThatKeepsItsUnsharedEntryStillFollows(@TempDir Path folder) throws Exception {
         comesBack(folder, true);

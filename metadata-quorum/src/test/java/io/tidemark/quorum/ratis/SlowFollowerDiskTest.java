@@ -1,0 +1,170 @@
+package io.tidemark.quorum.ratis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.model.metadata.QuorumCommand;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.MetadataProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.util.ProtoUtils;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Plays the leaders of a real controller whose log waits for its disk (R7.104). No sync of the log begins while the
+ * test holds the lock of {@link RatisSyncs}.
+ */
+@Tag("cluster")
+class SlowFollowerDiskTest {
+    private QuorumHarness quorum;
+    private QuorumServer follower;
+    private RatisSyncs disk;
+    private RaftServer port;
+    private RaftLog log;
+    private int leaderId;
+
+    /** The last entry that all leaders have. */
+    private TermIndex shared;
+
+    /** An entry with metadata, which the tests send again at other places. */
+    private LogEntryProto decision;
+
+    @BeforeEach
+    void leaveOneFollower(@TempDir Path folder) throws IOException {
+        quorum = new QuorumHarness(folder, 3, id -> new ScriptedDecisions());
+        long decided = quorum.order(new QuorumCommand.AllocateProducerIds(1, 1)).index();
+        quorum.converged();
+        leaderId = quorum.leader().nodeId();
+        follower = quorum.follower();
+        quorum.voters().stream()
+                .filter(voter -> voter.id() != follower.nodeId())
+                .forEach(voter -> quorum.kill(voter.id()));
+        disk = follower.machine().syncs();
+        port = GuardedRpc.guarded(follower.division().getRaftServer(), disk);
+        log = follower.division().getRaftLog();
+        decision = log.get(decided);
+        TermIndex last = log.getLastEntryTermIndex();
+        long term = follower.status().term() + 1;
+        LogEntryProto first = ofRatis(term, last.getIndex() + 1);
+        shared = TermIndex.valueOf(first);
+        send(term, last, shared.getIndex(), first).join();
+        awaitApplied(shared.getIndex());
+    }
+
+    @AfterEach
+    void stop() {
+        quorum.close();
+    }
+
+    @Test
+    void heartbeatCommitsNoEntryThatItsLeaderReplaces() throws IOException {
+        long index = shared.getIndex() + 1;
+        long oldTerm = shared.getTerm();
+        long newTerm = oldTerm + 1;
+        long imageIndex = follower.image().index();
+        send(oldTerm, shared, shared.getIndex(), withMetadata(oldTerm, index)).join();
+
+        synchronized (disk) {
+            var unused = List.of(
+                    send(
+                            oldTerm,
+                            TermIndex.valueOf(oldTerm, index),
+                            shared.getIndex(),
+                            withMetadata(oldTerm, index + 1)),
+                    send(newTerm, shared, index, ofRatis(newTerm, index)));
+            send(newTerm, TermIndex.valueOf(newTerm, index), index).join();
+            awaitApplied(index);
+        }
+
+        assertThat(follower.machine().applied().term()).isEqualTo(newTerm);
+        assertThat(follower.image().index()).isEqualTo(imageIndex);
+        assertThat(quorum.failures()).isEmpty();
+    }
+
+    @ParameterizedTest(name = "the repeat has {0} entries")
+    @ValueSource(ints = {1, 2})
+    void repeatedAppendIsConfirmedOnlyWhenAllOfItIsSynced(int count) throws IOException {
+        long term = shared.getTerm();
+        long commit = shared.getIndex();
+        LogEntryProto[] entries = new LogEntryProto[count];
+        for (int i = 0; i < count; i++) {
+            entries[i] = withMetadata(term, commit + 1 + i);
+        }
+        CompletableFuture<AppendEntriesReplyProto> repeat;
+        CompletableFuture<Long> syncedAtAnswer;
+
+        synchronized (disk) {
+            CompletableFuture<AppendEntriesReplyProto> first = send(term, shared, commit, entries[0]);
+            repeat = send(term, shared, commit, entries);
+            syncedAtAnswer = repeat.thenApply(answer -> log.getFlushIndex());
+            // Ratis answers on other threads, which these round trips give their turn.
+            for (int i = 0; i < 20; i++) {
+                assertThat(send(term, shared, commit).join().getResult()).isEqualTo(AppendResult.SUCCESS);
+            }
+            assertThat(first).isNotDone();
+        }
+
+        assertThat(repeat.join().getMatchIndex()).isEqualTo(commit + count);
+        assertThat(syncedAtAnswer.join()).isEqualTo(commit + count);
+    }
+
+    @Test
+    void controllerEndsIfItsCommittedEntryIsReplaced() {
+        log.append(List.of(ofRatis(shared.getTerm() + 1, shared.getIndex()))).forEach(CompletableFuture::join);
+
+        assertThat(quorum.failures())
+                .singleElement()
+                .asString()
+                .contains("index " + shared.getIndex() + ", which counts as committed");
+    }
+
+    private LogEntryProto withMetadata(long term, long index) {
+        return decision.toBuilder().setTerm(term).setIndex(index).build();
+    }
+
+    /** Returns an entry that leaves the image alone, as a leader's first entry does. */
+    private static LogEntryProto ofRatis(long term, long index) {
+        return LogEntryProto.newBuilder()
+                .setTerm(term)
+                .setIndex(index)
+                .setMetadataEntry(MetadataProto.getDefaultInstance())
+                .build();
+    }
+
+    private CompletableFuture<AppendEntriesReplyProto> send(
+            long term, TermIndex previous, long commit, LogEntryProto... entries) throws IOException {
+        return port.appendEntriesAsync(AppendEntriesRequestProto.newBuilder()
+                .setServerRequest(RaftRpcRequestProto.newBuilder()
+                        .setRequestorId(RatisProperties.peerId(leaderId).toByteString())
+                        .setReplyId(RatisProperties.peerId(follower.nodeId()).toByteString())
+                        .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(
+                                follower.division().getGroup().getGroupId())))
+                .setLeaderTerm(term)
+                .setPreviousLog(previous.toProto())
+                .setLeaderCommit(commit)
+                .addAllEntries(List.of(entries))
+                .build());
+    }
+
+    private void awaitApplied(long index) {
+        Awaitility.await("entry " + index + " is applied")
+                .atMost(QuorumHarness.PATIENCE)
+                .until(() -> follower.machine().applied().index() >= index);
+    }
+}
