@@ -9,7 +9,9 @@ import org.apache.ratis.grpc.server.GrpcServices;
 import org.apache.ratis.netty.NettyFactory;
 import org.apache.ratis.netty.server.NettyRpcService;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.rpc.RpcFactory;
 import org.apache.ratis.rpc.RpcType;
 import org.apache.ratis.server.RaftServer;
@@ -63,6 +65,8 @@ public final class GuardedRpc implements RpcType {
                     case "appendEntriesAsync" -> calls.append((AppendEntriesRequestProto) request);
                     case "appendEntries" -> calls.appendAndWait((AppendEntriesRequestProto) request);
                     case "requestVote" -> calls.vote((RequestVoteRequestProto) request);
+                    case "startLeaderElection" -> calls.stand((StartLeaderElectionRequestProto) request);
+                    case "installSnapshot" -> calls.install((InstallSnapshotRequestProto) request);
                     default -> method.invoke(server, arguments);
                 };
                 syncs.beforeAnswer(request, answer);

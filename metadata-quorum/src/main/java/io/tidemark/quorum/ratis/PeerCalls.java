@@ -1,27 +1,43 @@
 package io.tidemark.quorum.ratis;
 
 import java.io.IOException;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.util.IOUtils;
+import org.apache.ratis.util.ProtoUtils;
 
 /**
- * Hands the appends and the requests for votes of other controllers to Ratis, one at a time (R7.104). Ratis 3.3.0
- * checks the term of an append under its lock, but changes the log after it has released the lock. A vote in between
- * would overlook entries that this controller then confirms, and a former leader's entries could replace those of the
- * next one. Thread-safe.
+ * Hands the calls of other controllers to Ratis, one at a time (R7.104). Ratis 3.3.0 checks the term of an append under
+ * its lock, but changes the log after it has released the lock. A vote in between would overlook entries that this
+ * controller then confirms, and a former leader's entries could replace those of the next one. Thread-safe.
  */
 final class PeerCalls {
+    /** How long an append waits for its turn, milliseconds. The leader then sends it again. */
+    private static final long TURN_MS = 1_000;
+
     private final RaftServer server;
 
-    /** Completes when Ratis has finished all appends so far, with or without success. */
-    private CompletableFuture<?> finished = CompletableFuture.completedFuture(null);
+    /** The answers to the appends that Ratis has not finished. */
+    private final Set<CompletableFuture<?>> unfinished = ConcurrentHashMap.newKeySet();
+
+    /** The answer to the last append that has replaced entries. */
+    private CompletableFuture<?> replacement = CompletableFuture.completedFuture(null);
 
     PeerCalls(RaftServer server) {
         this.server = server;
@@ -31,22 +47,80 @@ final class PeerCalls {
         return server.requestVote(request);
     }
 
-    /**
-     * Confirms entries only after all earlier appends are synced. Ratis confirms at once the entries that its log has
-     * already, although the append that brought them may still wait for the disk. A heartbeat confirms nothing, so it
-     * does not wait.
-     */
-    synchronized CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request)
-            throws IOException {
-        CompletableFuture<AppendEntriesReplyProto> answer = server.appendEntriesAsync(bounded(request));
-        if (request.getEntriesCount() == 0) {
-            return answer;
+    synchronized StartLeaderElectionReplyProto stand(StartLeaderElectionRequestProto request) throws IOException {
+        return server.startLeaderElection(request);
+    }
+
+    /** The last part of a snapshot fails the unfinished appends, because Ratis drops their writes without an answer. */
+    synchronized InstallSnapshotReplyProto install(InstallSnapshotRequestProto request) throws IOException {
+        InstallSnapshotReplyProto reply = server.installSnapshot(request);
+        if (request.getSnapshotChunk().getDone() && reply.getResult() == InstallSnapshotResult.SUCCESS) {
+            unfinished.forEach(answer -> answer.completeExceptionally(new IOException("a snapshot replaces the log")));
         }
-        CompletableFuture<?> earlier = finished;
-        finished = CompletableFuture.allOf(earlier, answer).exceptionally(failure -> null);
-        return answer.thenCompose(reply -> reply.getResult() == AppendResult.SUCCESS
-                ? earlier.thenApply(synced -> reply)
-                : CompletableFuture.completedFuture(reply));
+        return reply;
+    }
+
+    /**
+     * An append that replaces entries has the log to itself. Ratis would confirm its entries without a sync if further
+     * writes followed at once, and the sync of an earlier write would note a file that the truncation deletes (R7.103).
+     * A heartbeat writes and confirms nothing, so it never waits for the disk.
+     */
+    CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request) throws IOException {
+        while (true) {
+            CompletableFuture<?> obstacle;
+            synchronized (this) {
+                if (request.getEntriesCount() == 0) {
+                    return server.appendEntriesAsync(bounded(request));
+                }
+                boolean replaces = replacesEntries(request);
+                obstacle = replaces ? earlierAppends() : replacement;
+                if (obstacle.isDone()) {
+                    return store(request, replaces);
+                }
+            }
+            awaitEnd(obstacle);
+        }
+    }
+
+    private boolean replacesEntries(AppendEntriesRequestProto request) throws IOException {
+        RaftLog log = server.getDivision(
+                        ProtoUtils.toRaftGroupId(request.getServerRequest().getRaftGroupId()))
+                .getRaftLog();
+        return request.getEntriesList().stream().anyMatch(entry -> {
+            TermIndex stored = log.getTermIndex(entry.getIndex());
+            return stored != null && stored.getTerm() != entry.getTerm();
+        });
+    }
+
+    private CompletableFuture<?> earlierAppends() {
+        return CompletableFuture.allOf(unfinished.toArray(CompletableFuture<?>[]::new));
+    }
+
+    private static void awaitEnd(CompletableFuture<?> obstacle) throws IOException {
+        boolean ended = obstacle.handle((answer, failure) -> true)
+                .completeOnTimeout(false, TURN_MS, TimeUnit.MILLISECONDS)
+                .join();
+        if (!ended) {
+            throw new IOException("the metadata log still waits for its disk");
+        }
+    }
+
+    /**
+     * Confirms the entries only after all earlier appends are synced. Ratis confirms at once the entries that its log
+     * has already, although the append that brought them may still wait for the disk.
+     */
+    private CompletableFuture<AppendEntriesReplyProto> store(AppendEntriesRequestProto request, boolean replaces)
+            throws IOException {
+        CompletableFuture<?> earlier = earlierAppends();
+        CompletableFuture<AppendEntriesReplyProto> answer = server.appendEntriesAsync(bounded(request));
+        unfinished.add(answer);
+        if (replaces) {
+            replacement = answer;
+        }
+        return answer.whenComplete((reply, failure) -> unfinished.remove(answer))
+                .thenCompose(reply -> reply.getResult() == AppendResult.SUCCESS
+                        ? earlier.thenApply(synced -> reply)
+                        : CompletableFuture.completedFuture(reply));
     }
 
     /** Does the same as {@link #append}, for the transport that waits for the answer. */

@@ -3,17 +3,29 @@ package io.tidemark.quorum.ratis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.reflect.Reflection;
+import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto.SnapshotChunkProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.TermIndexProto;
+import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.util.ProtoUtils;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -51,6 +63,37 @@ class PeerCallsTest {
         vote.get();
 
         assertThat(calls).containsExactly("term checked", "log changed", "vote");
+    }
+
+    @Test
+    void appendThatASnapshotHasDroppedHoldsNoLaterAnswerBack() throws IOException {
+        AppendEntriesReplyProto confirmed = AppendEntriesReplyProto.newBuilder()
+                .setResult(AppendResult.SUCCESS)
+                .build();
+        Queue<CompletableFuture<?>> answers =
+                new ArrayDeque<>(List.of(new CompletableFuture<>(), CompletableFuture.completedFuture(confirmed)));
+        RaftLog empty = Reflection.newProxy(RaftLog.class, (proxy, method, arguments) -> null);
+        RaftServer.Division division =
+                Reflection.newProxy(RaftServer.Division.class, (proxy, method, arguments) -> empty);
+        PeerCalls peers = new PeerCalls(
+                Reflection.newProxy(RaftServer.class, (proxy, method, arguments) -> switch (method.getName()) {
+                    case "getDivision" -> division;
+                    case "appendEntriesAsync" -> answers.remove();
+                    default -> InstallSnapshotReplyProto.getDefaultInstance();
+                }));
+        AppendEntriesRequestProto append = AppendEntriesRequestProto.newBuilder()
+                .setServerRequest(RaftRpcRequestProto.newBuilder()
+                        .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(RaftGroupId.emptyGroupId())))
+                .addEntries(LogEntryProto.getDefaultInstance())
+                .build();
+
+        CompletableFuture<AppendEntriesReplyProto> dropped = peers.append(append);
+        peers.install(InstallSnapshotRequestProto.newBuilder()
+                .setSnapshotChunk(SnapshotChunkProto.newBuilder().setDone(true))
+                .build());
+
+        assertThat(dropped).isCompletedExceptionally();
+        assertThat(peers.append(append)).isCompletedWithValue(confirmed);
     }
 
     @ParameterizedTest(name = "previous {0}, {1} entries, commit {2}: {3}")

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -59,8 +60,10 @@ class SlowFollowerDiskTest {
         port = GuardedRpc.guarded(follower.division().getRaftServer(), disk);
         log = follower.division().getRaftLog();
         decision = log.get(decided);
+        // A heartbeat of a later term shuts out what the real leader may still have under way.
+        long term = follower.status().term() + 10;
+        send(term, TermIndex.valueOf(decision), decided).join();
         TermIndex last = log.getLastEntryTermIndex();
-        long term = follower.status().term() + 1;
         LogEntryProto first = ofRatis(term, last.getIndex() + 1);
         shared = TermIndex.valueOf(first);
         send(term, last, shared.getIndex(), first).join();
@@ -80,21 +83,46 @@ class SlowFollowerDiskTest {
         long imageIndex = follower.image().index();
         send(oldTerm, shared, shared.getIndex(), withMetadata(oldTerm, index)).join();
 
+        CompletableFuture<?> stale;
+
         synchronized (disk) {
-            var unused = List.of(
-                    send(
-                            oldTerm,
-                            TermIndex.valueOf(oldTerm, index),
-                            shared.getIndex(),
-                            withMetadata(oldTerm, index + 1)),
-                    send(newTerm, shared, index, ofRatis(newTerm, index)));
+            stale = send(
+                    oldTerm, TermIndex.valueOf(oldTerm, index), shared.getIndex(), withMetadata(oldTerm, index + 1));
+            sendAside(newTerm, shared, ofRatis(newTerm, index));
             send(newTerm, TermIndex.valueOf(newTerm, index), index).join();
-            awaitApplied(index);
+            assertThat(log.getLastCommittedIndex()).isEqualTo(shared.getIndex());
+            assertThat(log.getTermIndex(index).getTerm())
+                    .as("no truncation behind a write")
+                    .isEqualTo(oldTerm);
         }
+        stale.join();
+        Awaitility.await().atMost(QuorumHarness.PATIENCE).ignoreExceptions().until(() -> {
+            send(newTerm, shared, index, ofRatis(newTerm, index)).join();
+            return follower.machine().applied().index() == index;
+        });
 
         assertThat(follower.machine().applied().term()).isEqualTo(newTerm);
         assertThat(follower.image().index()).isEqualTo(imageIndex);
         assertThat(quorum.failures()).isEmpty();
+    }
+
+    @Test
+    void noWriteFollowsATruncationBeforeItsEntriesAreSynced() throws IOException {
+        long index = shared.getIndex() + 1;
+        long oldTerm = shared.getTerm();
+        long newTerm = oldTerm + 1;
+        send(oldTerm, shared, shared.getIndex(), withMetadata(oldTerm, index), withMetadata(oldTerm, index + 1))
+                .join();
+        CompletableFuture<AppendEntriesReplyProto> replacing;
+
+        synchronized (disk) {
+            replacing = send(newTerm, shared, shared.getIndex(), ofRatis(newTerm, index));
+            sendAside(newTerm, TermIndex.valueOf(newTerm, index), withMetadata(newTerm, index + 1));
+            assertThat(log.getNextIndex()).isEqualTo(index + 1);
+            assertThat(replacing).isNotDone();
+        }
+
+        assertThat(replacing.join().getMatchIndex()).isEqualTo(index);
     }
 
     @ParameterizedTest(name = "the repeat has {0} entries")
@@ -160,6 +188,16 @@ class SlowFollowerDiskTest {
                 .setLeaderCommit(commit)
                 .addAllEntries(List.of(entries))
                 .build());
+    }
+
+    /** Sends an entry on another thread, and returns when the follower has taken the call or keeps it waiting. */
+    private void sendAside(long term, TermIndex previous, LogEntryProto entry) {
+        FutureTask<?> call = new FutureTask<>(() -> send(term, previous, shared.getIndex(), entry));
+        Thread sender = new Thread(call);
+        sender.start();
+        Awaitility.await()
+                .atMost(QuorumHarness.PATIENCE)
+                .until(() -> call.isDone() || sender.getState() == Thread.State.WAITING);
     }
 
     private void awaitApplied(long index) {
