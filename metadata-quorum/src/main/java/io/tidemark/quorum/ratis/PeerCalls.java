@@ -134,8 +134,8 @@ final class PeerCalls {
 
     /**
      * Returns the request with its commit index capped at its last entry. A request that starts at the beginning of the
-     * log names no previous entry, and Ratis then commits one entry more than the request holds. If the follower was the
-     * leader for a moment before, that entry is its own, and the follower refuses the leader's log from then on.
+     * log names no previous entry, and Ratis then commits one entry more than the request holds. If the follower was
+     * the leader for a moment before, that entry is its own, and the follower refuses the leader's log from then on.
      */
     static AppendEntriesRequestProto bounded(AppendEntriesRequestProto append) {
         long lastSent = append.getEntriesCount() - 1;

@@ -159,8 +159,8 @@ public final class RatisProperties {
 
     private static void log(RaftProperties properties, QuorumSettings settings) {
         // By default a follower queues appends, and treats their entries as if its log had them. A heartbeat then
-        // commits
-        // the stale entries that they are to replace, and a longer repeat of an append is confirmed but never stored.
+        // commits the stale entries that they are to replace, and a longer repeat of an append is confirmed but never
+        // stored.
         RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false);
         // Twice the limit of a decision, so that Ratis never refuses an entry after it was decided.
         RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, MAX_APPEND);
