@@ -1,5 +1,6 @@
 package io.tidemark.quorum.inspect;
 
+import com.google.common.base.Throwables;
 import io.tidemark.model.codec.RecordCodec;
 import io.tidemark.model.codec.UnreadableException;
 import io.tidemark.model.metadata.MetadataEntry;
@@ -88,9 +89,8 @@ final class EntryStream {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted", e);
         } catch (ExecutionException e) {
-            if (e.getCause() instanceof IOException failure) {
-                throw failure;
-            }
+            Throwables.throwIfInstanceOf(e.getCause(), IOException.class);
+            Throwables.throwIfUnchecked(e.getCause());
             throw new IllegalStateException(e.getCause());
         } finally {
             readers.shutdownNow();
