@@ -2,14 +2,18 @@ package io.tidemark.quorum.ratis;
 
 import com.google.common.reflect.Reflection;
 import io.tidemark.config.QuorumRpc;
+import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
+import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcFactory;
 import org.apache.ratis.grpc.server.GrpcServices;
 import org.apache.ratis.netty.NettyFactory;
 import org.apache.ratis.netty.server.NettyRpcService;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.rpc.RpcFactory;
@@ -22,13 +26,20 @@ import org.apache.ratis.server.RaftServer;
  * class by its name.
  */
 public final class GuardedRpc implements RpcType {
-    private static final String TRANSPORT = "tidemark.transport";
-    private static final String SYNCS = "tidemark.syncs";
+    private static final String SETUP = "tidemark.rpc";
 
-    /** Adds what this class needs to the parameters of a server. */
-    static void configure(Parameters parameters, QuorumRpc transport, RatisSyncs syncs) {
-        parameters.put(TRANSPORT, transport, QuorumRpc.class);
-        parameters.put(SYNCS, syncs, RatisSyncs.class);
+    private record Setup(QuorumRpc transport, RatisSyncs syncs, CompletableFuture<PeerCalls> calls) {
+        RaftServer standIn(RaftServer server) {
+            calls.complete(new PeerCalls(server));
+            return guarded(server, calls.join(), syncs);
+        }
+    }
+
+    /** Adds what this class needs to the parameters of a server. The result is there once that server is built. */
+    static CompletableFuture<PeerCalls> configure(Parameters parameters, QuorumRpc transport, RatisSyncs syncs) {
+        Setup setup = new Setup(transport, syncs, new CompletableFuture<>());
+        parameters.put(SETUP, setup, Setup.class);
+        return setup.calls();
     }
 
     @Override
@@ -38,42 +49,55 @@ public final class GuardedRpc implements RpcType {
 
     @Override
     public RpcFactory newFactory(Parameters parameters) {
-        RatisSyncs syncs = parameters.getNonNull(SYNCS, RatisSyncs.class);
-        if (parameters.getNonNull(TRANSPORT, QuorumRpc.class) == QuorumRpc.NETTY) {
+        Setup setup = parameters.getNonNull(SETUP, Setup.class);
+        if (setup.transport() == QuorumRpc.NETTY) {
             return new NettyFactory(parameters) {
                 @Override
                 public NettyRpcService newRaftServerRpc(RaftServer server) {
-                    return super.newRaftServerRpc(guarded(server, syncs));
+                    return super.newRaftServerRpc(setup.standIn(server));
                 }
             };
         }
         return new GrpcFactory(parameters) {
             @Override
             public GrpcServices newRaftServerRpc(RaftServer server) {
-                return super.newRaftServerRpc(guarded(server, syncs));
+                return super.newRaftServerRpc(setup.standIn(server));
             }
         };
     }
 
-    /** Returns the stand-in for {@code server}. */
-    static RaftServer guarded(RaftServer server, RatisSyncs syncs) {
-        PeerCalls calls = new PeerCalls(server);
+    private static RaftServer guarded(RaftServer server, PeerCalls calls, RatisSyncs syncs) {
         return Reflection.newProxy(RaftServer.class, (proxy, method, arguments) -> {
             Object request = arguments == null ? null : arguments[0];
             try {
-                Object answer = switch (method.getName()) {
+                return switch (method.getName()) {
                     case "appendEntriesAsync" -> calls.append((AppendEntriesRequestProto) request);
                     case "appendEntries" -> calls.appendAndWait((AppendEntriesRequestProto) request);
-                    case "requestVote" -> calls.vote((RequestVoteRequestProto) request);
+                    case "requestVote" -> vote((RequestVoteRequestProto) request, calls, syncs);
                     case "startLeaderElection" -> calls.stand((StartLeaderElectionRequestProto) request);
-                    case "installSnapshot" -> calls.install((InstallSnapshotRequestProto) request);
+                    case "installSnapshot" -> install((InstallSnapshotRequestProto) request, calls, syncs);
                     default -> method.invoke(server, arguments);
                 };
-                syncs.beforeAnswer(request, answer);
-                return answer;
             } catch (InvocationTargetException e) {
                 throw e.getCause();
             }
         });
+    }
+
+    /** A pre-vote promises nothing, and a sync on a busy disk can take longer than the candidate waits. */
+    private static RequestVoteReplyProto vote(RequestVoteRequestProto request, PeerCalls calls, RatisSyncs syncs)
+            throws IOException {
+        RequestVoteReplyProto answer = calls.vote(request);
+        if (!request.getPreVote()) {
+            syncs.termBegins();
+        }
+        return answer;
+    }
+
+    private static InstallSnapshotReplyProto install(
+            InstallSnapshotRequestProto request, PeerCalls calls, RatisSyncs syncs) throws IOException {
+        InstallSnapshotReplyProto answer = calls.install(request);
+        syncs.snapshotInstalled();
+        return answer;
     }
 }

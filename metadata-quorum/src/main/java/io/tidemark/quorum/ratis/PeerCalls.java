@@ -11,7 +11,6 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
-import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
@@ -23,12 +22,13 @@ import org.apache.ratis.util.IOUtils;
 import org.apache.ratis.util.ProtoUtils;
 
 /**
- * Hands the calls of other controllers to Ratis, one at a time (R7.104). Ratis 3.3.0 checks the term of an append under
- * its lock, but changes the log after it has released the lock. A vote in between would overlook entries that this
- * controller then confirms, and a former leader's entries could replace those of the next one. Thread-safe.
+ * Hands the calls of other controllers and of {@link Succession} to Ratis, one at a time (R7.104). Ratis 3.3.0 checks
+ * the term of an append under its lock, but changes the log after it has released the lock. A vote in between would
+ * overlook entries that this controller then confirms, and a former leader's entries could replace those of the next
+ * one. Thread-safe.
  */
 final class PeerCalls {
-    /** How long an append waits for its turn, milliseconds. The leader then sends it again. */
+    /** How long an append or a snapshot waits for its turn, milliseconds. The leader then sends it again. */
     private static final long TURN_MS = 1_000;
 
     private final RaftServer server;
@@ -36,7 +36,7 @@ final class PeerCalls {
     /** The answers to the appends that Ratis has not finished. */
     private final Set<CompletableFuture<?>> unfinished = ConcurrentHashMap.newKeySet();
 
-    /** The answer to the last append that has replaced entries. */
+    /** The answer to the last append that may have replaced entries. */
     private CompletableFuture<?> replacement = CompletableFuture.completedFuture(null);
 
     PeerCalls(RaftServer server) {
@@ -51,13 +51,21 @@ final class PeerCalls {
         return server.startLeaderElection(request);
     }
 
-    /** The last part of a snapshot fails the unfinished appends, because Ratis drops their writes without an answer. */
-    synchronized InstallSnapshotReplyProto install(InstallSnapshotRequestProto request) throws IOException {
-        InstallSnapshotReplyProto reply = server.installSnapshot(request);
-        if (request.getSnapshotChunk().getDone() && reply.getResult() == InstallSnapshotResult.SUCCESS) {
-            unfinished.forEach(answer -> answer.completeExceptionally(new IOException("a snapshot replaces the log")));
+    /**
+     * A snapshot waits for the unfinished appends. Ratis would drop their writes without an answer, and a follower
+     * with an unanswered append never stands for election.
+     */
+    InstallSnapshotReplyProto install(InstallSnapshotRequestProto request) throws IOException {
+        while (true) {
+            CompletableFuture<?> obstacle;
+            synchronized (this) {
+                obstacle = earlierAppends();
+                if (obstacle.isDone()) {
+                    return server.installSnapshot(request);
+                }
+            }
+            awaitEnd(obstacle);
         }
-        return reply;
     }
 
     /**
@@ -72,7 +80,7 @@ final class PeerCalls {
                 if (request.getEntriesCount() == 0) {
                     return server.appendEntriesAsync(bounded(request));
                 }
-                boolean replaces = replacesEntries(request);
+                boolean replaces = mayReplaceEntries(request);
                 obstacle = replaces ? earlierAppends() : replacement;
                 if (obstacle.isDone()) {
                     return store(request, replaces);
@@ -82,14 +90,16 @@ final class PeerCalls {
         }
     }
 
-    private boolean replacesEntries(AppendEntriesRequestProto request) throws IOException {
-        RaftLog log = server.getDivision(
-                        ProtoUtils.toRaftGroupId(request.getServerRequest().getRaftGroupId()))
-                .getRaftLog();
-        return request.getEntriesList().stream().anyMatch(entry -> {
-            TermIndex stored = log.getTermIndex(entry.getIndex());
-            return stored != null && stored.getTerm() != entry.getTerm();
-        });
+    /** A leader adds entries of its own until the append deposes it, so its log does not tell beforehand. */
+    private boolean mayReplaceEntries(AppendEntriesRequestProto request) throws IOException {
+        RaftServer.Division division = server.getDivision(
+                ProtoUtils.toRaftGroupId(request.getServerRequest().getRaftGroupId()));
+        RaftLog log = division.getRaftLog();
+        return !division.getInfo().isFollower()
+                || request.getEntriesList().stream().anyMatch(entry -> {
+                    TermIndex stored = log.getTermIndex(entry.getIndex());
+                    return stored != null && stored.getTerm() != entry.getTerm();
+                });
     }
 
     private CompletableFuture<?> earlierAppends() {

@@ -14,6 +14,7 @@ import java.security.SecureRandom;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -48,6 +49,7 @@ public final class QuorumServer implements AutoCloseable {
     private final BrokerConnections brokers;
     private final Snapshotter snapshotter;
     private final SilentMembers silentMembers;
+    private final PeerCalls peerCalls;
     private final Succession succession;
     private final LeaderGate gate = new LeaderGate();
 
@@ -85,7 +87,7 @@ public final class QuorumServer implements AutoCloseable {
         DirectAnswers direct = new DirectAnswers(machine.answers());
         RaftProperties properties = RatisProperties.server(settings, forming ? votersBefore() : 0);
         Parameters parameters = PortGuard.parameters(settings.security().identity(), hangups, direct, gate);
-        GuardedRpc.configure(parameters, settings.rpc(), syncs);
+        CompletableFuture<PeerCalls> calls = GuardedRpc.configure(parameters, settings.rpc(), syncs);
         server = RaftServer.newBuilder()
                 .setServerId(RatisProperties.peerId(settings.nodeId()))
                 .setGroup(group)
@@ -118,7 +120,8 @@ public final class QuorumServer implements AutoCloseable {
         brokers = new BrokerConnections(machine, division.getInfo(), decisions, clock, duties::submit, settings);
         snapshotter = new Snapshotter(machine, server, group.getGroupId(), clock, history, settings);
         silentMembers = new SilentMembers(division, clock, settings.electionTimeoutMinMs(), !forming);
-        succession = new Succession(division, settings.electionTimeoutMinMs());
+        peerCalls = calls.join();
+        succession = new Succession(division, peerCalls, settings.electionTimeoutMinMs());
         hangups.reportTo(brokers::line, succession::hungUp, silentMembers::greeted);
         direct.started(division);
         machine.onActive(() -> {
@@ -252,6 +255,10 @@ public final class QuorumServer implements AutoCloseable {
 
     InternalCommands commands() {
         return commands;
+    }
+
+    PeerCalls peerCalls() {
+        return peerCalls;
     }
 
     RaftServer.Division division() {

@@ -16,8 +16,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
-import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 
 /**
  * Syncs what Ratis 3.3.0 leaves unsynced, before a controller promises anything that rests on it (R7.101). Ratis syncs
@@ -97,7 +95,7 @@ final class RatisSyncs implements AutoCloseable {
         }
     }
 
-    /** Called before this controller leads or follows in a term: makes the term and its own vote durable. */
+    /** Called before this controller votes, leads or follows in a term: makes the term and its own vote durable. */
     void termBegins() {
         orEnd(() -> QuorumStorage.sync(current));
     }
@@ -170,18 +168,6 @@ final class RatisSyncs implements AutoCloseable {
     private static List<Path> list(Path folder) throws IOException {
         try (Stream<Path> files = Files.list(folder)) {
             return files.toList();
-        }
-    }
-
-    /**
-     * Syncs before a vote or the confirmation of a snapshot leaves this controller. A pre-vote promises nothing, and a
-     * sync on a busy disk can take longer than the candidate waits.
-     */
-    void beforeAnswer(Object request, Object answer) {
-        if (request instanceof RequestVoteRequestProto vote && !vote.getPreVote()) {
-            termBegins();
-        } else if (answer instanceof InstallSnapshotReplyProto) {
-            snapshotInstalled();
         }
     }
 

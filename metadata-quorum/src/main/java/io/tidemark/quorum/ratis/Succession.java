@@ -32,14 +32,16 @@ final class Succession implements AutoCloseable {
     private static final long TURN_MS = 100;
 
     private final RaftServer.Division division;
+    private final PeerCalls calls;
     private final long timeoutMs;
     private final ScheduledThreadPoolExecutor thread;
 
     /** The attempt after the last hang-up; null before the first. Guarded by this. */
     private Future<?> attempt;
 
-    Succession(RaftServer.Division division, long electionTimeoutMinMs) {
+    Succession(RaftServer.Division division, PeerCalls calls, long electionTimeoutMinMs) {
         this.division = division;
+        this.calls = calls;
         this.timeoutMs = electionTimeoutMinMs;
         this.thread = new ScheduledThreadPoolExecutor(
                 1,
@@ -68,11 +70,10 @@ final class Succession implements AutoCloseable {
             if (isSilent(leader) && wouldWin(leader) && isSilent(leader)) {
                 LOG.info("controller {} has hung up and stays silent: standing for election", leader);
                 // Ratis takes this as the leader's wish, and refuses it if another term has begun meanwhile.
-                division.getRaftServer()
-                        .startLeaderElection(StartLeaderElectionRequestProto.newBuilder()
-                                .setServerRequest(PreVote.header(division, leader, division.getId()))
-                                .setLeaderLastEntry(lastEntry())
-                                .build());
+                calls.stand(StartLeaderElectionRequestProto.newBuilder()
+                        .setServerRequest(PreVote.header(division, leader, division.getId()))
+                        .setLeaderLastEntry(lastEntry())
+                        .build());
             }
         } catch (IOException | RuntimeException e) {
             LOG.info("cannot stand for election early: {}", e.toString());

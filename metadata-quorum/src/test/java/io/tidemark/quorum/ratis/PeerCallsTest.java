@@ -1,28 +1,28 @@
 package io.tidemark.quorum.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import com.google.common.reflect.Reflection;
 import java.io.IOException;
-import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
-import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
-import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto.SnapshotChunkProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.util.ProtoUtils;
@@ -34,6 +34,17 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("cluster")
 class PeerCallsTest {
+    private static final AppendEntriesRequestProto APPEND = AppendEntriesRequestProto.newBuilder()
+            .setServerRequest(RaftRpcRequestProto.newBuilder()
+                    .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(RaftGroupId.emptyGroupId())))
+            .addEntries(LogEntryProto.getDefaultInstance())
+            .build();
+
+    /** The names of the calls that have reached Ratis. */
+    private final List<String> passed = new ArrayList<>();
+
+    private final CompletableFuture<AppendEntriesReplyProto> synced = new CompletableFuture<>();
+
     @Test
     void voteWaitsUntilAnAppendHasChangedTheLog() throws Exception {
         List<String> calls = new CopyOnWriteArrayList<>();
@@ -66,34 +77,54 @@ class PeerCallsTest {
     }
 
     @Test
-    void appendThatASnapshotHasDroppedHoldsNoLaterAnswerBack() throws IOException {
-        AppendEntriesReplyProto confirmed = AppendEntriesReplyProto.newBuilder()
-                .setResult(AppendResult.SUCCESS)
-                .build();
-        Queue<CompletableFuture<?>> answers =
-                new ArrayDeque<>(List.of(new CompletableFuture<>(), CompletableFuture.completedFuture(confirmed)));
+    void snapshotReachesRatisOnlyWhenNoAppendWaitsForTheDisk() throws IOException {
+        PeerCalls peers = withSlowDisk(RaftPeerRole.FOLLOWER);
+        InstallSnapshotRequestProto snapshot = InstallSnapshotRequestProto.getDefaultInstance();
+        peers.append(APPEND);
+
+        assertThatIOException().isThrownBy(() -> peers.install(snapshot)).withMessageContaining("waits for its disk");
+        synced.complete(AppendEntriesReplyProto.getDefaultInstance());
+        peers.install(snapshot);
+
+        assertThat(passed).containsExactly("appendEntriesAsync", "installSnapshot");
+    }
+
+    @Test
+    void appendsOfAFollowerWaitForTheDiskTogether() throws IOException {
+        PeerCalls peers = withSlowDisk(RaftPeerRole.FOLLOWER);
+
+        peers.append(APPEND);
+        peers.append(APPEND);
+
+        assertThat(passed).hasSize(2);
+    }
+
+    @Test
+    void appendThatDeposesALeaderHasTheLogToItself() throws IOException {
+        PeerCalls peers = withSlowDisk(RaftPeerRole.LEADER);
+        peers.append(APPEND);
+
+        assertThatIOException().isThrownBy(() -> peers.append(APPEND)).withMessageContaining("waits for its disk");
+        assertThat(passed).hasSize(1);
+    }
+
+    /** Ratis has an empty log here, and answers appends when {@link #synced} completes. They make it a follower. */
+    private PeerCalls withSlowDisk(RaftPeerRole role) {
         RaftLog empty = Reflection.newProxy(RaftLog.class, (proxy, method, arguments) -> null);
-        RaftServer.Division division =
-                Reflection.newProxy(RaftServer.Division.class, (proxy, method, arguments) -> empty);
-        PeerCalls peers = new PeerCalls(
-                Reflection.newProxy(RaftServer.class, (proxy, method, arguments) -> switch (method.getName()) {
-                    case "getDivision" -> division;
-                    case "appendEntriesAsync" -> answers.remove();
-                    default -> InstallSnapshotReplyProto.getDefaultInstance();
-                }));
-        AppendEntriesRequestProto append = AppendEntriesRequestProto.newBuilder()
-                .setServerRequest(RaftRpcRequestProto.newBuilder()
-                        .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(RaftGroupId.emptyGroupId())))
-                .addEntries(LogEntryProto.getDefaultInstance())
-                .build();
-
-        CompletableFuture<AppendEntriesReplyProto> dropped = peers.append(append);
-        peers.install(InstallSnapshotRequestProto.newBuilder()
-                .setSnapshotChunk(SnapshotChunkProto.newBuilder().setDone(true))
-                .build());
-
-        assertThat(dropped).isCompletedExceptionally();
-        assertThat(peers.append(append)).isCompletedWithValue(confirmed);
+        DivisionInfo info = Reflection.newProxy(
+                DivisionInfo.class, (proxy, method, arguments) -> role == RaftPeerRole.FOLLOWER || !passed.isEmpty());
+        RaftServer.Division division = Reflection.newProxy(
+                RaftServer.Division.class,
+                (proxy, method, arguments) -> method.getName().equals("getInfo") ? info : empty);
+        return new PeerCalls(Reflection.newProxy(RaftServer.class, (proxy, method, arguments) -> {
+            if (method.getName().equals("getDivision")) {
+                return division;
+            }
+            passed.add(method.getName());
+            return method.getName().equals("installSnapshot")
+                    ? InstallSnapshotReplyProto.getDefaultInstance()
+                    : synced.copy();
+        }));
     }
 
     @ParameterizedTest(name = "previous {0}, {1} entries, commit {2}: {3}")

@@ -13,14 +13,12 @@ import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordingFile;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.netty.NettyRpcProxy;
-import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
 import org.apache.ratis.proto.netty.NettyProtos.RaftNettyServerRequestProto;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
-import org.apache.ratis.util.ProtoUtils;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -105,11 +103,8 @@ class QuorumSyncTest {
     private static void askForVote(QuorumHarness quorum, int candidate, int voter, boolean preVote) throws IOException {
         QuorumServer server = quorum.server(voter);
         RequestVoteRequestProto request = RequestVoteRequestProto.newBuilder()
-                .setServerRequest(RaftRpcRequestProto.newBuilder()
-                        .setRequestorId(RatisProperties.peerId(candidate).toByteString())
-                        .setReplyId(RatisProperties.peerId(voter).toByteString())
-                        .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(
-                                server.division().getGroup().getGroupId())))
+                .setServerRequest(PreVote.header(
+                        server.division(), RatisProperties.peerId(candidate), RatisProperties.peerId(voter)))
                 .setCandidateTerm(server.status().term() + 1)
                 .setPreVote(preVote)
                 .build();

@@ -13,11 +13,8 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.MetadataProto;
-import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
-import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
-import org.apache.ratis.util.ProtoUtils;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -36,7 +33,6 @@ class SlowFollowerDiskTest {
     private QuorumHarness quorum;
     private QuorumServer follower;
     private RatisSyncs disk;
-    private RaftServer port;
     private RaftLog log;
     private int leaderId;
 
@@ -57,7 +53,6 @@ class SlowFollowerDiskTest {
                 .filter(voter -> voter.id() != follower.nodeId())
                 .forEach(voter -> quorum.kill(voter.id()));
         disk = follower.machine().syncs();
-        port = GuardedRpc.guarded(follower.division().getRaftServer(), disk);
         log = follower.division().getRaftLog();
         decision = log.get(decided);
         // A heartbeat of a later term shuts out what the real leader may still have under way.
@@ -177,17 +172,17 @@ class SlowFollowerDiskTest {
 
     private CompletableFuture<AppendEntriesReplyProto> send(
             long term, TermIndex previous, long commit, LogEntryProto... entries) throws IOException {
-        return port.appendEntriesAsync(AppendEntriesRequestProto.newBuilder()
-                .setServerRequest(RaftRpcRequestProto.newBuilder()
-                        .setRequestorId(RatisProperties.peerId(leaderId).toByteString())
-                        .setReplyId(RatisProperties.peerId(follower.nodeId()).toByteString())
-                        .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(
-                                follower.division().getGroup().getGroupId())))
-                .setLeaderTerm(term)
-                .setPreviousLog(previous.toProto())
-                .setLeaderCommit(commit)
-                .addAllEntries(List.of(entries))
-                .build());
+        return follower.peerCalls()
+                .append(AppendEntriesRequestProto.newBuilder()
+                        .setServerRequest(PreVote.header(
+                                follower.division(),
+                                RatisProperties.peerId(leaderId),
+                                follower.division().getId()))
+                        .setLeaderTerm(term)
+                        .setPreviousLog(previous.toProto())
+                        .setLeaderCommit(commit)
+                        .addAllEntries(List.of(entries))
+                        .build());
     }
 
     /** Sends an entry on another thread, and returns when the follower has taken the call or keeps it waiting. */

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -139,6 +140,39 @@ class VanishedControllerTest {
         awaitIdleEntry();
 
         assertThat(termOf(cutOff)).isEqualTo(term);
+    }
+
+    /** The test holds the lock that an append holds while it changes the log (R7.104). */
+    @Test
+    void followerDoesNotStandForElectionDuringAnAppend() {
+        List<QuorumServer> followers = followersWithoutTimers();
+        QuorumServer first = followers.get(0);
+        QuorumServer leader = quorum.leader();
+        long term = termOf(leader);
+        followers.forEach(follower -> relays.get(follower.nodeId()).silence());
+        quorum.kill(leader.nodeId());
+
+        // A follower that has granted a pre-vote refuses the next one for an election timeout, so this one waits
+        // longer.
+        try (Succession succession = new Succession(first.division(), first.peerCalls(), 3_000)) {
+            synchronized (first.peerCalls()) {
+                relays.get(followers.get(1).nodeId()).hangUp();
+                succession.hungUp(RatisProperties.peerId(leader.nodeId()));
+                Awaitility.await()
+                        .atMost(QuorumHarness.PATIENCE)
+                        .until(() -> waitsToStand(first) || termOf(first) > term);
+                assertThat(termOf(first)).isEqualTo(term);
+            }
+            Awaitility.await("a new term").atMost(QuorumHarness.PATIENCE).until(() -> termOf(first) > term);
+        }
+    }
+
+    private static boolean waitsToStand(QuorumServer follower) {
+        return Thread.getAllStackTraces().entrySet().stream()
+                .filter(thread ->
+                        thread.getKey().getName().startsWith("controller-" + follower.nodeId() + "-succession"))
+                .flatMap(thread -> Stream.of(thread.getValue()))
+                .anyMatch(frame -> frame.getMethodName().equals("stand"));
     }
 
     /** Restarts the followers such that only {@link Succession} lets them stand for election. */
