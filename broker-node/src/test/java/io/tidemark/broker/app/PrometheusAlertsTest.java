@@ -12,6 +12,7 @@ import io.tidemark.model.metadata.Mirror;
 import io.tidemark.model.metadata.MirrorOrder;
 import io.tidemark.model.metadata.OwnResource;
 import io.tidemark.model.metadata.QuorumCommand;
+import io.tidemark.model.metadata.RackSettings;
 import io.tidemark.node.HealthServer;
 import io.tidemark.node.OwnAdmin;
 import io.tidemark.node.Uuids;
@@ -69,6 +70,8 @@ class PrometheusAlertsTest {
     private static final String RISKY = "risky";
     /** The topic's min ISR needs all three replicas. */
     private static final String STRICT = "strict";
+    /** The topic wants two racks, and gives up the rack of broker 3 as soon as that is lost. */
+    private static final String SPREAD = "spread";
 
     @TempDir
     private Path root;
@@ -95,6 +98,8 @@ class PrometheusAlertsTest {
                         "remote.log.storage.url",
                         root.resolve("unmounted").toUri().toString()),
                 id -> Map.of(
+                        "broker.rack",
+                        id == 3 ? "west" : "east",
                         "health.port",
                         ports.get(id - 1).toString(),
                         "log.dirs",
@@ -149,6 +154,8 @@ class PrometheusAlertsTest {
                             new NewTopic(SINGLE, Map.of(0, List.of(3))),
                             new NewTopic(RISKY, Map.of(0, List.of(3, 2)))
                                     .configs(Map.of("unclean.leader.election.enable", "true")),
+                            new NewTopic(SPREAD, Map.of(0, List.of(1, 2, 3)))
+                                    .configs(Map.of(RackSettings.MIN, "2", RackSettings.WAIVE, "0")),
                             new NewTopic(PACKED, Map.of(0, List.of(1)))
                                     .configs(Map.of("compression.type", "zstd", "compression.zstd.level", "22"))))
                     .all()
@@ -156,6 +163,7 @@ class PrometheusAlertsTest {
         }
         cluster.awaitIsr(ORDERS, 0, 3);
         cluster.awaitIsr(RISKY, 0, 2);
+        cluster.awaitIsr(SPREAD, 0, 3);
     }
 
     @Test
@@ -191,7 +199,8 @@ class PrometheusAlertsTest {
                 "TidemarkFencedBroker",
                 "TidemarkOfflinePartitions",
                 "TidemarkUnderReplicatedPartitions",
-                "TidemarkIsrKeepsShrinking");
+                "TidemarkIsrKeepsShrinking",
+                "TidemarkRacksWaived");
         cluster.awaitIsr(ORDERS, 0, 2);
         write(ORDERS, "all", 100, "value");
     }
