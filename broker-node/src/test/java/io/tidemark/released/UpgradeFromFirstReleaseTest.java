@@ -3,7 +3,9 @@ package io.tidemark.released;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.broker.app.ProcessCluster;
+import io.tidemark.broker.app.TestLoops;
 import io.tidemark.broker.net.RawClient;
+import io.tidemark.drill.plan.Loops;
 import io.tidemark.model.metadata.MetadataLevel;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -35,7 +37,9 @@ class UpgradeFromFirstReleaseTest {
     void loadedClusterIsUpgradedGoesBackAndIsUpgradedForGood() throws Exception {
         Release first = Release.require(Release.FIRST, data);
         Release second = Release.require(Release.SECOND, data);
-        try (ProcessCluster cluster = ProcessCluster.unformatted(data, Upgrade.COMPACTS_SOON)) {
+        // The inventory of that release has no settings for a single node.
+        String loops = "set broker " + Loops.KEY + "=" + new TestLoops().of(1);
+        try (ProcessCluster cluster = ProcessCluster.unformatted(data, Upgrade.COMPACTS_SOON, loops)) {
             cluster.succeeds("format", first);
             cluster.succeeds("up", first);
             cluster.succeeds("wait-healthy --timeout 60");
