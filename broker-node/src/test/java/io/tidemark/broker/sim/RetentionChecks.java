@@ -4,7 +4,10 @@ import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.storage.log.ReadResult;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.RecordBatch;
 
 /**
  * Checks that the log start offset of a replica rises only as far as a client, retention or a mirror's source allows.
@@ -18,7 +21,7 @@ record RetentionChecks(Simulation sim) {
             return;
         }
         MirroredRecords source = history.mirrored == null ? null : history.mirrored.source;
-        if ((source != null && logStart <= source.floor()) || hasExpired(host, history, logStart)) {
+        if ((source != null && logStart <= source.floor()) || hasExpired(machine, host, history, logStart)) {
             history.mayDelete(logStart);
         } else {
             throw new Violation(
@@ -31,13 +34,16 @@ record RetentionChecks(Simulation sim) {
     }
 
     /** R3.17, H11: the records below that offset are too old, or enough bytes were written behind them. */
-    private boolean hasExpired(PartitionHost host, PartitionHistory history, long logStart) {
+    private boolean hasExpired(Machine machine, PartitionHost host, PartitionHistory history, long logStart) {
         if (Topic.isInternal(host.name().topic())) {
             return false;
         }
         long bytes = sim.profile().log().retention().bytes();
         long known = history.bytesWrittenFrom(logStart);
-        if (bytes >= 0 && (history.isCopy() || known >= bytes || known + unsyncedBytes(host) >= bytes)) {
+        if (bytes >= 0
+                && (history.isCopy()
+                        || known >= bytes
+                        || known + unsyncedBytes(host) + grownBytes(machine, host, history, logStart) >= bytes)) {
             saw("retention by size");
             return true;
         } else if (sim.tier() == null || sim.tier().retentionMs < 0 || history.mirrored != null) {
@@ -59,6 +65,28 @@ record RetentionChecks(Simulation sim) {
         } else {
             sim.tier().saw(situation);
         }
+    }
+
+    /** Retention counts the bytes in the files, and a batch can grow when compaction gives it a horizon (G1.11). */
+    private long grownBytes(Machine machine, PartitionHost host, PartitionHistory history, long logStart) {
+        if (!sim.compacts(host.name().topic())) {
+            return 0;
+        }
+        Path folder = machine.folder(host);
+        long grown = 0;
+        for (String name : machine.names(folder).stream()
+                .filter(file -> file.endsWith(".log"))
+                .toList()) {
+            for (RecordBatch batch : MemoryRecords.readableRecords(machine.file(folder.resolve(name)))
+                    .batches()) {
+                if (batch.baseOffset() >= logStart && batch.deleteHorizonMs().isPresent()) {
+                    long written =
+                            history.bytesWrittenFrom(batch.baseOffset()) - history.bytesWrittenFrom(batch.nextOffset());
+                    grown += Math.max(0, batch.sizeInBytes() - written);
+                }
+            }
+        }
+        return grown;
     }
 
     /** A log counts the batches that await their sync, which its replica and the history do not have yet. */

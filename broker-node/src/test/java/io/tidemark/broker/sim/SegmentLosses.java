@@ -3,8 +3,6 @@ package io.tidemark.broker.sim;
 import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.storage.log.BatchHeader;
 import io.tidemark.model.PartitionId;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -72,12 +70,8 @@ final class SegmentLosses {
     private void lose(PartitionId id, Path file, String place) {
         ByteBuffer bytes = machine.file(file);
         lost.addFirst(new Lost(id, ByteBuffer.allocate(bytes.limit()).put(bytes).flip()));
-        try {
-            // A later loss of power must not take the note of the segments too, see needsNote.
-            machine.volume(file).disk.syncDirectory(file.getParent());
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        // A later loss of power must not take the note of the segments too, see needsNote.
+        machine.volume(file).disk.keepNames(file.getParent());
         machine.volume(file).disk.lose(file);
         machine.damaged("lost " + place + " segment", file.toString());
     }

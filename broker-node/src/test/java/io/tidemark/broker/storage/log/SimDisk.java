@@ -552,7 +552,8 @@ public final class SimDisk implements Disk {
         return path.getNameCount() == directory.getNameCount() + 1 && path.startsWith(directory);
     }
 
-    private void keepNames(Path directory) {
+    /** Makes the names in a directory durable, also on a disk that has failed. */
+    public void keepNames(Path directory) {
         movedFrom.keySet().removeIf(moved -> directory.equals(moved.getParent()));
         newDirectories.removeIf(created -> directory.equals(created.getParent()));
         for (Path gone : List.copyOf(goneDirectories)) {
