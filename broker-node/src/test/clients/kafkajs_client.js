@@ -41,6 +41,25 @@ async function withTransactions (transactionalId, work) {
   try { return await work(producer) } finally { await producer.disconnect() }
 }
 
+// After a broker has failed, kafkajs can give another broker's connection a wrong id. It then sends requests without
+// records there, and reports success with an empty list. This producer replaces such a client, and sends again.
+function checkedProducer () {
+  const connected = async () => {
+    const producer = kafka.producer({ allowAutoTopicCreation: false, idempotent: false, retry })
+    await producer.connect()
+    return producer
+  }
+  const all = [connected()]
+  return {
+    async send (record) {
+      for (let used = all.length - 1; (await (await all[used]).send(record)).length === 0; used++) {
+        if (used === all.length - 1) all.push(connected())
+      }
+    },
+    disconnect: () => Promise.all(all.map(async producer => (await producer).disconnect()))
+  }
+}
+
 const steps = {
   create: topic => withAdmin(admin => admin.createTopics({
     waitForLeaders: true,
@@ -140,8 +159,7 @@ const steps = {
     await consumer.connect()
     await consumer.subscribe({ topic, fromBeginning: true })
     await consumer.run({ autoCommitInterval: 500, eachMessage: async ({ message }) => { seen.add(Number(message.value.toString())) } })
-    const producer = kafka.producer({ allowAutoTopicCreation: false, idempotent: false, retry })
-    await producer.connect()
+    const producer = checkedProducer()
     const sends = []
     for (let i = 0; i < Number(count); i++) {
       sends.push(producer.send({ topic, acks: -1, timeout: 5000, messages: [{ key: key(i), value: String(i) }] }).then(() => acked.add(i)))
