@@ -515,9 +515,12 @@ class UncleanReturnTest {
         }
     }
 
-    /** Broker 3 stops in order with 20 committed records. Brokers 1 and 2, the ISR, then lose the last of them. */
+    /**
+     * Broker 3 stops in order with 20 committed records. Brokers 1 and 2, the ISR, then lose the last of them. Broker 3
+     * does not lead, because it would take the high watermark of its successor, which may be lower (R3.20).
+     */
     private void stopThirdAndShortenTheOthers(BrokerCluster cluster) throws Exception {
-        createTopic(cluster, 3, 2);
+        createTopic(cluster, new NewTopic(TOPIC, Map.of(0, List.of(1, 2, 3))), 2);
         cluster.awaitIsr(TOPIC, 0, 3);
         write(cluster, 20);
         AtomicLong highWatermark = new AtomicLong();
@@ -677,9 +680,12 @@ class UncleanReturnTest {
     }
 
     private static void createTopic(BrokerCluster cluster, int replicas, int minIsr) throws Exception {
+        createTopic(cluster, new NewTopic(TOPIC, 1, (short) replicas), minIsr);
+    }
+
+    private static void createTopic(BrokerCluster cluster, NewTopic topic, int minIsr) throws Exception {
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrap()))) {
-            NewTopic topic = new NewTopic(TOPIC, 1, (short) replicas)
-                    .configs(Map.of("min.insync.replicas", String.valueOf(minIsr)));
+            topic.configs(Map.of("min.insync.replicas", String.valueOf(minIsr)));
             admin.createTopics(List.of(topic)).all().get();
         }
     }
