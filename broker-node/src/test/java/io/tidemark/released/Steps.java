@@ -105,7 +105,9 @@ final class Steps implements AutoCloseable {
             case "KEYS" -> clients.keys(step.command(), words[1]);
             case "CLIENTS" -> clients.produceAndConsume();
             case "TRANSACTION" -> clients.transact();
-            default -> bash(step);
+            // A group's progress has words only after the coordinator has watched it for some seconds.
+            default ->
+                step.command().startsWith("tidemark group lag ") ? awaitNames(expected, () -> bash(step)) : bash(step);
         };
     }
 

@@ -47,7 +47,7 @@ class ManySeedsTest {
     void slowReplicasLeaveAndNothingIsLost() {
         int followers = 0;
         int leaders = 0;
-        for (long seed = Simulation.SLOW_FROM; seed < Simulation.SLOW_FROM + SEEDS_A_BLOCK; seed++) {
+        for (long seed = Simulation.SLOW_FROM; seed < Simulation.SLOW_FROM + 2 * SEEDS_A_BLOCK; seed++) {
             Simulation simulation = errors.watch(seed);
             assertThat(simulation.run(0).breach())
                     .as("scripts/dev/sim.sh --seed %d", seed)
@@ -55,8 +55,8 @@ class ManySeedsTest {
             followers += simulation.slowFollowers;
             leaders += simulation.slowLeaders;
         }
-        assertThat(followers).isGreaterThan(10);
-        assertThat(leaders).isGreaterThan(3);
+        assertThat(followers).isGreaterThan(20);
+        assertThat(leaders).isGreaterThan(6);
     }
 
     @Test
