@@ -25,7 +25,7 @@ final class LeftKeys {
     static final Semaphore SHARED = new Semaphore(8_192);
 
     private final Set<Long> keys = new HashSet<>();
-    /** The producers whose open transaction has a tombstone that only the copy has, and that may have been aborted. */
+    /** The producers whose open transaction has a record that only the copy has, and that may have been aborted. */
     private final Set<Long> undecided = new HashSet<>();
 
     private int steps;
@@ -53,7 +53,11 @@ final class LeftKeys {
                     if (record.offset() >= stretch.from() && record.keyLength() >= 0) {
                         boolean doubted =
                                 record.offset() < stretch.doubtedBelow() && (fullAt < 0 || record.offset() < fullAt);
-                        take(batch, record, doubted && !present.has(record.offset()));
+                        boolean onlyHere = doubted && !present.has(record.offset());
+                        if (onlyHere && needsItsMarker(batch, record, stretch)) {
+                            undecided.add(batch.producerId());
+                        }
+                        take(record, onlyHere);
                     }
                 }
             }
@@ -63,7 +67,14 @@ final class LeftKeys {
         return reached;
     }
 
-    private void take(BatchHeader batch, RecordCursor record, boolean onlyHere) {
+    /** A cleaner gives a horizon only to a committed batch. */
+    private static boolean needsItsMarker(BatchHeader batch, RecordCursor record, Doubt.Stretch stretch) {
+        return batch.isTransactional()
+                && !batch.hasHorizon()
+                && (record.isTombstone() || record.offset() >= stretch.markersFrom());
+    }
+
+    private void take(RecordCursor record, boolean onlyHere) {
         if (!onlyHere && keys.isEmpty()) {
             return;
         }
@@ -71,14 +82,12 @@ final class LeftKeys {
                 .hashBytes(record.bytes(), record.keyAt(), record.keyLength())
                 .asLong();
         keys.remove(key);
-        if (onlyHere && record.isTombstone()) {
-            // A cleaner gives a horizon only to a committed tombstone.
-            if (batch.isTransactional() && !batch.hasHorizon()) {
-                undecided.add(batch.producerId());
-            }
-        } else if (onlyHere && hasRoom()) {
+        if (!onlyHere || record.isTombstone()) {
+            return;
+        }
+        if (hasRoom()) {
             keys.add(key);
-        } else if (onlyHere) {
+        } else {
             fullAt = record.offset();
         }
     }

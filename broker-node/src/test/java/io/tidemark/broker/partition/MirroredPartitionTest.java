@@ -640,6 +640,7 @@ class MirroredPartitionTest {
             a copy -a t:a x0 x1                            | true
             t:a copy abort b x0 x1                         | true
             t:a copy abort t:b commit x0 x1                | true
+            t:a copy abort t:a commit x0 x1                | true
             a t:-a copy abort t:b commit x1 x2             | true
             """)
     void lateCopyStopsOnlyIfItHasMissedSomething(String history, boolean missed) {
@@ -657,6 +658,21 @@ class MirroredPartitionTest {
         assertThat(host.progress().caughtUp()).isEqualTo(!missed);
         assertThat(host.progress().stop())
                 .matches(stop -> missed ? stop.cause() == Cause.LATE && stop.anew() : stop == null);
+    }
+
+    /** The source keeps a marker for delete.retention.ms after the last record of its transaction. */
+    @ParameterizedTest
+    @CsvSource({"0, false", "2, true"})
+    void gapInsideATransactionHidesAMarkerOnlyAfterALongPause(int days, boolean missed) {
+        configure(
+                Mirror.Phase.COPYING,
+                Map.of("cleanup.policy", "compact", "delete.retention.ms", String.valueOf(DAY_MS)));
+        waitFor(2 * DAY_MS);
+        play("z copy t:a copy");
+        waitFor(days * DAY_MS);
+        play("b b commit a x1 x2 copy copy copy");
+        assertThat(host.progress().stopped()).isEqualTo(missed);
+        assertThat(host.progress().caughtUp()).isEqualTo(!missed);
     }
 
     /** The value of {@code --config} says nothing about the time for which the source keeps its tombstones. */

@@ -8,7 +8,8 @@ import java.util.List;
  * gap proves it. But the source removes a tombstone only after the older records of its key, and a marker only after
  * the records of its transaction. So the leader reads the source a second time, in a <i>pass</i>. Each record that only
  * the copy still has needs a later one of its key in the copy, its <i>successor</i>. And no transaction may stay open
- * below an offset that the source has compacted.
+ * below an offset that the source has compacted. If a marker may be missing, a later one of the same producer can
+ * make an aborted record look committed, so a successor is not enough for such a record.
  *
  * <pre>
  *   none     --a new leader of a late copy------------------&gt; probing
@@ -19,13 +20,17 @@ import java.util.List;
  * </pre>
  */
 public final class Doubt {
+    /** Stands for an offset that no record reaches. */
+    static final long NEVER = Long.MAX_VALUE;
+
     /**
      * The offsets that the leader must now compare with the source's response.
      *
      * @param first true if the keys of earlier stretches no longer count
      * @param doubtedBelow a record from this offset on was copied after the gap, and needs no successor
+     * @param markersFrom a gap may hide the marker of a value from this offset on
      */
-    public record Stretch(long from, long to, boolean first, long doubtedBelow) {}
+    public record Stretch(long from, long to, boolean first, long doubtedBelow, long markersFrom) {}
 
     /**
      * The result of such a comparison. The copy's offsets are those at the time of its read.
@@ -37,7 +42,7 @@ public final class Doubt {
     public record Compared(
             long reached, long stableOffset, long highWatermark, int keys, long fullAt, Markers markers) {}
 
-    /** Says whether the markers decide the transactions whose tombstones only the copy has. */
+    /** Says whether the markers decide the transactions with doubted records that only the copy has. */
     public enum Markers {
         SURE,
         /** Such a transaction goes on beyond the compared offsets. */
@@ -56,6 +61,8 @@ public final class Doubt {
     private Phase phase = Phase.NONE;
     /** The next pass must cover the records below this offset; 0 if none is due. */
     private long dueBelow;
+    /** The {@link Stretch#markersFrom} of all passes until the doubt ends. */
+    private long markersFrom = NEVER;
     /** The next offset that is read again, and the end of the offsets that the probe or the pass is about. */
     private long offset;
 
@@ -77,14 +84,16 @@ public final class Doubt {
      * Begins to look for a gap in the offsets that earlier leaders have copied since the topic last caught up. Those
      * leaders may have passed one without finishing the comparison.
      */
-    void probe(long from, long to) {
+    void probe(long from, long to, long markersMayLackFrom) {
+        markersFrom = markersMayLackFrom;
         phase = Phase.PROBING;
         offset = from;
         end = to;
     }
 
     /** Notes that a gap follows the records below that offset, so that a pass must check them. */
-    void raise(long below) {
+    void raise(long below, long markersMayLackFrom) {
+        markersFrom = exists() ? Math.min(markersFrom, markersMayLackFrom) : markersMayLackFrom;
         dueBelow = below;
         phase = phase == Phase.PROBING ? Phase.NONE : phase;
     }
@@ -163,12 +172,12 @@ public final class Doubt {
         }
         gapped = gapEnd > 0;
         if (phase == Phase.PASS) {
-            stretch = new Stretch(offset, to, first, end);
+            stretch = new Stretch(offset, to, first, end, markersFrom);
             sourceEnd = highWatermark;
             awaitedEnd = gapEnd > compactedTo ? highWatermark : awaitedEnd;
             compactedTo = Math.max(compactedTo, gapEnd);
         } else if (gapped) {
-            raise(end);
+            raise(end, markersFrom);
         } else {
             offset = to;
             phase = offset < end ? phase : Phase.NONE;

@@ -45,6 +45,7 @@ public final class MirrorCopy {
     private final SourceDelay delay = new SourceDelay();
     private final SourceGap gap = new SourceGap();
     private final Doubt doubt = new Doubt();
+    private final OpenStretch openStretch;
     private final BooleanSupplier hasOpenTransaction;
     private CopyTerms terms;
 
@@ -90,9 +91,11 @@ public final class MirrorCopy {
         this.terms = terms;
         this.lostOffsets = terms.earlier().lostOffsets();
         this.start = new SourceStart(limits.believeStartMs());
+        this.openStretch = new OpenStretch(wallMs);
         long noted = Math.max(replica.logStart(), terms.caughtUpEnd());
         if (terms.compares() && terms.late(wallMs) && replica.stagedEnd() > noted) {
-            doubt.probe(noted, replica.stagedEnd());
+            // Only a copy that has never caught up with records passes a gap inside a transaction.
+            doubt.probe(noted, replica.stagedEnd(), terms.caughtUpEnd() > 0 ? Doubt.NEVER : noted);
         }
     }
 
@@ -196,6 +199,9 @@ public final class MirrorCopy {
         }
         if (localObstacle() != null || !inOrder(asked.offset(), highWatermark, batches, nowMs)) {
             return List.of();
+        }
+        if (terms.compacted()) {
+            openStretch.beforeAppend(end, hasOpenTransaction.getAsBoolean(), terms.tombstonesMs(), wallMs);
         }
         List<FetchedRange> ranges = skips && highWatermark <= asked.offset() && batches.isEmpty()
                 ? List.of(FetchedRange.filler(
@@ -311,7 +317,7 @@ public final class MirrorCopy {
             stopAsLate(at, nowMs);
             return false;
         }
-        doubt.raise(replica.stagedEnd());
+        doubt.raise(replica.stagedEnd(), openStretch.markersMayLackFrom());
         return true;
     }
 
