@@ -457,7 +457,9 @@ final class PartitionHistory {
             return;
         }
         if (batch.base() < end) {
-            if (!batch.equals(known)) {
+            // A former leader keeps the filler of its skip, although the next one had been ahead and has the records
+            // (M13).
+            if (!batch.equals(known) && !(mirrored != null && mirrored.wasSkipped(batch))) {
                 throw new Violation("I13", "broker " + broker + " exposes " + at(batch) + " where there was " + known);
             }
             return;
