@@ -13,7 +13,6 @@ import io.tidemark.broker.storage.log.SegmentLog;
 import io.tidemark.broker.storage.scrub.Copy;
 import io.tidemark.broker.storage.scrub.SegmentRepair;
 import io.tidemark.model.OffsetRange;
-import io.tidemark.model.metadata.ErrorCode;
 import java.io.IOException;
 import java.util.Iterator;
 import java.util.function.Consumer;
@@ -121,8 +120,7 @@ final class LogRepair {
             failed(new IOException("the disk has no room for the lost segment"));
         } else {
             // A part of a gap costs a whole segment to write. That is worth it only when no replica has had all of it.
-            Copy otherwise =
-                    partition.replica().errorAtDamage(repair.wanted()) == ErrorCode.CORRUPT_MESSAGE ? Copy.NONE : null;
+            Copy otherwise = partition.replica().repairHasFailed(repair.wanted()) ? Copy.NONE : null;
             fetch(
                     partition,
                     source,

@@ -13,7 +13,6 @@ import io.tidemark.broker.storage.log.SealedLog;
 import io.tidemark.broker.storage.log.SealedSegment;
 import io.tidemark.broker.storage.log.SegmentLog;
 import io.tidemark.broker.storage.log.TierSettings;
-import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.TierPointer;
 import java.util.ArrayList;
 import java.util.List;
@@ -120,7 +119,7 @@ public final class LogTier {
                 if (gap.offsets().to()
                         > Math.max(log.logStartOffset(), partition.pointer().remoteEnd())) {
                     undamaged = Math.min(undamaged, gap.offsets().from());
-                } else if (partition.replica().errorAtDamage(gap.offsets().to() - 1) == ErrorCode.CORRUPT_MESSAGE) {
+                } else if (partition.replica().repairHasFailed(gap.offsets().to() - 1)) {
                     lostTo = segment.end();
                 }
             }

@@ -73,7 +73,16 @@ final class DamagedRecords {
 
     /** True if the repair of this offset has failed. */
     boolean lost(long offset) {
-        return lost.stream().anyMatch(range -> range.from() <= offset && offset < range.to());
+        return lostUpTo(offset) > offset;
+    }
+
+    /** Returns the end of the range around this offset whose repair has failed; -1 if there is none. */
+    long lostUpTo(long offset) {
+        return lost.stream()
+                .filter(range -> range.from() <= offset && offset < range.to())
+                .mapToLong(OffsetRange::to)
+                .findAny()
+                .orElse(-1);
     }
 
     /** True if the repair of this offset has failed, and no other member of that ISR can have it (R5.38). */

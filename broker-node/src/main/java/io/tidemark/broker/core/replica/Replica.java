@@ -448,9 +448,19 @@ public final class Replica {
         return damage.explain();
     }
 
-    /** The error for a reader of a damaged offset: a retriable one, until the repair has failed (G3.7, G3.9). */
+    /** True if the repair of this damaged offset has failed (G3.9). */
+    public boolean repairHasFailed(long offset) {
+        return damage.lost(offset);
+    }
+
+    /**
+     * The error for a reader of a damaged offset: a retriable one, until the repair has failed (G3.7, G3.9). It stays
+     * retriable if the cold tier has the whole range, because the leader then leaves those offsets to the tier (H8).
+     */
     public ErrorCode errorAtDamage(long offset) {
-        return damage.lost(offset) ? ErrorCode.CORRUPT_MESSAGE : ErrorCode.KAFKA_STORAGE_ERROR;
+        return damage.lostUpTo(offset) > pointer.remoteEnd()
+                ? ErrorCode.CORRUPT_MESSAGE
+                : ErrorCode.KAFKA_STORAGE_ERROR;
     }
 
     /**

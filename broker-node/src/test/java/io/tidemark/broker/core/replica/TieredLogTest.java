@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.model.EpochAndOffset;
 import io.tidemark.model.EpochHistory;
 import io.tidemark.model.MonoTime;
+import io.tidemark.model.OffsetRange;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.Settlement;
 import io.tidemark.model.TopicId;
@@ -215,6 +216,20 @@ class TieredLogTest {
 
         assertThat(replica.leads()).isFalse();
         assertThat(replica.follows()).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"50, KAFKA_STORAGE_ERROR", "51, CORRUPT_MESSAGE"})
+    void readerOfARangeThatNoReplicaHasRetriesIfTheStoreHasIt(long damagedTo, ErrorCode error) {
+        Replica leader = recovered(LEADER, "0-40-70 3:0 5:30");
+        PartitionState alone = PartitionState.created(ID, List.of(LEADER), List.of(LEADER), LEADER);
+        leader.step(NOW, new ReplicaEvent.MetadataChanged(alone.withCopy(alone.copy(), EPOCH), Map.of(), 0));
+
+        leader.step(NOW, new ReplicaEvent.RecordsDamaged(List.of(new OffsetRange(40, damagedTo))));
+        leader.step(NOW, new ReplicaEvent.RepairEnded());
+
+        assertThat(leader.repairHasFailed(45)).isTrue();
+        assertThat(leader.errorAtDamage(45)).isEqualTo(error);
     }
 
     @Test
