@@ -204,7 +204,8 @@ public sealed interface QuorumCommand {
 
         /**
          * Returns the command for controllers of that metadata level. Below {@link MetadataLevel#EVIDENCE_PER_LOG} they
-         * trust all logs of a broker or none, so one doubted log makes all of them doubtful.
+         * trust all logs of a broker or none, so one doubted log makes all of them doubtful. A controller of 0.1
+         * refuses a command with a field that it does not know.
          */
         public RegisterBroker at(int level) {
             boolean perLog = level >= MetadataLevel.EVIDENCE_PER_LOG;
@@ -221,7 +222,9 @@ public sealed interface QuorumCommand {
                     nothingCut && trusted,
                     minLevel,
                     maxLevel,
-                    reports,
+                    level >= MetadataLevel.LOSS_NOTICES
+                            ? reports
+                            : reports.stream().map(SeatReport::maybeWritten).toList(),
                     perLog ? directory : DirectoryState.UNKNOWN,
                     disks,
                     level >= MetadataLevel.FILE_DEFAULTS ? fileDefaults : FileDefaults.UNKNOWN);
