@@ -60,6 +60,10 @@ final class DamagedRecords {
     private long foundMs;
     /** The ranges that were left when the last attempt was given up. */
     private List<OffsetRange> lost = List.of();
+    /** The ISR of that attempt. An election changes it, and starts the next attempt at once. */
+    private List<Integer> lostInIsr = List.of();
+    /** True if the attempt before that one had left the same ranges with the same ISR. */
+    private boolean lostAgain;
     /** The replicas that have answered that they cannot read the ranges either. */
     private final Set<Integer> lacking = new HashSet<>(0);
     /** The offsets that an operator has given up; null for none. */
@@ -73,16 +77,17 @@ final class DamagedRecords {
 
     /** True if the repair of this offset has failed. */
     boolean lost(long offset) {
-        return lostUpTo(offset) > offset;
+        return lost.stream().anyMatch(range -> range.from() <= offset && offset < range.to());
     }
 
-    /** Returns the end of the range around this offset whose repair has failed; -1 if there is none. */
-    long lostUpTo(long offset) {
+    /**
+     * True if the repair of this offset has failed, and the cold tier is no help. If the tier has the whole range, the
+     * leader has until the next attempt to leave those offsets to it (H8).
+     */
+    boolean lostDespiteTier(long offset, long remoteEnd) {
         return lost.stream()
-                .filter(range -> range.from() <= offset && offset < range.to())
-                .mapToLong(OffsetRange::to)
-                .findAny()
-                .orElse(-1);
+                .anyMatch(range ->
+                        range.from() <= offset && offset < range.to() && (lostAgain || range.to() > remoteEnd));
     }
 
     /** True if the repair of this offset has failed, and no other member of that ISR can have it (R5.38). */
@@ -214,6 +219,8 @@ final class DamagedRecords {
     }
 
     private void keep(String why, long nowMs, Effects effects) {
+        lostAgain = lost.equals(ranges) && lostInIsr.equals(isr);
+        lostInIsr = isr;
         if (!lost.equals(ranges)) {
             effects.sayAlways("%s damaged here and cannot be repaired now: %s", ranges, why);
         }

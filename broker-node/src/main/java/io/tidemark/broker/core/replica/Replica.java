@@ -453,12 +453,9 @@ public final class Replica {
         return damage.lost(offset);
     }
 
-    /**
-     * The error for a reader of a damaged offset: a retriable one, until the repair has failed (G3.7, G3.9). It stays
-     * retriable if the cold tier has the whole range, because the leader then leaves those offsets to the tier (H8).
-     */
+    /** The error for a reader of a damaged offset: a retriable one, while a repair or the tier may help (G3.7, G3.9). */
     public ErrorCode errorAtDamage(long offset) {
-        return damage.lostUpTo(offset) > pointer.remoteEnd()
+        return damage.lostDespiteTier(offset, pointer.remoteEnd())
                 ? ErrorCode.CORRUPT_MESSAGE
                 : ErrorCode.KAFKA_STORAGE_ERROR;
     }

@@ -220,7 +220,7 @@ class TieredLogTest {
 
     @ParameterizedTest
     @CsvSource({"50, KAFKA_STORAGE_ERROR", "51, CORRUPT_MESSAGE"})
-    void readerOfARangeThatNoReplicaHasRetriesIfTheStoreHasIt(long damagedTo, ErrorCode error) {
+    void readerOfARangeThatNoReplicaHasRetriesForAWhileIfTheStoreHasIt(long damagedTo, ErrorCode error) {
         Replica leader = recovered(LEADER, "0-40-70 3:0 5:30");
         PartitionState alone = PartitionState.created(ID, List.of(LEADER), List.of(LEADER), LEADER);
         leader.step(NOW, new ReplicaEvent.MetadataChanged(alone.withCopy(alone.copy(), EPOCH), Map.of(), 0));
@@ -230,6 +230,11 @@ class TieredLogTest {
 
         assertThat(leader.repairHasFailed(45)).isTrue();
         assertThat(leader.errorAtDamage(45)).isEqualTo(error);
+
+        MonoTime later = new MonoTime(DamagedRecords.AGAIN_MS);
+        leader.step(later, new ReplicaEvent.Tick(0));
+        leader.step(later, new ReplicaEvent.RepairEnded());
+        assertThat(leader.errorAtDamage(45)).isEqualTo(ErrorCode.CORRUPT_MESSAGE);
     }
 
     @Test
