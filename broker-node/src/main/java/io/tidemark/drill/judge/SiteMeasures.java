@@ -49,8 +49,8 @@ public final class SiteMeasures {
     }
 
     /**
-     * Judges each forecast by the first fault after it. A fault that ends within the pause shows only whether records
-     * were lost.
+     * Judges each forecast by the first fault after it. A fault that ends within the forecast pause, before writes
+     * have resumed, shows only whether records were lost.
      *
      * @param lost the number of acknowledged records that are missing in the end
      */
@@ -66,13 +66,16 @@ public final class SiteMeasures {
                     .findFirst()
                     .map(next -> until(next, forecasts))
                     .orElse(null);
-            if (fault == null || fault.endMs() - fault.startMs() <= forecast.pauseMs() + SLACK_MS) {
+            if (fault == null) {
                 continue;
             }
             List<String> stopped = courses.stream()
                     .filter(course -> !course.resumed(fault))
                     .map(Course::partition)
                     .toList();
+            if (!stopped.isEmpty() && fault.endMs() - fault.startMs() <= forecast.pauseMs() + SLACK_MS) {
+                continue;
+            }
             long pauseMs = courses.stream()
                     .mapToLong(course -> course.settledMs(fault) - fault.startMs())
                     .max()

@@ -51,6 +51,20 @@ class SiteMeasuresTest {
                 .containsEntry(Measure.SITE_RESUME_MS, resumeMs);
     }
 
+    /** A drill repairs the rack soon after the writes resume, which can be earlier than the forecast's 14 s. */
+    @ParameterizedTest
+    @CsvSource({"113000, 11000", "114000, 0"})
+    void shortFaultCountsOnlyIfWritesResumedDuringIt(long ackMs, long resumeMs) {
+        Findings findings = SiteMeasures.of(
+                List.of(new SiteMeasures.Forecast(99_000, "west", false, false, 14_000)),
+                List.of(new Fault(Action.KILL, 100_000, 113_500, Set.of(3, 4), "", "kill rack west")),
+                List.of(new SiteMeasures.Course("t-0", List.of(change(111_000, "WaiveRacks")), new long[] {ackMs})),
+                0);
+        assertThat(findings.counts())
+                .containsEntry(Measure.FORECAST_MISSED, 0L)
+                .containsEntry(Measure.SITE_RESUME_MS, resumeMs);
+    }
+
     @Test
     void lossOfAFurtherRackDoesNotCountAgainstTheFirstForecast() {
         List<Change> changes = List.of(change(113_000, "WaiveRacks"), change(143_000, "FenceBrokers"));
