@@ -55,12 +55,14 @@ public final class DrillReader {
                 "expect",
                 "expect-on-kafka"));
         ClusterPlan cluster = cluster(required(root, fields, "cluster"), running, prefix);
-        WorkloadPlan workload = workload(required(root, fields, "workload"), cluster);
+        Optional<SourcePlan> source = Optional.ofNullable(fields.get("source")).map(SourcePlan::read);
+        boolean awaitsOffsets = source.filter(SourcePlan::appliesOffsetsLate).isPresent();
+        WorkloadPlan workload = workload(required(root, fields, "workload"), cluster, awaitsOffsets);
         Drill drill = new Drill(
                 name(required(root, fields, "name")),
                 required(root, fields, "promise").text(),
                 cluster,
-                Optional.ofNullable(fields.get("source")).map(SourcePlan::read),
+                source,
                 Optional.ofNullable(fields.get("tier")).map(TierPlan::read),
                 Optional.empty(),
                 workload,
@@ -264,7 +266,7 @@ public final class DrillReader {
         return ids;
     }
 
-    private static WorkloadPlan workload(YamlNode node, ClusterPlan cluster) {
+    private static WorkloadPlan workload(YamlNode node, ClusterPlan cluster, boolean awaitsOffsets) {
         Map<String, YamlNode> fields = node.fields(Set.of("producers", "consumers", "processors", "tables", "queues"));
         List<ProducerPlan> producers = new ArrayList<>();
         for (YamlNode item : required(node, fields, "producers").items()) {
@@ -288,8 +290,9 @@ public final class DrillReader {
         }
         unique(node, producers.stream().map(ProducerPlan::name).toList());
         unique(node, consumers.stream().map(ConsumerPlan::name).toList());
-        List<ProcessorPlan> processors =
-                fields.containsKey("processors") ? processors(fields.get("processors"), cluster) : List.of();
+        List<ProcessorPlan> processors = fields.containsKey("processors")
+                ? processors(fields.get("processors"), cluster, awaitsOffsets)
+                : List.of();
         List<TopicPlan> tables = fields.containsKey("tables")
                 ? fields.get("tables").items().stream()
                         .map(item -> table(item, cluster))
@@ -327,9 +330,10 @@ public final class DrillReader {
         return new TopicPlan(topic.name(), topic.assignment(), configs);
     }
 
-    private static List<ProcessorPlan> processors(YamlNode node, ClusterPlan cluster) {
-        List<ProcessorPlan> processors =
-                node.items().stream().map(item -> processor(item, cluster)).toList();
+    private static List<ProcessorPlan> processors(YamlNode node, ClusterPlan cluster, boolean awaitsOffsets) {
+        List<ProcessorPlan> processors = node.items().stream()
+                .map(item -> processor(item, cluster, awaitsOffsets))
+                .toList();
         unique(node, processors.stream().map(ProcessorPlan::name).toList());
         for (ProcessorPlan reader : processors) {
             if (processors.stream().anyMatch(writer -> writer.to().contains(reader.from()))) {
@@ -339,7 +343,7 @@ public final class DrillReader {
         return processors;
     }
 
-    private static ProcessorPlan processor(YamlNode node, ClusterPlan cluster) {
+    private static ProcessorPlan processor(YamlNode node, ClusterPlan cluster, boolean awaitsOffsets) {
         Map<String, YamlNode> fields = node.fields(Set.of("name", "from", "to", "abort-every"));
         List<TopicPlan> to = required(node, fields, "to").items().stream()
                 .map(item -> topic(item, cluster))
@@ -354,7 +358,8 @@ public final class DrillReader {
                 to,
                 fields.containsKey("abort-every")
                         ? (int) fields.get("abort-every").number(2, 1_000_000)
-                        : 0);
+                        : 0,
+                awaitsOffsets);
     }
 
     /** Returns the topic that the file names at this node. */

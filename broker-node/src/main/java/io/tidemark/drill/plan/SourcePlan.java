@@ -41,6 +41,14 @@ public record SourcePlan(Optional<String> kafka, boolean secure, long ballastMb,
                 fields.containsKey("groups") ? (int) fields.get("groups").number(0, 100_000) : 0);
     }
 
+    /**
+     * True if the source lets a transaction begin before it has applied the offsets of the last commit (KAFKA-17507). It
+     * may then commit the new transaction's offsets instead, so that a processor skips its inputs if it aborts.
+     */
+    boolean appliesOffsetsLate() {
+        return kafka.filter("2.8"::equals).isPresent();
+    }
+
     /** Returns why the steps of a drill do not fit its source, or the lack of one; empty if they fit. */
     static Optional<String> problem(Drill drill) {
         List<Action> actions = drill.steps().stream()

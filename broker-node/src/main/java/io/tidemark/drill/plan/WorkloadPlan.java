@@ -63,8 +63,11 @@ public record WorkloadPlan(
      *
      * @param name its transactional id and its group id; has the same prefix as the drill's topics
      * @param abortEvery it aborts every n-th transaction on purpose; 0 for none
+     * @param awaitsOffsets true if it waits after each commit until the group coordinator has applied the offsets. See
+     *     {@link SourcePlan#appliesOffsetsLate}.
      */
-    public record ProcessorPlan(String name, TopicPlan from, List<TopicPlan> to, int abortEvery) {
+    public record ProcessorPlan(
+            String name, TopicPlan from, List<TopicPlan> to, int abortEvery, boolean awaitsOffsets) {
         public ProcessorPlan {
             to = List.copyOf(to);
         }

@@ -181,6 +181,10 @@ final class Incarnation {
                 producer.commitTransaction();
                 log.committed(attempt);
                 records.nextOffsets().forEach((partition, next) -> committedOffsets.put(partition, next.offset()));
+                if (plan.awaitsOffsets()) {
+                    // The consumer asks for stable offsets, so this call waits for them.
+                    consumer.committed(consumer.assignment());
+                }
             }
         } finally {
             if (isOrdered) {

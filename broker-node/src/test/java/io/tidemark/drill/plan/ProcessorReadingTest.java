@@ -38,9 +38,21 @@ class ProcessorReadingTest {
         assertThat(plan.from().name()).isEqualTo("drill-x-in");
         assertThat(plan.to()).extracting(TopicPlan::name).containsExactly("drill-x-a", "drill-x-b");
         assertThat(plan.abortEvery()).isEqualTo(3);
+        assertThat(plan.awaitsOffsets()).isFalse();
         assertThat(drill.steps())
                 .extracting(Step::words)
                 .containsExactly("kill coordinator of drill-x-copier", "crash-processor processor drill-x-copier");
+    }
+
+    /** The wait would hide a coordinator that mixes up the offsets of two transactions, so no other drill has it. */
+    @ParameterizedTest
+    @CsvSource({"{kafka: 2.8}, true", "{kafka: 3.9}, false", "{kafka: 4.4}, false", "{}, false"})
+    void processorAwaitsItsOffsetsOnlyIfTheSourceAppliesThemLate(String source, boolean awaits) {
+        String text = SOUND.replace("steps:", "source: " + source + "\nsteps:\n  - {at: 0s, do: switch}");
+
+        assertThat(DrillReader.read("file", text).workload().processors())
+                .extracting(ProcessorPlan::awaitsOffsets)
+                .containsExactly(awaits);
     }
 
     @Test
