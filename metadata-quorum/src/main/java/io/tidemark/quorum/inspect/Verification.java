@@ -104,10 +104,17 @@ final class Verification implements Timeline.Visitor {
         Set<PartitionId> seen = new HashSet<>();
         for (MetadataRecord record : step.entry().records()) {
             PartitionId id = EntryFilter.partitionOf(record);
-            if (id != null && !(record instanceof MetadataRecord.PointerCommitted) && seen.add(id)) {
+            if (raisesPartitionEpoch(record) && seen.add(id)) {
                 epochs(step, id, step.before().partition(id), step.after().partition(id));
             }
         }
+    }
+
+    /** Other records can name a partition without changing its state, such as a pointer or the notice of a loss. */
+    private static boolean raisesPartitionEpoch(MetadataRecord record) {
+        return record instanceof MetadataRecord.PartitionCreated
+                || record instanceof MetadataRecord.PartitionChanged
+                || record instanceof MetadataRecord.TierAdopted;
     }
 
     private void epochs(Timeline.Step step, PartitionId id, PartitionState before, PartitionState after) {

@@ -377,6 +377,20 @@ class DamageTest {
         assertThat(tool.err()).contains("breaks I6: the epochs of orders-0 go from LE 1");
     }
 
+    /** The winner of an unclean election can report its log later, in an entry that changes only the notice of the loss. */
+    @Test
+    void noticeOfALossNeedsNoNewEpoch() {
+        var id = log.image().topic("orders").partition(0).id();
+        long noted = broken(
+                List.of(new MetadataRecord.LossNoted(id, 0, 100, true)),
+                log.image().tip());
+        broken(List.of(new MetadataRecord.LossNarrowed(id, 50)), noted);
+        Tool tool = verify();
+        assertThat(tool.err()).isEmpty();
+        assertThat(tool.status()).isZero();
+        assertThat(tool.out()).contains("0 void");
+    }
+
     @Test
     void voidEntryIsShownAndIsNoDamage() {
         long index = broken(List.of(), 0);
