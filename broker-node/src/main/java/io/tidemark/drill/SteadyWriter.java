@@ -88,27 +88,20 @@ public final class SteadyWriter {
 
     /** Returns settings of a producer (acks=all, idempotent) that notices soon that a broker is gone. */
     public static Map<String, Object> impatient(String bootstrap) {
-        return Map.of(
-                ProducerConfig.BOOTSTRAP_SERVERS_CONFIG,
-                bootstrap,
-                ProducerConfig.ACKS_CONFIG,
-                "all",
-                ProducerConfig.ENABLE_IDEMPOTENCE_CONFIG,
-                true,
-                ProducerConfig.LINGER_MS_CONFIG,
-                0,
-                ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG,
-                1_000,
-                ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG,
-                60_000,
-                ProducerConfig.RETRY_BACKOFF_MS_CONFIG,
-                20L,
-                ProducerConfig.RETRY_BACKOFF_MAX_MS_CONFIG,
-                100L,
-                ProducerConfig.RECONNECT_BACKOFF_MS_CONFIG,
-                20L,
-                ProducerConfig.RECONNECT_BACKOFF_MAX_MS_CONFIG,
-                100L);
+        return Map.ofEntries(
+                Map.entry(ProducerConfig.BOOTSTRAP_SERVERS_CONFIG, bootstrap),
+                Map.entry(ProducerConfig.ACKS_CONFIG, "all"),
+                Map.entry(ProducerConfig.ENABLE_IDEMPOTENCE_CONFIG, true),
+                Map.entry(ProducerConfig.LINGER_MS_CONFIG, 0),
+                Map.entry(ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG, 1_000),
+                // While a connection to a silent machine is pending, the producer asks no other broker for the leader.
+                Map.entry(ProducerConfig.SOCKET_CONNECTION_SETUP_TIMEOUT_MS_CONFIG, 1_000L),
+                Map.entry(ProducerConfig.SOCKET_CONNECTION_SETUP_TIMEOUT_MAX_MS_CONFIG, 2_000L),
+                Map.entry(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, 60_000),
+                Map.entry(ProducerConfig.RETRY_BACKOFF_MS_CONFIG, 20L),
+                Map.entry(ProducerConfig.RETRY_BACKOFF_MAX_MS_CONFIG, 100L),
+                Map.entry(ProducerConfig.RECONNECT_BACKOFF_MS_CONFIG, 20L),
+                Map.entry(ProducerConfig.RECONNECT_BACKOFF_MAX_MS_CONFIG, 100L));
     }
 
     public void start() {
