@@ -45,12 +45,16 @@ final class LogRepair {
         this.skip = skip;
     }
 
-    /** Checks whether another replica can read all offsets from {@code from} up to {@code to}, exclusive (R6.40). */
+    /**
+     * Checks whether another replica can read all offsets from {@code from} up to {@code to}, exclusive (R6.40). It leaves
+     * out those below the log start offset, which are deleted, so that the other replica would refuse them.
+     */
     static void readElsewhere(OpenPartition partition, int replica, long from, long to, Consumer<Outcome> then) {
-        fetch(partition, replica, from, copy -> {
+        long first = Math.max(from, partition.log().logStartOffset());
+        fetch(partition, replica, first, copy -> {
             if (copy == null) {
                 then.accept(Outcome.UNKNOWN);
-            } else if (copy.end() <= from) {
+            } else if (copy.end() <= first) {
                 then.accept(Outcome.DAMAGED);
             } else if (copy.end() >= to) {
                 then.accept(Outcome.WHOLE);
