@@ -171,6 +171,10 @@ final class Caretaker {
     }
 
     private void restore(Deletion deletion, String name, boolean replace) {
+        if (replace) {
+            // That deletes the topic which has the name now.
+            sim.witness().judge(name).ifPresent(judge -> judge.deletes(name));
+        }
         quorum.submit(new QuorumCommand.RestoreTopic(deletion.ref(), name, replace, 0, "operator"));
     }
 }
