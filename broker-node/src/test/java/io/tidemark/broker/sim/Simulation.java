@@ -2,6 +2,7 @@ package io.tidemark.broker.sim;
 
 import com.google.common.collect.Lists;
 import io.tidemark.model.PartitionId;
+import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.LeaderHistory;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.QuorumCommand;
@@ -190,6 +191,10 @@ final class Simulation {
         Map<String, String> defaults = new HashMap<>(sites.defaults());
         if (plan.get(Setting.SHORT_HISTORY) == 1) {
             defaults.put(LeaderHistory.SHORT_KEY, "true");
+        }
+        if (first != null || plan.has(Feature.TWIN)) {
+            // After a rejoin, the copy of a new topic has no min ISR of its own.
+            defaults.put(ClusterImage.MIN_ISR_KEY, String.valueOf(profile.minIsr()));
         }
         this.controllers = new Controllers(
                 queue,
