@@ -67,9 +67,9 @@ public final class MirroredPartition {
         return partition.name();
     }
 
-    /** Returns the leader epoch of the last copied batch, or -1. A leader of the source with a lower one is out of date (M16). */
-    public int lastEpoch() {
-        return copy == null ? -1 : copy.lastEpoch();
+    /** See {@link MirrorCopy#lowestSourceEpoch}. */
+    public int lowestSourceEpoch() {
+        return copy == null ? -1 : copy.lowestSourceEpoch();
     }
 
     /** Returns the next question; null during a pause, whose end {@link MirrorSources#moved} reports. */
@@ -318,7 +318,8 @@ public final class MirroredPartition {
                 topic == null ? 0 : topic.caughtUpEnd(id().partition()),
                 settings.compacted() ? tombstonesMs : CopyTerms.NOT_COMPACTED,
                 compares,
-                topic == null ? MirroredTopic.Finding.none(id().partition()) : topic.finding(id().partition()));
+                topic == null ? MirroredTopic.Finding.none(id().partition()) : topic.finding(id().partition()),
+                topic == null ? -1 : topic.takeoverEpoch(id().partition()));
     }
 
     /** Returns the offset below which retention may delete although the partition is copied. */

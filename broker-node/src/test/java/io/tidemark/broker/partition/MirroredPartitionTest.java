@@ -144,7 +144,8 @@ class MirroredPartitionTest {
                 ModelSource.BEGIN_MS,
                 caughtUpEnds,
                 List.of(),
-                List.of(findings))));
+                List.of(findings),
+                List.of())));
         configs.forEach((key, value) -> image.restore(ConfigResource.topic("t"), key, value));
         source.image = image.build();
         settings = TopicSettings.of(source.image, "t", 1, settings, (key, value) -> {});

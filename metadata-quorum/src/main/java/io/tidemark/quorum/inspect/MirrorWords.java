@@ -33,6 +33,7 @@ final class MirrorWords {
             fields.put(
                     "findings",
                     mirrored.topic().findings().stream().map(Object::toString).toList());
+            fields.put("takeoverEpochs", mirrored.topic().takeoverEpochs());
         } else if (record instanceof MetadataRecord.ModeSet set) {
             fields.put("mode", word(set.mode()));
             fields.put("leastEpoch", set.leastEpoch());

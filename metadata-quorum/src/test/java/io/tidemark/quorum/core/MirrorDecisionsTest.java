@@ -627,6 +627,20 @@ class MirrorDecisionsTest {
         assertThat(c.image.topic(name).partition(0).leaderEpoch()).isEqualTo(epoch);
     }
 
+    @ParameterizedTest
+    @CsvSource({"5,-1", "6,7"})
+    void m16_rejoinNotesTheEpochOfTheTakeoverFromLevel6On(int level, int noted) {
+        c = new TestCluster();
+        c.run(new QuorumCommand.Bootstrap(level, Map.of()));
+        List.of(1, 2, 3).forEach(c::start);
+        c.createTopic("a", List.of(List.of(1, 2, 3)), Map.of());
+        seal("a", "east", 1, true);
+
+        assertThat(rejoin("a", 7)).isEqualTo(NONE);
+
+        assertThat(c.image.mirrors().topic(a().id()).takeoverEpoch(0)).isEqualTo(noted);
+    }
+
     @Test
     void m31_manyAclsAreAdoptedInSeveralEntries() {
         run(new QuorumCommand.CreateAcls(

@@ -100,7 +100,8 @@ final class MirrorCodec {
                     .setCaughtUpMs(tie.topic().caughtUpMs())
                     .addAllCaughtUpEnds(tie.topic().caughtUpEnds())
                     .addAllForks(tie.topic().forks())
-                    .addAllFindings(of(tie.topic().findings())));
+                    .addAllFindings(of(tie.topic().findings()))
+                    .addAllTakeoverEpochs(tie.topic().takeoverEpochs()));
         } else if (record instanceof MetadataRecord.ModeSet set) {
             builder.getModeBuilder().setMode(set.mode().ordinal()).setLeastEpoch(set.leastEpoch());
         } else if (record instanceof MetadataRecord.PartitionRewound rewound) {
@@ -135,7 +136,8 @@ final class MirrorCodec {
                         tie.getCaughtUpMs(),
                         tie.getCaughtUpEndsList(),
                         tie.getForksList(),
-                        findings(tie.getFindingsList())));
+                        findings(tie.getFindingsList()),
+                        tie.getTakeoverEpochsList()));
             case MODE ->
                 new MetadataRecord.ModeSet(
                         topic,

@@ -137,6 +137,9 @@ public final class MetadataLevel {
     /** Late copies that go on and compare their keys with the source (M20). An older leader would not finish that. */
     public static final int LATE_COPIES = 6;
 
+    /** Rejoined topics with their {@link MirroredTopic#takeoverEpochs}, which an older controller would drop. */
+    public static final int TAKEOVER_EPOCHS = 6;
+
     /** Notices of elections that may have lost records, and reports of logs that were never written (R7.74). */
     public static final int LOSS_NOTICES = 6;
 

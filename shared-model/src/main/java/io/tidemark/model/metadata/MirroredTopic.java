@@ -15,6 +15,7 @@ import java.util.TreeMap;
  * @param caughtUpEnds by partition, the offset that a compacted copy had reached by that time; else empty
  * @param forks by partition, the log end offset at the switch; empty until they are known
  * @param findings one for each partition that has any, in their order
+ * @param takeoverEpochs after a rejoin, by partition, the leader epoch in which the source took over from this topic; else empty
  */
 public record MirroredTopic(
         TopicId id,
@@ -23,7 +24,8 @@ public record MirroredTopic(
         long caughtUpMs,
         List<Long> caughtUpEnds,
         List<Long> forks,
-        List<Finding> findings) {
+        List<Finding> findings,
+        List<Integer> takeoverEpochs) {
     /**
      * The {@link #caughtUpMs} of a copy that may have missed a tombstone, whatever its delete.retention.ms is (M20).
      */
@@ -46,10 +48,12 @@ public record MirroredTopic(
         caughtUpEnds = List.copyOf(caughtUpEnds);
         forks = List.copyOf(forks);
         findings = List.copyOf(findings);
+        takeoverEpochs = List.copyOf(takeoverEpochs);
     }
 
-    public MirroredTopic(TopicId id, String mirror, TopicId sourceId, long caughtUpMs, List<Long> forks) {
-        this(id, mirror, sourceId, caughtUpMs, List.of(), forks, List.of());
+    /** Returns the state of a topic that begins to copy its source. */
+    public MirroredTopic(TopicId id, String mirror, TopicId sourceId, long caughtUpMs, List<Integer> takeoverEpochs) {
+        this(id, mirror, sourceId, caughtUpMs, List.of(), List.of(), List.of(), takeoverEpochs);
     }
 
     public Finding finding(int partition) {
@@ -67,18 +71,24 @@ public record MirroredTopic(
             all.put(one.partition(), new Finding(one.partition(), lost, one.divergedAt()));
         }
         all.values().removeIf(one -> one.equals(Finding.none(one.partition())));
-        return new MirroredTopic(id, mirror, sourceId, caughtUpMs, caughtUpEnds, forks, List.copyOf(all.values()));
+        return new MirroredTopic(
+                id, mirror, sourceId, caughtUpMs, caughtUpEnds, forks, List.copyOf(all.values()), takeoverEpochs);
     }
 
     public long caughtUpEnd(int partition) {
         return partition < caughtUpEnds.size() ? caughtUpEnds.get(partition) : 0;
     }
 
+    /** Returns the partition's value in {@link #takeoverEpochs}, or -1. */
+    public int takeoverEpoch(int partition) {
+        return partition < takeoverEpochs.size() ? takeoverEpochs.get(partition) : -1;
+    }
+
     public MirroredTopic withCaughtUp(long timeMs, List<Long> ends) {
-        return new MirroredTopic(id, mirror, sourceId, timeMs, ends, forks, findings);
+        return new MirroredTopic(id, mirror, sourceId, timeMs, ends, forks, findings, takeoverEpochs);
     }
 
     public MirroredTopic withForks(List<Long> offsets) {
-        return new MirroredTopic(id, mirror, sourceId, caughtUpMs, caughtUpEnds, offsets, findings);
+        return new MirroredTopic(id, mirror, sourceId, caughtUpMs, caughtUpEnds, offsets, findings, takeoverEpochs);
     }
 }

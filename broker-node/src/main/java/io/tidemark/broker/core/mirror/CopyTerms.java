@@ -14,6 +14,7 @@ import io.tidemark.model.metadata.MirroredTopic;
  * @param compares true if a late copy may go on across a gap, and then compare itself with the source ({@link Doubt}).
  *     False while a broker of 0.4 may become the leader, because it would not finish the comparison
  * @param earlier the losses that earlier leaders of the partition have found
+ * @param takeoverEpoch the leader epoch in which the source took over from this partition; -1 without a rejoin
  */
 public record CopyTerms(
         boolean protectedTopic,
@@ -22,7 +23,8 @@ public record CopyTerms(
         long caughtUpEnd,
         long tombstonesMs,
         boolean compares,
-        MirroredTopic.Finding earlier) {
+        MirroredTopic.Finding earlier,
+        int takeoverEpoch) {
     public static final long NOT_COMPACTED = -1;
 
     boolean compacted() {

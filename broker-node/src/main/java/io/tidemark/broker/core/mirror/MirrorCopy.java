@@ -133,8 +133,16 @@ public final class MirrorCopy {
                 : new SourceQuestion.Records(end, end == incomparable ? -1 : lastEpoch());
     }
 
+    /**
+     * Returns the lowest epoch that a leader of the source may have. An earlier leader is out of date, and would take the
+     * batches that it lacks for a divergence (M16).
+     */
+    public int lowestSourceEpoch() {
+        return Math.max(lastEpoch(), terms.takeoverEpoch());
+    }
+
     /** Returns the leader epoch of the last batch; -1 if the log has none above its start (M16). */
-    public int lastEpoch() {
+    private int lastEpoch() {
         return replica.stagedEnd() > replica.logStart() ? replica.epochs().latestEpoch() : -1;
     }
 

@@ -309,12 +309,11 @@ final class SourceLeaders {
         }
         if (leader == null) {
             retry(partition, Cause.SOURCE_FAILS, "the partition has no leader at the source");
-        } else if (row.leaderEpoch() < partition.copy.lastEpoch()) {
-            // An earlier leader would take the newer batches for a divergence (M16).
+        } else if (row.leaderEpoch() < partition.copy.lowestSourceEpoch()) {
             retry(
                     partition,
                     Cause.SOURCE_FAILS,
-                    "the source's leader epoch is lower than that of the last copied batch");
+                    "the source's leader epoch is lower than that of the last copied batch or of the switch");
         } else {
             partition.leaveFetch();
             partition.leaderEpoch = row.leaderEpoch();

@@ -60,6 +60,7 @@ class SourceFetchersTest {
     private static final long REPORTED_MS = 4_000;
 
     private Executor disks = Runnable::run;
+    private List<Integer> takeoverEpochs = List.of();
     private long nowMs;
     private ClusterImage image;
     private PartitionLoop loop;
@@ -112,7 +113,7 @@ class SourceFetchersTest {
         Mirror.Settings choices = new Mirror.Settings("source", List.of("*"), rate, 1, Map.of(), false);
         builder.restoreMirrors(new MetadataRecord.MirrorSet(new Mirror("m", 1, 1, choices, phase, 0, "", List.of())));
         builder.restoreMirrors(new MetadataRecord.TopicMirrored(
-                new MirroredTopic(ID.topicId(), "m", ScriptedSource.TOPIC, 1, List.of())));
+                new MirroredTopic(ID.topicId(), "m", ScriptedSource.TOPIC, 1, takeoverEpochs)));
         image = builder.build();
     }
 
@@ -235,6 +236,18 @@ class SourceFetchersTest {
         source.fetches.clear();
         copiesNothing(Cause.SOURCE_FAILS, "leader epoch is lower");
         assertThat(source.fetches).isEmpty();
+    }
+
+    /** After a switch that was undone, such a leader has a higher epoch than all batches, and yet lacks the last ones. */
+    @Test
+    void leaderFromBeforeTheTakeoverIsNotAskedAfterARejoin() {
+        takeoverEpochs = List.of(source.leaderEpoch + 1);
+        mirror(Mirror.Phase.COPYING, 0);
+        copiesNothing(Cause.SOURCE_FAILS, "leader epoch is lower");
+        assertThat(source.fetches).isEmpty();
+
+        source.leaderEpoch++;
+        copiesNewRecordsWithin(600);
     }
 
     @Test
