@@ -261,7 +261,10 @@ final class Checks implements Controllers.Observer {
             return;
         } else if (state.recovering() && (!old.recovering() || state.leader() != old.leader())) {
             care.seen.add("an unclean election");
-            sim.witness().judge(topic).ifPresent(judge -> judge.electedUncleanly(topic + " " + state));
+            // A rejoin can rewind records that were never committed. The judge still misses any that a client has seen.
+            if (!state.copy().copied() || state.copy().rewoundEpoch() != state.leaderEpoch()) {
+                sim.witness().judge(topic).ifPresent(judge -> judge.electedUncleanly(topic + " " + state));
+            }
         } else if (state.hasLeader()
                 && !old.isr().contains(state.leader())
                 && old.elr().contains(state.leader())) {
