@@ -3,6 +3,10 @@ package io.tidemark.broker.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.broker.TestSoftware;
+import io.tidemark.broker.disks.drive.AssignedLogs;
+import io.tidemark.model.TopicId;
+import io.tidemark.model.metadata.Deletion;
+import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.node.NodeDirectory;
 import io.tidemark.node.Uuids;
 import io.tidemark.quorum.FreePorts;
@@ -30,6 +34,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the broker as a process of its own on hosts that lack something it needs. */
 @Tag("long")
@@ -79,10 +85,11 @@ class BrokerMainTest {
     /**
      * The disk is completely full, and all of its data belongs to a topic that was deleted in the meantime. The
      * controller purges that topic if over 90 % of the disk is used, so the 32 MB that a start frees must be less than
-     * a tenth of the disk.
+     * a tenth of the disk. The purge can also come before the start, and the broker then finds a log of no known topic.
      */
-    @Test
-    void brokerStartsOnAFullDiskAndDeletesOldTopics() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void brokerStartsOnAFullDiskAndDeletesOldTopics(boolean purgedBeforeTheStart) throws Exception {
         TestSoftware.require(TestSoftware.SMALL_DISKS);
         Path disk = Files.createDirectories(folder.resolve("disk"));
         assertThat(run("mount", "-t", "tmpfs", "-o", "size=400m", "tidemark-test", disk.toString()))
@@ -100,21 +107,34 @@ class BrokerMainTest {
             write(cluster.bootstrap());
             Awaitility.await().atMost(PATIENCE).until(() -> Files.exists(data.resolve("disk.reserve")));
             refusesRecordsUntilThereIsRoom(cluster.bootstrap(), disk);
+            TopicId id = cluster.image().topic("given-up").id();
             Path checkpoint = data.resolve("replication-offset-checkpoint");
-            Awaitility.await("a checkpoint with the log, without which a start would set it aside")
+            Awaitility.await("the two files that name the log, without which a start would set it aside")
                     .atMost(PATIENCE)
                     .until(() -> Files.exists(checkpoint)
-                            && Files.readString(checkpoint).contains("given-up"));
+                            && Files.readString(checkpoint).contains("given-up")
+                            && Files.readString(data.resolve(AssignedLogs.FILE)).contains(id.toString()));
             first.destroyForcibly().waitFor();
             fill(disk, 0);
             assertThat(logs(data)).containsExactly("given-up-0");
             admin.deleteTopics(List.of("given-up")).all().get();
+            if (purgedBeforeTheStart) {
+                cluster.awaitSameMetadata();
+                Deletion deletion = cluster.image().undo().deletion(id);
+                // The controller may have been quicker.
+                if (deletion != null) {
+                    cluster.quorum().order(new QuorumCommand.PurgeTopics(List.of(deletion.ref()), "", "test"));
+                }
+                Awaitility.await("the purge")
+                        .atMost(PATIENCE)
+                        .until(() -> cluster.image().undo().deletion(id) == null);
+            }
 
             start(voters(cluster), data, "-Djava.io.tmpdir=" + folder);
             awaitReady();
             Awaitility.await("what was deleted is gone")
                     .atMost(PATIENCE)
-                    .until(() -> logs(data).isEmpty());
+                    .untilAsserted(() -> assertThat(logs(data)).isEmpty());
             Awaitility.await("a reserve for the next time")
                     .atMost(PATIENCE)
                     .until(() -> Files.exists(data.resolve("disk.reserve")));
