@@ -2,14 +2,18 @@ package io.tidemark.quorum.core;
 
 import io.tidemark.model.MonoTime;
 import io.tidemark.model.metadata.BrokerState;
+import io.tidemark.model.metadata.DiskReport;
 import io.tidemark.model.metadata.Endpoint;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.QuorumCommand.BrokerRef;
+import io.tidemark.model.metadata.QuorumCommand.DirectoryState;
 import io.tidemark.model.metadata.QuorumCommand.RegisterBroker;
 import io.tidemark.model.metadata.QuorumReply;
+import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -35,9 +39,36 @@ public final class RivalProcesses {
     /** By incarnation id. */
     private final Map<String, Rival> rivals = new LinkedHashMap<>();
 
+    /** The incarnations that have asked with a directory which is older than the registration of their broker. */
+    private final Queue<String> outdated = new ArrayDeque<>();
+
     /** Forgets everything when this controller becomes the active one. */
     public void activate() {
         rivals.clear();
+        outdated.clear();
+    }
+
+    /**
+     * True for the first request of a process whose directory is older than the holder's registration. The holder's
+     * predecessor may have sent it, and the network delayed it. It would then end the holder, and cast doubt on its logs.
+     * Only a living process asks again (R7.1).
+     *
+     * @param holder the broker that is registered under that id, or null
+     */
+    public boolean mayBeDelayed(RegisterBroker command, BrokerState holder) {
+        List<DirectoryState> directories =
+                command.everyDisk().stream().map(DiskReport::doubts).toList();
+        boolean first = holder != null
+                && directories.stream().anyMatch(directory -> directory.lastEpoch() >= 0)
+                && directories.stream().noneMatch(directory -> directory.wasLeftBy(holder))
+                && !outdated.contains(command.incarnationId());
+        if (first) {
+            outdated.add(command.incarnationId());
+        }
+        if (outdated.size() > MOST) {
+            outdated.remove();
+        }
+        return first;
     }
 
     /** @param holder the broker that was registered under that id at the decision */

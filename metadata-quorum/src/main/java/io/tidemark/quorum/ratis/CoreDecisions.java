@@ -104,16 +104,19 @@ public final class CoreDecisions implements DecisionMaker {
             MonoTime monoNow,
             long random) {
         OutOfService replicas;
+        boolean delayed;
         synchronized (liveness) {
             activate(term, applied, monoNow);
             replicas = outOfService;
+            delayed = command instanceof QuorumCommand.RegisterBroker register
+                    && rivals.mayBeDelayed(register, pending.broker(register.brokerId()));
         }
         DecideContext context = new DecideContext(
                 now,
                 monoNow,
                 random,
                 id -> sessionAlive(pending.broker(id), monoNow),
-                id -> stillAnswers(id, monoNow),
+                id -> stillAnswers(id, monoNow) || delayed,
                 id -> movedLately(id, monoNow),
                 replicas,
                 full,
