@@ -160,15 +160,17 @@ final class StateDigest {
         return topic == null
                 ? 0
                 : ofTexts(
-                        't',
-                        topic.id(),
-                        topic.mirror(),
-                        topic.sourceId(),
-                        topic.caughtUpMs(),
-                        topic.forks(),
-                        topic.findings().stream()
-                                .map(one -> List.of((long) one.partition(), one.lostOffsets(), one.divergedAt()))
-                                .toList());
+                                't',
+                                topic.id(),
+                                topic.mirror(),
+                                topic.sourceId(),
+                                topic.caughtUpMs(),
+                                topic.forks(),
+                                topic.findings().stream()
+                                        .map(one ->
+                                                List.of((long) one.partition(), one.lostOffsets(), one.divergedAt()))
+                                        .toList())
+                        + (topic.takeoverEpochs().isEmpty() ? 0 : ofTexts('t', topic.id(), topic.takeoverEpochs()));
     }
 
     static long of(MetadataRecord.SealOrdered seal) {
