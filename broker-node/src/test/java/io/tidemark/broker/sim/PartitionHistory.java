@@ -452,6 +452,11 @@ final class PartitionHistory {
             return;
         }
         Batch known = exposed.get(batch.base());
+        if (known == null && batch.next() <= Math.min(skippedTo, end)) {
+            // A leader has committed and deleted this offset in one turn (M13), and its successor may still have it.
+            // MI1 has compared it with the source.
+            return;
+        }
         if (!leads && batch.next() <= skippedTo && (known == null || mirrored.wasSkipped(known))) {
             // A follower that was ahead keeps what it has (M10) where its leader has skipped and deleted (M13).
             return;
