@@ -106,8 +106,10 @@ final class CopiedTopicChecks {
             }
             return false;
         }
+        // A leader that has lost a segment is compared after its repair.
         if (replica.leads()
                 && !host.paused()
+                && host.log().damage().lost().isEmpty()
                 && host.log().cleaned().completeFrom() == 0
                 && host.pointer().compactedTo() == 0
                 && compared.add(host)) {
