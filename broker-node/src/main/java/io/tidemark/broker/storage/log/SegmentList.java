@@ -216,7 +216,9 @@ final class SegmentList {
 
     /** Adds an empty segment. Its name is durable after the next sync of the directory. */
     Segment create(long base) throws IOException {
-        if (directoryIsNews && !byBase.isEmpty()) {
+        if (byBase.isEmpty()) {
+            directoryIsNews = true;
+        } else if (directoryIsNews) {
             // Otherwise a power loss could delete the first segment and keep this one, as if the log began here.
             syncDirectory();
         }
