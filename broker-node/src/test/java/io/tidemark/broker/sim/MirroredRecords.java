@@ -148,7 +148,10 @@ final class MirroredRecords {
 
     private StoredRecord known(Place place) {
         CopyState mode = modes.get(place.epoch);
-        boolean own = mode != null && !mode.copied() && source != null && source.modes.containsKey(place.epoch);
+        // After an undo, the source can reach an epoch in which this partition was sealed.
+        boolean undone = mode != null && mode.sealed() && history.state().copy().copied();
+        boolean own =
+                mode != null && !mode.copied() && !undone && source != null && source.modes.containsKey(place.epoch);
         return records.computeIfAbsent(
                 place,
                 first -> !own && source != null && source.exposed.contains(place) ? source.records.get(place) : null);
