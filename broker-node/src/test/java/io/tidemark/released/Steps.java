@@ -63,6 +63,8 @@ final class Steps implements AutoCloseable {
             lines.add("%d %s 127.0.0.1 %d %s-%d".formatted(id, role, ports.get(id), role, id));
         }
         lines.addAll(List.of("set all default.replication.factor=3", "set all min.insync.replicas=2"));
+        // The metric of slow requests appears with the first one, and a fast machine may have none by the default.
+        lines.add("set all request.slow.ms=1");
         Files.write(work.resolve(name), lines);
     }
 
