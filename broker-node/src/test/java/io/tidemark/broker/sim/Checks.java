@@ -261,7 +261,8 @@ final class Checks implements Controllers.Observer {
             return;
         } else if (state.recovering() && (!old.recovering() || state.leader() != old.leader())) {
             care.seen.add("an unclean election");
-            // A rejoin can rewind records that were never committed. The judge still misses any that a client has seen.
+            // A rejoin can rewind records that were never committed, so no rewind counts here. The run still fails if a
+            // rewind loses a record that was acknowledged or read.
             if (!state.copy().copied() || state.copy().rewoundEpoch() != state.leaderEpoch()) {
                 sim.witness().judge(topic).ifPresent(judge -> judge.electedUncleanly(topic + " " + state));
             }
