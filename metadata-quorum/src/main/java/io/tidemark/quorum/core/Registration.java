@@ -90,7 +90,8 @@ final class Registration {
                     : null;
         }
         return sessionAlive.test(old.id())
-                ? "broker " + old.id() + " is live as epoch " + old.epoch() + " and shares no directory with this one"
+                ? "broker " + old.id() + " may still be live as epoch " + old.epoch()
+                        + " and shares no directory with this one"
                 : null;
     }
 

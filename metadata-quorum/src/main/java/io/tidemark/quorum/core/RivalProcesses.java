@@ -2,9 +2,11 @@ package io.tidemark.quorum.core;
 
 import io.tidemark.model.MonoTime;
 import io.tidemark.model.metadata.BrokerState;
+import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.DiskReport;
 import io.tidemark.model.metadata.Endpoint;
 import io.tidemark.model.metadata.ErrorCode;
+import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.QuorumCommand.BrokerRef;
 import io.tidemark.model.metadata.QuorumCommand.DirectoryState;
 import io.tidemark.model.metadata.QuorumCommand.RegisterBroker;
@@ -36,11 +38,14 @@ public final class RivalProcesses {
      */
     private record Rival(RegisterBroker command, BrokerState holder, MonoTime asked, boolean holderLives) {}
 
+    /** An incarnation's request to replace the registration that has this broker epoch. */
+    private record Attempt(String incarnationId, long holderEpoch) {}
+
     /** By incarnation id. */
     private final Map<String, Rival> rivals = new LinkedHashMap<>();
 
-    /** The incarnations that have asked with a directory which is older than the registration of their broker. */
-    private final Queue<String> outdated = new ArrayDeque<>();
+    /** The attempts with a directory that may be older than the registration which they would replace. */
+    private final Queue<Attempt> outdated = new ArrayDeque<>();
 
     /** Forgets everything when this controller becomes the active one. */
     public void activate() {
@@ -49,26 +54,30 @@ public final class RivalProcesses {
     }
 
     /**
-     * True for the first request of a process whose directory is older than the holder's registration. The holder's
-     * predecessor may have sent it, and the network delayed it. It would then end the holder, and cast doubt on its logs.
-     * Only a living process asks again (R7.1).
-     *
-     * @param holder the broker that is registered under that id, or null
+     * True for the first request of a process whose directory may be from before the registration of its broker. A
+     * predecessor of the registered process may have sent it, and the network delayed it. It would then end the registered
+     * process, and cast doubt on its logs. Only a living process asks again (R7.1).
      */
-    public boolean mayBeDelayed(RegisterBroker command, BrokerState holder) {
+    public boolean mayBeDelayed(ClusterImage image, RegisterBroker command) {
+        BrokerState holder = image.broker(command.brokerId());
+        if (holder == null || image.level() < MetadataLevel.EVIDENCE_PER_LOG) {
+            return false;
+        }
         List<DirectoryState> directories =
                 command.everyDisk().stream().map(DiskReport::doubts).toList();
-        boolean first = holder != null
-                && directories.stream().anyMatch(directory -> directory.lastEpoch() >= 0)
-                && directories.stream().noneMatch(directory -> directory.wasLeftBy(holder))
-                && !outdated.contains(command.incarnationId());
-        if (first) {
-            outdated.add(command.incarnationId());
+        boolean newDisks = !Registration.sharesDirectory(holder, command)
+                && directories.stream().allMatch(directory -> directory.lastEpoch() < 0);
+        Attempt attempt = new Attempt(command.incarnationId(), holder.epoch());
+        if (newDisks
+                || directories.stream().anyMatch(directory -> directory.wasLeftBy(holder))
+                || outdated.contains(attempt)) {
+            return false;
         }
+        outdated.add(attempt);
         if (outdated.size() > MOST) {
             outdated.remove();
         }
-        return first;
+        return true;
     }
 
     /** @param holder the broker that was registered under that id at the decision */

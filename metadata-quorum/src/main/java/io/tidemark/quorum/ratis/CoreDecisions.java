@@ -108,14 +108,14 @@ public final class CoreDecisions implements DecisionMaker {
         synchronized (liveness) {
             activate(term, applied, monoNow);
             replicas = outOfService;
-            delayed = command instanceof QuorumCommand.RegisterBroker register
-                    && rivals.mayBeDelayed(register, pending.broker(register.brokerId()));
+            delayed =
+                    command instanceof QuorumCommand.RegisterBroker register && rivals.mayBeDelayed(pending, register);
         }
         DecideContext context = new DecideContext(
                 now,
                 monoNow,
                 random,
-                id -> sessionAlive(pending.broker(id), monoNow),
+                id -> sessionAlive(pending.broker(id), monoNow) || delayed,
                 id -> stillAnswers(id, monoNow) || delayed,
                 id -> movedLately(id, monoNow),
                 replicas,

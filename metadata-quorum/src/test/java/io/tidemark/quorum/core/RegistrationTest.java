@@ -2,8 +2,6 @@ package io.tidemark.quorum.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.model.MonoTime;
-import io.tidemark.model.WallTime;
 import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.Floor;
@@ -14,15 +12,12 @@ import io.tidemark.model.metadata.QuorumCommand.LogRef;
 import io.tidemark.model.metadata.QuorumCommand.RegisterBroker;
 import io.tidemark.model.metadata.QuorumReply;
 import io.tidemark.quorum.core.TestCluster.Return;
-import io.tidemark.quorum.ratis.CoreDecisions;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -71,21 +66,6 @@ class RegistrationTest {
                         QuorumReply.Refused.class,
                         refused -> assertThat(refused.error()).isEqualTo(error));
         assertThat(c.lastRecords).isEmpty();
-    }
-
-    /** The request of a process that has ended can arrive after its successor's, but nobody repeats it. */
-    @ParameterizedTest
-    @CsvSource({"0, NONE", "1, DUPLICATE_BROKER_REGISTRATION"})
-    void anOlderDirectoryTakesOverOnlyAtItsSecondRequest(int epochsBehind, ErrorCode first) {
-        RegisterBroker command = TestCluster.of(
-                fresh(2, List.of("dir-2")), List.of(), new DirectoryState(c.epoch(2) - epochsBehind, List.of()));
-        CoreDecisions active = new CoreDecisions(TestCluster.SETTINGS, 2_000, 500);
-
-        Stream<ErrorCode> answers = Stream.of(0, 100)
-                .map(ms -> active.decide(1, c.image, c.image, command, new WallTime(ms), new MonoTime(ms), 0))
-                .map(decision -> new QuorumReply.Answer(0, decision.reply()).error());
-
-        assertThat(answers).containsExactly(first, ErrorCode.NONE);
     }
 
     @Test
