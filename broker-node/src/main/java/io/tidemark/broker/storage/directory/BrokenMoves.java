@@ -20,13 +20,21 @@ import java.util.Optional;
 public record BrokenMoves(List<SpareFolder> elsewhere, boolean alone) {
     static final BrokenMoves NONE = new BrokenMoves(List.of(), false);
 
-    void end(Disk disk, Path root, Checkpoints checkpoints) throws IOException {
+    void end(Disk disk, Path root, Checkpoints checkpoints, PartitionFolders folders, LossEvidence losses)
+            throws IOException {
         for (SpareFolder here : SpareFolder.list(disk, root)) {
             for (SpareFolder there : elsewhere) {
                 if ((here.completes(there) || alone && there.completes(here)) && !hasLog(disk, root, here.id())) {
                     boolean copy = here.kind() == SpareFolder.Kind.FUTURE;
                     SpareFolder.Committed committed = (copy ? there : here).committed();
-                    LogName name = freeName(disk, root, copy ? here : there);
+                    LogName name = nameFor(disk, root, copy ? here : there);
+                    if (disk.exists(LogFileNames.directory(root, name))) {
+                        // A rebuilt replica has left this folder without a topic id. It may have had newer records.
+                        if (folders.hasRecords(name) || checkpoints.written().contains(name)) {
+                            losses.doubt(name);
+                        }
+                        folders.clearUnlisted(name);
+                    }
                     checkpoints.expect(name, committed.logStart(), 0, copy ? committed.end() : 0, 0);
                     LogFileNames.keepTopic(disk, here.path(), name);
                     disk.rename(here.path(), LogFileNames.directory(root, name));
@@ -46,7 +54,8 @@ public record BrokenMoves(List<SpareFolder> elsewhere, boolean alone) {
         return false;
     }
 
-    private static LogName freeName(Disk disk, Path root, SpareFolder future) throws IOException {
+    /** Returns the hidden name if the usual one is unknown or taken. */
+    private static LogName nameFor(Disk disk, Path root, SpareFolder future) throws IOException {
         LogName name = new LogName(future.topic(), future.id().partition());
         return future.topic().isEmpty() || disk.exists(LogFileNames.directory(root, name))
                 ? new Claim(name, future.id()).hiddenName()

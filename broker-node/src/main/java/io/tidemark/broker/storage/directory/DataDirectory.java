@@ -107,7 +107,7 @@ public final class DataDirectory implements AutoCloseable {
         if (!moves.elsewhere().isEmpty()) {
             // First, because a checkpoint that is written anew no longer shows its damage.
             directory.losses.keepDoubts();
-            moves.end(disk, root, directory.checkpoints);
+            moves.end(disk, root, directory.checkpoints, directory.folders, directory.losses);
         }
         directory.read();
         return directory;

@@ -140,6 +140,21 @@ final class PartitionFolders {
         }
     }
 
+    boolean hasRecords(LogName name) throws IOException {
+        return !isUnwritten(LogFileNames.directory(root, name), true);
+    }
+
+    /** Frees the name of an unidentified directory before {@link #list}. The directory is kept if it has records. */
+    void clearUnlisted(LogName name) throws IOException {
+        Path directory = LogFileNames.directory(root, name);
+        if (hasRecords(name)) {
+            setAside(directory, name, UNIDENTIFIED_SUFFIX);
+        } else {
+            disk.delete(directory);
+        }
+        disk.syncDirectory(root);
+    }
+
     Path setAside(FoundLog log, boolean damaged) throws IOException {
         String suffix = damaged ? DAMAGED_SUFFIX : UNKNOWN_SUFFIX;
         return setAside(log.directory(), log.name(), "." + log.id().topicId() + suffix);

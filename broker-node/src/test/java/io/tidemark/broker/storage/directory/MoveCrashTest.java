@@ -257,6 +257,31 @@ class MoveCrashTest {
         assertThat(step).isGreaterThan(60);
     }
 
+    /** The replica was rebuilt beside the stranded folder, and its new folder has lost the file with the topic id. */
+    @ParameterizedTest
+    @CsvSource({"0, -1", "0, 0", "0, 1", "1, -1", "1, 0", "1, 1"})
+    void brokenMoveEndsAlthoughAnUnidentifiedFolderHasTheHiddenName(int side, int segmentBytes) throws IOException {
+        LogTransfer transfer = prepare(1);
+        transfer.begin();
+        transfer.complete(acknowledged).run();
+        transfer.commit();
+        transfer.leave();
+        LogName hidden = transfer.claim().hiddenName();
+        Path rebuilt = LogFileNames.directory(ROOTS.get(side), hidden);
+        disk.createDirectory(LogFileNames.directory(ROOTS.get(side), NAME));
+        disk.createDirectory(rebuilt);
+        if (segmentBytes >= 0) {
+            disk.replace(rebuilt.resolve(Segment.fileName(0)), new byte[segmentBytes]);
+        }
+
+        LogDirectory last = restart("boot", 1 - side).get(1);
+
+        assertThat(last.take(ID).opened().log().logEndOffset()).isEqualTo(acknowledged);
+        assertThat(disk.exists(Path.of(rebuilt + ".unidentified"))).isEqualTo(segmentBytes > 0);
+        assertThat(last.found().doubts().doubted().contains(new LogRef(hidden.topic(), hidden.partition())))
+                .isEqualTo(segmentBytes > 0);
+    }
+
     private void assertWhole(LogDirectory.Recovered found) throws IOException {
         SegmentLog left = found.opened().log();
         assertThat(found.found().name()).isEqualTo(NAME);
