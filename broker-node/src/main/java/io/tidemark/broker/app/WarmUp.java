@@ -1,5 +1,6 @@
 package io.tidemark.broker.app;
 
+import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.partition.loop.OnLoops;
 import io.tidemark.broker.partition.loop.PartitionLoop;
 import io.tidemark.broker.partition.loop.Partitions;
@@ -7,11 +8,11 @@ import io.tidemark.broker.partition.traffic.FetchedFrom;
 import io.tidemark.model.MonoTime;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.node.MonoClock;
-import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import org.apache.kafka.common.internals.Topic;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,14 +40,16 @@ record WarmUp(int brokerId, Partitions partitions, Supplier<ClusterImage> image,
         MonoTime now = start;
         int idleLooks = 0;
         long bytes = 0;
+        boolean busy = false;
         while (now.since(start) < longestMs && idleLooks < IDLE_LOOKS && !stopping.getAsBoolean() && !needed()) {
             TimeUnit.MILLISECONDS.sleep(LOOK_MS);
             long before = bytes;
-            bytes = fetchedBytes();
+            bytes = load();
             now = MonoClock.SYSTEM.now();
             idleLooks = bytes - before < BUSY_BYTES ? idleLooks + 1 : 0;
+            busy |= idleLooks == 0;
         }
-        if (bytes > 0) {
+        if (busy) {
             LOG.info("replicated for {} ms before asking to be unfenced (broker.warm.up.max.ms)", now.since(start));
         }
     }
@@ -58,11 +61,23 @@ record WarmUp(int brokerId, Partitions partitions, Supplier<ClusterImage> image,
                 .anyMatch(state -> !state.isEnoughByChoice(state.isr()));
     }
 
-    private long fetchedBytes() {
-        return OnLoops.askThoseThatTurn(partitions.loops(), PartitionLoop::fetchedFrom, PATIENCE_MS).stream()
+    private long load() {
+        return OnLoops.askThoseThatTurn(partitions.loops(), WarmUp::loadOf, PATIENCE_MS).stream()
                 .filter(Objects::nonNull)
-                .flatMap(List::stream)
-                .mapToLong(FetchedFrom::bytes)
+                .mapToLong(Long::longValue)
                 .sum();
+    }
+
+    /**
+     * Returns a number that grows by the bytes that the loop fetches, except for committed offsets. The warm-up serves
+     * producers, and one consumer that commits after each poll can write more than 100 KB/s by itself.
+     */
+    private static long loadOf(PartitionLoop loop) {
+        long fetched = loop.fetchedFrom().stream().mapToLong(FetchedFrom::bytes).sum();
+        long commits = loop.hosts().stream()
+                .filter(host -> host.name().topic().equals(Topic.GROUP_METADATA_TOPIC_NAME))
+                .mapToLong(PartitionHost::sizeInBytes)
+                .sum();
+        return fetched - commits;
     }
 }

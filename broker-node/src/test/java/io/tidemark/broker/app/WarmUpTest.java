@@ -8,10 +8,15 @@ import io.tidemark.drill.AckLedger;
 import io.tidemark.drill.SteadyWriter;
 import java.io.File;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.internals.Topic;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -73,6 +78,36 @@ class WarmUpTest {
             } finally {
                 writer.abandon();
             }
+        }
+    }
+
+    @Test
+    void commitsDoNotKeepARestartedBrokerOut(@TempDir Path root) throws Exception {
+        try (BrokerCluster cluster = new BrokerCluster(root, 1, 3, Map.of("broker.warm.up.max.ms", "30000"));
+                KafkaConsumer<String, String> consumer = GroupClients.consumer(cluster, "classic", "g", "none")) {
+            GroupClients.createTopic(cluster, "t", 5, 3);
+            // Fifty of these commits a second are 1 MB/s.
+            Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
+            for (int partition = 0; partition < 5; partition++) {
+                offsets.put(new TopicPartition("t", partition), new OffsetAndMetadata(0, "m".repeat(4_000)));
+            }
+            consumer.commitSync(offsets);
+            cluster.awaitIsr(Topic.GROUP_METADATA_TOPIC_NAME, GroupClients.offsetsPartition(cluster, "g"), 3);
+            cluster.stop(3);
+            consumer.commitSync(offsets);
+
+            CompletableFuture<Void> ready = CompletableFuture.runAsync(() -> cluster.start(3));
+            AtomicInteger commits = new AtomicInteger();
+            await().atMost(PATIENCE).pollInterval(Duration.ofMillis(20)).until(() -> {
+                consumer.commitSync(offsets);
+                commits.incrementAndGet();
+                return ready.isDone();
+            });
+
+            assertThat(ready).isCompleted();
+            assertThat(commits)
+                    .as("commits during the start; a whole warm-up has up to 1,500")
+                    .hasValueLessThan(1_000);
         }
     }
 }
