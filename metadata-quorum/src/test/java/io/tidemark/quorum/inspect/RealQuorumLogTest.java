@@ -104,7 +104,8 @@ class RealQuorumLogTest {
                 true,
                 MetadataLevel.OLDEST,
                 MetadataLevel.LATEST,
-                List.of()));
+                List.of(),
+                new QuorumCommand.DirectoryState(epochs.getOrDefault(id, -1L), List.of())));
         epochs.put(id, answer.brokerEpoch());
         run(new QuorumCommand.UnfenceBroker(ref(id)));
     }
