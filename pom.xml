@@ -4,7 +4,7 @@
 
   <groupId>io.tidemark</groupId>
   <artifactId>tidemark</artifactId>
-  <version>0.5.0</version>
+  <version>0.6.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Tidemark</name>
   <description>A replicated log that speaks the Kafka wire protocol</description>

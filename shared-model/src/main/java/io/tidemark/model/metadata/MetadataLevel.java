@@ -23,6 +23,7 @@ import java.util.TreeMap;
  *         share groups; subscriptions to clients' metrics; protected topics; undo; the balancer; several disks
  * 5       backups and their restores; copied topics; producer ids that differ between clusters; the cold tier
  * 6       everything that version 0.5 adds
+ * 7       everything that version 0.6 adds
  * </pre>
  *
  * Below the level of a newer field, the sender leaves it at its default value, since defaults are not encoded. Each
@@ -35,7 +36,7 @@ public final class MetadataLevel {
     /** The lowest level that this version reads. */
     public static final int OLDEST = 1;
     /** The highest level that this version reads; new clusters start with it. */
-    public static final int LATEST = 6;
+    public static final int LATEST = 7;
 
     /**
      * Registrations that say for each log whether it is intact, and under which broker epoch the directory was last
