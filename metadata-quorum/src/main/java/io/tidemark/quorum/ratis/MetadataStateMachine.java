@@ -11,6 +11,8 @@ import io.tidemark.model.metadata.QuorumReply;
 import io.tidemark.model.metadata.Requester;
 import io.tidemark.model.metadata.TopicState;
 import io.tidemark.quorum.files.NodeFiles;
+import io.tidemark.quorum.ratis.guard.GuardedStateMachine;
+import io.tidemark.quorum.ratis.guard.RatisSyncs;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -33,7 +35,6 @@ import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.StateMachineStorage;
 import org.apache.ratis.statemachine.TransactionContext;
-import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.apache.ratis.util.LifeCycle;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,7 +51,7 @@ import org.slf4j.LoggerFactory;
  *
  * If an entry cannot be applied, the node stops: a replica that skipped an entry would diverge from the others.
  */
-final class MetadataStateMachine extends BaseStateMachine {
+final class MetadataStateMachine extends GuardedStateMachine {
     private static final Logger LOG = LoggerFactory.getLogger(MetadataStateMachine.class);
 
     /** A partition in the text of a cause, which names its topic by id. */
@@ -65,7 +66,6 @@ final class MetadataStateMachine extends BaseStateMachine {
     private final FatalHandler fatal;
     private final Proposals proposals;
     private final SnapshotStore snapshots;
-    private final RatisSyncs syncs;
     private final RecordFeed feed;
     private final AtomicLong voidEntries = new AtomicLong();
     private final AtomicLong appliedBytes = new AtomicLong();
@@ -90,11 +90,11 @@ final class MetadataStateMachine extends BaseStateMachine {
             FatalHandler fatal,
             HistoryKeeper historyKeeper,
             RatisSyncs syncs) {
+        super(syncs, fatal::fatal);
         Path directory = settings.directory();
         this.nodeId = settings.nodeId();
         this.snapshots = new SnapshotStore(
                 QuorumStorage.group(directory, settings.clusterId()).resolve(NodeFiles.SNAPSHOTS));
-        this.syncs = syncs;
         this.decisions = decisions;
         this.clock = clock;
         this.fatal = fatal;
@@ -134,10 +134,6 @@ final class MetadataStateMachine extends BaseStateMachine {
 
     SnapshotStore snapshots() {
         return snapshots;
-    }
-
-    RatisSyncs syncs() {
-        return syncs;
     }
 
     PendingImage pending() {
@@ -182,8 +178,6 @@ final class MetadataStateMachine extends BaseStateMachine {
     public void initialize(RaftServer server, RaftGroupId groupId, RaftStorage storage) throws IOException {
         super.initialize(server, groupId, storage);
         getLifeCycle().transition(LifeCycle.State.STARTING);
-        snapshots.init(storage);
-        syncs.started();
         restore();
         getLifeCycle().transition(LifeCycle.State.RUNNING);
     }
@@ -191,7 +185,7 @@ final class MetadataStateMachine extends BaseStateMachine {
     /** Called before an installed snapshot replaces the local state. Ratis requires the state PAUSED for that. */
     @Override
     public void pause() {
-        syncs.snapshotReceived();
+        super.pause();
         if (getLifeCycleState() == LifeCycle.State.RUNNING) {
             getLifeCycle().transition(LifeCycle.State.PAUSING);
             getLifeCycle().transition(LifeCycle.State.PAUSED);
@@ -211,7 +205,7 @@ final class MetadataStateMachine extends BaseStateMachine {
 
     @Override
     public void reinitialize() throws IOException {
-        syncs.snapshotInstalled();
+        super.reinitialize();
         restore();
         if (getLifeCycleState() == LifeCycle.State.PAUSED) {
             getLifeCycle().transition(LifeCycle.State.STARTING);
@@ -230,28 +224,6 @@ final class MetadataStateMachine extends BaseStateMachine {
     }
 
     @Override
-    public CompletableFuture<Void> flush(long index) {
-        syncs.beforeLogSync();
-        return CompletableFuture.completedFuture(null);
-    }
-
-    /**
-     * Ends the node if the leader replaces an entry that counts as committed here. The image may hold that entry, and
-     * would differ from that of the other controllers for ever. The next start computes it again from the log.
-     */
-    @Override
-    public CompletableFuture<Void> truncate(long index) {
-        if (index <= raftLog().getLastCommittedIndex()) {
-            fatal.fatal(
-                    "the active controller replaces the metadata entry at index " + index
-                            + ", which counts as committed here; start this controller again",
-                    null);
-        }
-        syncs.beforeTruncation();
-        return CompletableFuture.completedFuture(null);
-    }
-
-    @Override
     public StateMachineStorage getStateMachineStorage() {
         return snapshots;
     }
@@ -266,9 +238,9 @@ final class MetadataStateMachine extends BaseStateMachine {
 
     @Override
     public void close() {
+        super.close();
         historyReads.close();
         feed.close();
-        syncs.close();
     }
 
     // --- deciding (leader)
@@ -422,19 +394,11 @@ final class MetadataStateMachine extends BaseStateMachine {
         return division().getRaftLog();
     }
 
-    private RaftServer.Division division() {
-        try {
-            return getServer().join().getDivision(getGroupId());
-        } catch (IOException e) {
-            throw new IllegalStateException("the division is closed", e);
-        }
-    }
-
     @Override
     public void notifyLeaderChanged(RaftGroupMemberId member, RaftPeerId leader) {
+        super.notifyLeaderChanged(member, leader);
         LOG.info("the active controller is {}", leader == null ? "unknown" : leader);
         if (leader != null) {
-            syncs.termBegins();
             counts.newLeader(info().getCurrentTerm());
         }
     }
@@ -448,11 +412,6 @@ final class MetadataStateMachine extends BaseStateMachine {
     @Override
     public void notifyLeaderReady() {
         activated.run();
-    }
-
-    @Override
-    public void notifyLogFailed(Throwable cause, LogEntryProto failedEntry) {
-        fatal.fatal("the metadata log cannot be written", cause);
     }
 
     @Override

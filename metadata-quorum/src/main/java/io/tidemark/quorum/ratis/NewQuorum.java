@@ -9,6 +9,7 @@ import io.tidemark.model.metadata.QuorumQuery.Recovery;
 import io.tidemark.node.DirectoryException;
 import io.tidemark.node.DirectoryIdentity;
 import io.tidemark.quorum.core.MirrorDecisions;
+import io.tidemark.quorum.files.Folders;
 import io.tidemark.quorum.files.KeyframeFile;
 import io.tidemark.quorum.files.RecoveryFile;
 import java.io.IOException;
@@ -141,7 +142,7 @@ public final class NewQuorum {
                 current.resolve("raft-meta"),
                 ("term=" + (from.term() + TERMS_APART) + "\nvotedFor=\n").getBytes(StandardCharsets.ISO_8859_1));
         for (Path folder : List.of(snapshots, current, group, group.getParent(), directory)) {
-            QuorumStorage.sync(folder);
+            Folders.sync(folder);
         }
         QuorumStorage.filled(directory);
     }
@@ -168,6 +169,6 @@ public final class NewQuorum {
         try (OutputStream out = Files.newOutputStream(file)) {
             out.write(bytes);
         }
-        QuorumStorage.syncFile(file);
+        Folders.syncFile(file);
     }
 }

@@ -2,6 +2,7 @@ package io.tidemark.quorum.ratis;
 
 import io.tidemark.model.codec.CommandCodec;
 import io.tidemark.node.Complaints;
+import io.tidemark.quorum.ratis.guard.LeaderGate;
 import io.tidemark.tls.NodeIdentity;
 import io.tidemark.tls.NodeName;
 import io.tidemark.tls.Peer;

@@ -5,6 +5,7 @@ import io.tidemark.model.metadata.QuorumQuery.MembersAnswer;
 import io.tidemark.node.OtherClusterException;
 import io.tidemark.quorum.files.RecoveryFile;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,7 +45,7 @@ final class QuorumJoin {
     }
 
     /** Called before the server starts. */
-    void leave() throws OtherClusterException {
+    void leave() throws IOException {
         untilDone("cannot leave the quorum before joining it with an empty log", quorum -> {
             MembersAnswer members = quorum.members();
             RecoveryFile.write(RecoveryFile.in(settings.directory()), members.recovery());
@@ -57,14 +58,14 @@ final class QuorumJoin {
     }
 
     /** Called once the server listens; returns when this controller is a member and has the log. */
-    void enter() throws OtherClusterException {
+    void enter() throws IOException {
         untilDone("cannot join the quorum", quorum -> quorum.add(self));
         LOG.info("controller {} has joined the quorum", self.id());
     }
 
-    private void untilDone(String what, Step step) throws OtherClusterException {
+    private void untilDone(String what, Step step) throws IOException {
         String said = "";
-        while (true) {
+        while (!Thread.interrupted()) {
             try (QuorumAdmin quorum = settings.admin(others, PATIENCE_MS)) {
                 step.take(quorum);
                 return;
@@ -78,5 +79,6 @@ final class QuorumJoin {
                 }
             }
         }
+        throw new InterruptedIOException(what + ": the controller is stopping");
     }
 }

@@ -6,6 +6,10 @@ import io.tidemark.model.metadata.QuorumQuery;
 import io.tidemark.node.OtherClusterException;
 import io.tidemark.quorum.files.NodeFiles;
 import io.tidemark.quorum.files.RecoveryFile;
+import io.tidemark.quorum.ratis.guard.GuardedRpc;
+import io.tidemark.quorum.ratis.guard.LeaderGate;
+import io.tidemark.quorum.ratis.guard.PeerCalls;
+import io.tidemark.quorum.ratis.guard.RatisSyncs;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -18,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.UnaryOperator;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.protocol.ClientId;
@@ -53,7 +58,12 @@ public final class QuorumServer implements AutoCloseable {
     private final Succession succession;
     private final LeaderGate gate = new LeaderGate();
 
-    private QuorumServer(QuorumSettings settings, DecisionMaker decisions, NodeClock clock, FatalHandler fatal)
+    private QuorumServer(
+            QuorumSettings settings,
+            DecisionMaker decisions,
+            NodeClock clock,
+            FatalHandler fatal,
+            UnaryOperator<RaftServer> tap)
             throws IOException {
         this.settings = settings;
         this.decisions = decisions;
@@ -70,15 +80,15 @@ public final class QuorumServer implements AutoCloseable {
                 settings.directory().resolve(NodeFiles.HISTORY),
                 settings.history().maxAgeMs(),
                 settings.history().maxBytes());
-        RatisSyncs syncs = new RatisSyncs(QuorumStorage.group(settings.directory(), settings.clusterId()), fatal);
+        RatisSyncs syncs =
+                new RatisSyncs(QuorumStorage.group(settings.directory(), settings.clusterId()), fatal::fatal);
         machine = new MetadataStateMachine(settings, decisions, clock, new SecureRandom(), fatal, history, syncs);
         machine.membership().removedIf(this::wasRemoved);
         settings.security().identity().ifPresent(own -> ClusterAction.grantAt(own, this::image));
         FirstEntry first = new FirstEntry(settings);
         requireFreePort(settings.bindHost(), settings.self().port());
-        QuorumJoin join = joining ? new QuorumJoin(settings) : null;
         if (joining) {
-            join.leave();
+            new QuorumJoin(settings).leave();
         }
         boolean forming = QuorumStorage.begin(settings.directory()) && !joining;
         syncs.beforeStart();
@@ -87,7 +97,7 @@ public final class QuorumServer implements AutoCloseable {
         DirectAnswers direct = new DirectAnswers(machine.answers());
         RaftProperties properties = RatisProperties.server(settings, forming ? votersBefore() : 0);
         Parameters parameters = PortGuard.parameters(settings.security().identity(), hangups, direct, gate);
-        CompletableFuture<PeerCalls> calls = GuardedRpc.configure(parameters, settings.rpc(), syncs);
+        CompletableFuture<PeerCalls> calls = GuardedRpc.configure(parameters, settings.rpc(), syncs, tap);
         server = RaftServer.newBuilder()
                 .setServerId(RatisProperties.peerId(settings.nodeId()))
                 .setGroup(group)
@@ -128,12 +138,6 @@ public final class QuorumServer implements AutoCloseable {
             duties.wake();
             brokers.wake();
         });
-        if (joining) {
-            join.enter();
-            QuorumStorage.takesPart(settings.directory());
-            QuorumStorage.joined(settings.directory());
-        }
-        machine.membership().expectMembership();
     }
 
     /** True if a controller in that directory founds a quorum when it starts: it has no log yet, and is not to join one. */
@@ -152,7 +156,34 @@ public final class QuorumServer implements AutoCloseable {
 
     static QuorumServer start(QuorumSettings settings, DecisionMaker decisions, NodeClock clock, FatalHandler fatal)
             throws IOException {
-        return new QuorumServer(settings, decisions, clock, fatal);
+        return start(settings, decisions, clock, fatal, UnaryOperator.identity());
+    }
+
+    /** @param tap wraps the server that the transport calls, so that a fault test sees every call */
+    static QuorumServer start(
+            QuorumSettings settings,
+            DecisionMaker decisions,
+            NodeClock clock,
+            FatalHandler fatal,
+            UnaryOperator<RaftServer> tap)
+            throws IOException {
+        QuorumServer started = new QuorumServer(settings, decisions, clock, fatal, tap);
+        try {
+            started.becomeMember();
+            return started;
+        } catch (IOException | RuntimeException e) {
+            started.closeAbruptly();
+            throw e;
+        }
+    }
+
+    private void becomeMember() throws IOException {
+        if (QuorumStorage.joining(settings.directory())) {
+            new QuorumJoin(settings).enter();
+            QuorumStorage.takesPart(settings.directory());
+            QuorumStorage.joined(settings.directory());
+        }
+        machine.membership().expectMembership();
     }
 
     /** Returns the number of controllers that stand for the first election before this one. */

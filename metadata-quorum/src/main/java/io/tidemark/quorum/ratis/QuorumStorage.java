@@ -5,7 +5,9 @@ import io.tidemark.node.DirectoryException;
 import io.tidemark.node.FileLookup;
 import io.tidemark.node.NodeDirectory;
 import io.tidemark.node.Uuids;
+import io.tidemark.quorum.files.Folders;
 import io.tidemark.quorum.files.NodeFiles;
+import io.tidemark.quorum.ratis.guard.UnsharedStart;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -44,7 +46,7 @@ final class QuorumStorage {
     /** Records that the quorum has added this controller. */
     static void joined(Path directory) throws IOException {
         Files.deleteIfExists(directory.resolve(NodeDirectory.JOINING));
-        sync(directory);
+        Folders.sync(directory);
     }
 
     /**
@@ -72,19 +74,19 @@ final class QuorumStorage {
     /** Keeps the controller from starting until {@link #filled} is called. */
     static void awaitImage(Path directory) throws IOException {
         Files.write(directory.resolve(NodeDirectory.AWAITING_IMAGE), new byte[0]);
-        sync(directory);
+        Folders.sync(directory);
     }
 
     /** Called when the image is complete and synced. */
     static void filled(Path directory) throws IOException {
         Files.deleteIfExists(directory.resolve(NodeDirectory.AWAITING_IMAGE));
-        sync(directory);
+        Folders.sync(directory);
     }
 
     /** Records that this controller was removed from the quorum. */
     static void removed(Path directory) throws IOException {
         Files.write(directory.resolve(REMOVED), new byte[0]);
-        sync(directory);
+        Folders.sync(directory);
     }
 
     /** True if a controller has run in this directory. */
@@ -112,11 +114,11 @@ final class QuorumStorage {
     /** Moves the log, the vote and the snapshots aside, so that the controller joins the quorum like a new one. */
     static void joinAgain(Path directory, String clusterId) throws IOException {
         Files.write(directory.resolve(NodeDirectory.JOINING), new byte[0]);
-        sync(directory);
+        Folders.sync(directory);
         Path aside = directory.resolve(SET_ASIDE);
         FileUtils.deleteFully(aside);
         Files.move(group(directory, clusterId), aside);
-        sync(root(directory));
+        Folders.sync(root(directory));
     }
 
     /**
@@ -138,7 +140,7 @@ final class QuorumStorage {
         try (FileChannel channel = FileChannel.open(mark, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             channel.force(true);
         }
-        sync(directory);
+        Folders.sync(directory);
         return first;
     }
 
@@ -158,19 +160,7 @@ final class QuorumStorage {
         Path mark = directory.resolve(MARK);
         if (Files.size(mark) == 0) {
             Files.writeString(mark, TOOK_PART);
-            syncFile(mark);
-        }
-    }
-
-    static void syncFile(Path file) throws IOException {
-        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
-            channel.force(true);
-        }
-    }
-
-    static void sync(Path directory) throws IOException {
-        try (FileChannel channel = FileChannel.open(directory)) {
-            channel.force(true);
+            Folders.syncFile(mark);
         }
     }
 }

@@ -3,6 +3,7 @@ package io.tidemark.quorum.ratis;
 import io.tidemark.config.QuorumRpc;
 import io.tidemark.config.QuorumVoter;
 import io.tidemark.node.Uuids;
+import io.tidemark.quorum.ratis.guard.GuardedRpc;
 import io.tidemark.tls.Certificates;
 import io.tidemark.tls.FullHandshakes;
 import io.tidemark.tls.NodeIdentity;

@@ -7,10 +7,12 @@ import io.tidemark.node.ClusterCommand;
 import io.tidemark.node.DirectoryException;
 import io.tidemark.node.FileLookup;
 import io.tidemark.quorum.files.DirectorySource;
+import io.tidemark.quorum.files.Folders;
 import io.tidemark.quorum.files.KeyframeFile;
 import io.tidemark.quorum.files.MetadataSource;
 import io.tidemark.quorum.files.NodeFiles;
 import io.tidemark.quorum.files.SegmentFile;
+import io.tidemark.quorum.ratis.guard.NewestLogFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,7 +21,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -79,11 +80,11 @@ final class SnapshotRepair {
                     Replay.ANY_TERM,
                     -1);
         }
-        Optional<KeyframeFile> latest = list(snapshots).stream()
+        Optional<KeyframeFile> latest = Folders.list(snapshots).stream()
                 .map(SnapshotRepair::withoutDigestSuffix)
                 .flatMap(file -> KeyframeFile.parse(file).stream())
                 .max(Comparator.comparingLong(KeyframeFile::index));
-        OptionalLong logStart = list(current).stream()
+        OptionalLong logStart = Folders.list(current).stream()
                 .flatMap(file -> SegmentFile.parse(file).stream())
                 .mapToLong(SegmentFile::first)
                 .min();
@@ -106,15 +107,6 @@ final class SnapshotRepair {
 
     private static Path withoutDigestSuffix(Path file) {
         return file.resolveSibling(file.getFileName().toString().replace(KeyframeFile.DIGEST_SUFFIX, ""));
-    }
-
-    private static List<Path> list(Path folder) throws IOException {
-        if (!FileLookup.exists(folder)) {
-            return List.of();
-        }
-        try (Stream<Path> files = Files.list(folder)) {
-            return files.toList();
-        }
     }
 
     private void repair() throws IOException {

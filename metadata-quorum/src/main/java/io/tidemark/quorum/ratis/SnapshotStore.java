@@ -1,6 +1,7 @@
 package io.tidemark.quorum.ratis;
 
 import io.tidemark.model.codec.SnapshotCodec;
+import io.tidemark.quorum.files.Folders;
 import io.tidemark.quorum.files.KeyframeFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -103,7 +104,7 @@ final class SnapshotStore implements StateMachineStorage {
         MD5Hash digest = digest(bytes);
         MD5FileUtil.saveMD5File(file.toFile(), digest);
         Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        QuorumStorage.sync(folder);
+        Folders.sync(folder);
         written = new SingleFileSnapshotInfo(new FileInfo(file, digest), state.term(), state.index());
         replaceAdopted(written);
     }

@@ -1,6 +1,7 @@
 package io.tidemark.quorum.ratis;
 
 import io.tidemark.node.Threads;
+import io.tidemark.quorum.ratis.guard.PeerCalls;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Future;

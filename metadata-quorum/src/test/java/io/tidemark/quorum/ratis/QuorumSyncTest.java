@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.config.QuorumRpc;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.node.Uuids;
+import io.tidemark.quorum.files.Folders;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -149,7 +150,7 @@ class QuorumSyncTest {
             recording.start();
             // Java 17's recorder pools repeated paths, and only a thread that has recorded before resets that pool for
             // a new recording. Without this sync, one on a new thread could be recorded without its path.
-            QuorumStorage.sync(folder);
+            Folders.sync(folder);
             step.take();
             recording.dump(file);
         }

@@ -3,6 +3,7 @@ package io.tidemark.quorum.ratis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.model.metadata.QuorumCommand;
+import io.tidemark.quorum.ratis.guard.RatisSyncs;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

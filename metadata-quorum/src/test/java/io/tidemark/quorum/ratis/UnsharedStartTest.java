@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.config.QuorumVoter;
 import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.quorum.ratis.guard.PeerCalls;
+import io.tidemark.quorum.ratis.guard.UnsharedStart;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;

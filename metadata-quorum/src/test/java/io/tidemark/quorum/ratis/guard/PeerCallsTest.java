@@ -1,9 +1,10 @@
-package io.tidemark.quorum.ratis;
+package io.tidemark.quorum.ratis.guard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import com.google.common.reflect.Reflection;
+import io.tidemark.quorum.ratis.QuorumHarness;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

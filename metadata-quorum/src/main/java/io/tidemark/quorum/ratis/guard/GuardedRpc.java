@@ -1,10 +1,11 @@
-package io.tidemark.quorum.ratis;
+package io.tidemark.quorum.ratis.guard;
 
 import com.google.common.reflect.Reflection;
 import io.tidemark.config.QuorumRpc;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcFactory;
 import org.apache.ratis.grpc.server.GrpcServices;
@@ -28,16 +29,22 @@ import org.apache.ratis.server.RaftServer;
 public final class GuardedRpc implements RpcType {
     private static final String SETUP = "tidemark.rpc";
 
-    private record Setup(QuorumRpc transport, RatisSyncs syncs, CompletableFuture<PeerCalls> calls) {
+    private record Setup(
+            QuorumRpc transport, RatisSyncs syncs, UnaryOperator<RaftServer> tap, CompletableFuture<PeerCalls> calls) {
         RaftServer standIn(RaftServer server) {
             calls.complete(new PeerCalls(server));
-            return guarded(server, calls.join(), syncs);
+            return tap.apply(guarded(server, calls.join(), syncs));
         }
     }
 
-    /** Adds what this class needs to the parameters of a server. The result is there once that server is built. */
-    static CompletableFuture<PeerCalls> configure(Parameters parameters, QuorumRpc transport, RatisSyncs syncs) {
-        Setup setup = new Setup(transport, syncs, new CompletableFuture<>());
+    /**
+     * Adds what this class needs to the parameters of a server. The result is there once that server is built.
+     *
+     * @param tap wraps the stand-in, so that a fault test sees every call
+     */
+    public static CompletableFuture<PeerCalls> configure(
+            Parameters parameters, QuorumRpc transport, RatisSyncs syncs, UnaryOperator<RaftServer> tap) {
+        Setup setup = new Setup(transport, syncs, tap, new CompletableFuture<>());
         parameters.put(SETUP, setup, Setup.class);
         return setup.calls();
     }

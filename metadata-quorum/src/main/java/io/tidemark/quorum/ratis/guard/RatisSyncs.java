@@ -1,6 +1,6 @@
-package io.tidemark.quorum.ratis;
+package io.tidemark.quorum.ratis.guard;
 
-import io.tidemark.node.FileLookup;
+import io.tidemark.quorum.files.Folders;
 import io.tidemark.quorum.files.NodeFiles;
 import io.tidemark.quorum.files.SegmentFile;
 import java.io.IOException;
@@ -15,17 +15,17 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Stream;
+import java.util.function.BiConsumer;
 
 /**
  * Syncs what Ratis 3.3.0 leaves unsynced, before a controller promises anything that rests on it (R7.101). Ratis syncs
  * the content of its log and of its vote, but no directory and no snapshot that it receives. A failed sync ends the
  * node. Thread-safe.
  */
-final class RatisSyncs implements AutoCloseable {
+public final class RatisSyncs implements AutoCloseable {
     private final Path group;
     private final Path current;
-    private final FatalHandler fatal;
+    private final BiConsumer<String, Throwable> fatal;
 
     /**
      * The log file that is being written, whose name is durable.
@@ -41,8 +41,8 @@ final class RatisSyncs implements AutoCloseable {
         void run() throws IOException;
     }
 
-    /** @param group the folder of {@link QuorumStorage#group} */
-    RatisSyncs(Path group, FatalHandler fatal) {
+    /** @param group the folder in which Ratis keeps the log, the vote and the snapshots */
+    public RatisSyncs(Path group, BiConsumer<String, Throwable> fatal) {
         this.group = group;
         this.current = group.resolve(NodeFiles.CURRENT);
         this.fatal = fatal;
@@ -53,8 +53,8 @@ final class RatisSyncs implements AutoCloseable {
      * sync of the open file, or because that sync failed. Linux then keeps the pages as clean, and only a write makes
      * it try them again. Ratis closes a file only after its sync has succeeded.
      */
-    void beforeStart() throws IOException {
-        for (Path file : FileLookup.exists(current) ? list(current) : List.<Path>of()) {
+    public void beforeStart() throws IOException {
+        for (Path file : Folders.list(current)) {
             if (SegmentFile.parse(file).filter(SegmentFile::isOpen).isPresent()) {
                 try {
                     writeAgain(file);
@@ -84,12 +84,12 @@ final class RatisSyncs implements AutoCloseable {
     /** Called once Ratis has created or found its folders. The last process may have ended before a sync. */
     void started() throws IOException {
         for (Path folder : List.of(current, group, group.getParent())) {
-            QuorumStorage.sync(folder);
+            Folders.sync(folder);
         }
     }
 
     /** Called once Ratis has read its log. It deletes the newest file if the last process wrote no entry to it. */
-    synchronized void logLoaded() throws IOException {
+    public synchronized void logLoaded() throws IOException {
         if (NewestLogFile.missing(group) >= 0) {
             NewestLogFile.forget(group);
         }
@@ -97,7 +97,7 @@ final class RatisSyncs implements AutoCloseable {
 
     /** Called before this controller votes, leads or follows in a term: makes the term and its own vote durable. */
     void termBegins() {
-        orEnd(() -> QuorumStorage.sync(current));
+        orEnd(() -> Folders.sync(current));
     }
 
     /** Called when a snapshot has arrived in full, before Ratis deletes the snapshots and the log that it replaces. */
@@ -107,29 +107,29 @@ final class RatisSyncs implements AutoCloseable {
     }
 
     private static void syncReceived(Path folder) throws IOException {
-        for (Path file : list(folder)) {
+        for (Path file : Folders.list(folder)) {
             if (Files.isDirectory(file)) {
                 syncReceived(file);
             } else if (file.getFileName().toString().contains(".corrupt")) {
                 // Ratis keeps every snapshot that arrived damaged, and never deletes one.
                 Files.delete(file);
             } else {
-                QuorumStorage.syncFile(file);
+                Folders.syncFile(file);
             }
         }
-        QuorumStorage.sync(folder);
+        Folders.sync(folder);
     }
 
     /** Called after Ratis has renamed the folder of a received snapshot. */
     void snapshotInstalled() {
-        orEnd(() -> QuorumStorage.sync(group));
+        orEnd(() -> Folders.sync(group));
     }
 
     /** Called before each sync of the log. Syncs the folder if the entries are in a new file. */
     synchronized void beforeLogSync() {
         orEnd(() -> {
             if (open == null || !isStillThere(open)) {
-                QuorumStorage.sync(current);
+                Folders.sync(current);
                 close();
                 open = openSegment();
             }
@@ -151,7 +151,7 @@ final class RatisSyncs implements AutoCloseable {
     }
 
     private OpenSegment openSegment() throws IOException {
-        for (Path file : list(current)) {
+        for (Path file : Folders.list(current)) {
             Optional<SegmentFile> segment = SegmentFile.parse(file).filter(SegmentFile::isOpen);
             if (segment.isPresent()) {
                 NewestLogFile.beginsAt(group, segment.get().first());
@@ -163,12 +163,6 @@ final class RatisSyncs implements AutoCloseable {
 
     private static Object key(Path file) throws IOException {
         return Files.readAttributes(file, BasicFileAttributes.class).fileKey();
-    }
-
-    private static List<Path> list(Path folder) throws IOException {
-        try (Stream<Path> files = Files.list(folder)) {
-            return files.toList();
-        }
     }
 
     /** Runs the work to its end, although Ratis interrupts its threads at every change of role. */
@@ -193,7 +187,7 @@ final class RatisSyncs implements AutoCloseable {
             // The directory was deleted under the running controller, which its health port reports.
             return true;
         } catch (IOException e) {
-            fatal.fatal("the metadata log cannot be written", e);
+            fatal.accept("the metadata log cannot be written", e);
         }
         return true;
     }

@@ -1,4 +1,4 @@
-package io.tidemark.quorum.ratis;
+package io.tidemark.quorum.ratis.guard;
 
 import java.io.IOException;
 import java.util.Set;
@@ -22,12 +22,12 @@ import org.apache.ratis.util.IOUtils;
 import org.apache.ratis.util.ProtoUtils;
 
 /**
- * Hands the calls of other controllers and of {@link Succession} to Ratis, one at a time (R7.104). Ratis 3.3.0 checks
+ * Hands the calls of other controllers and of {@code Succession} to Ratis, one at a time (R7.104). Ratis 3.3.0 checks
  * the term of an append under its lock, but changes the log after it has released the lock. A vote in between would
  * overlook entries that this controller then confirms, and a former leader's entries could replace those of the next
  * one. Thread-safe.
  */
-final class PeerCalls {
+public final class PeerCalls {
     /** How long an append or a snapshot waits for its turn, milliseconds. The leader then sends it again. */
     private static final long TURN_MS = 1_000;
 
@@ -47,7 +47,8 @@ final class PeerCalls {
         return server.requestVote(request);
     }
 
-    synchronized StartLeaderElectionReplyProto stand(StartLeaderElectionRequestProto request) throws IOException {
+    public synchronized StartLeaderElectionReplyProto stand(StartLeaderElectionRequestProto request)
+            throws IOException {
         return server.startLeaderElection(request);
     }
 
@@ -73,7 +74,7 @@ final class PeerCalls {
      * writes followed at once, and the sync of an earlier write would note a file that the truncation deletes (R7.103).
      * A heartbeat writes and confirms nothing, so it never waits for the disk.
      */
-    CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request) throws IOException {
+    public CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request) throws IOException {
         while (true) {
             CompletableFuture<?> obstacle;
             synchronized (this) {

@@ -1,4 +1,4 @@
-package io.tidemark.quorum.ratis;
+package io.tidemark.quorum.ratis.guard;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import java.util.concurrent.TimeUnit;
@@ -17,7 +17,7 @@ import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
  * Drops the active controller's messages while this controller stops. Ratis closes its port last, and logs an error
  * with a stack trace for each entry, heartbeat or snapshot that arrives before. Raft tolerates lost messages.
  */
-final class LeaderGate implements ServerInterceptor {
+public final class LeaderGate implements ServerInterceptor {
     /** A message may wait for a disk that hangs, and a stop must not. */
     private static final long LAST_MESSAGE_MS = 1_000;
 
@@ -52,7 +52,7 @@ final class LeaderGate implements ServerInterceptor {
     }
 
     /** Returns when Ratis has handled the last message that has passed. */
-    void close() {
+    public void close() {
         closed = true;
         if (Uninterruptibles.tryLockUninterruptibly(passing.writeLock(), LAST_MESSAGE_MS, TimeUnit.MILLISECONDS)) {
             passing.writeLock().unlock();

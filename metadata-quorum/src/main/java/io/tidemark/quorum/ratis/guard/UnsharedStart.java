@@ -1,4 +1,4 @@
-package io.tidemark.quorum.ratis;
+package io.tidemark.quorum.ratis.guard;
 
 import io.tidemark.node.FileLookup;
 import java.io.IOException;
@@ -23,14 +23,14 @@ import org.slf4j.LoggerFactory;
  *
  * <p>This is safe at every start: a controller whose log holds no metadata has never helped to commit any.
  */
-final class UnsharedStart {
+public final class UnsharedStart {
     private static final Logger LOG = LoggerFactory.getLogger(UnsharedStart.class);
     private static final SizeInBytes LARGEST_ENTRY = SizeInBytes.valueOf("16MB");
 
     private UnsharedStart() {}
 
     /** Deletes the log files in the quorum's folder if they hold no metadata and there is no snapshot. */
-    static void forget(Path root) throws IOException {
+    public static void forget(Path root) throws IOException {
         try (Stream<Path> groups = Files.list(root)) {
             for (Path group : groups.toList()) {
                 Path current = group.resolve("current");

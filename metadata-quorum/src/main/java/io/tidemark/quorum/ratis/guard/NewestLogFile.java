@@ -1,6 +1,6 @@
-package io.tidemark.quorum.ratis;
+package io.tidemark.quorum.ratis.guard;
 
-import io.tidemark.node.FileLookup;
+import io.tidemark.quorum.files.Folders;
 import io.tidemark.quorum.files.NodeFiles;
 import io.tidemark.quorum.files.SegmentFile;
 import java.io.IOException;
@@ -8,14 +8,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * Notes the first index of the log file that a controller writes to, so that the loss of that file shows (R7.103). To
  * Ratis a snapshot with a shorter log, or with none, is a complete state. The note is an empty file {@code
  * log-reaches-INDEX} in the folder of the group: it needs no space, and a rename changes it atomically.
  */
-final class NewestLogFile {
+public final class NewestLogFile {
     private static final String PREFIX = "log-reaches-";
 
     private NewestLogFile() {}
@@ -29,41 +28,32 @@ final class NewestLogFile {
         } else {
             Files.move(earlier.get(0), note, StandardCopyOption.ATOMIC_MOVE);
         }
-        QuorumStorage.sync(group);
+        Folders.sync(group);
     }
 
     /** Called before the newest log file is deleted on purpose. */
     static void forget(Path group) throws IOException {
         for (Path note : notes(group)) {
             Files.deleteIfExists(note);
-            QuorumStorage.sync(group);
+            Folders.sync(group);
         }
     }
 
     /** Returns the first index of the newest log file if that file is gone, otherwise -1. */
-    static long missing(Path group) throws IOException {
+    public static long missing(Path group) throws IOException {
         long noted = notes(group).stream()
                 .mapToLong(note -> Long.parseLong(note.getFileName().toString().substring(PREFIX.length())))
                 .min()
                 .orElse(-1);
-        boolean found = list(group.resolve(NodeFiles.CURRENT)).stream()
+        boolean found = Folders.list(group.resolve(NodeFiles.CURRENT)).stream()
                 .flatMap(file -> SegmentFile.parse(file).stream())
                 .anyMatch(file -> file.first() >= noted);
         return found ? -1 : noted;
     }
 
     private static List<Path> notes(Path group) throws IOException {
-        return list(group).stream()
+        return Folders.list(group).stream()
                 .filter(file -> file.getFileName().toString().matches(PREFIX + "\\d{1,18}"))
                 .toList();
-    }
-
-    private static List<Path> list(Path folder) throws IOException {
-        if (!FileLookup.exists(folder)) {
-            return List.of();
-        }
-        try (Stream<Path> files = Files.list(folder)) {
-            return files.toList();
-        }
     }
 }

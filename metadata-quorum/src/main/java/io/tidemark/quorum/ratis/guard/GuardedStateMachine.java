@@ -1,0 +1,94 @@
+package io.tidemark.quorum.ratis.guard;
+
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftGroupMemberId;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.statemachine.impl.BaseStateMachine;
+
+/**
+ * Runs the guards at the moments that Ratis reports only to its state machine. A subclass that overrides one of these
+ * methods calls it first.
+ */
+public abstract class GuardedStateMachine extends BaseStateMachine {
+    private final RatisSyncs syncs;
+    private final BiConsumer<String, Throwable> fatal;
+
+    protected GuardedStateMachine(RatisSyncs syncs, BiConsumer<String, Throwable> fatal) {
+        this.syncs = syncs;
+        this.fatal = fatal;
+    }
+
+    public final RatisSyncs syncs() {
+        return syncs;
+    }
+
+    protected final RaftServer.Division division() {
+        try {
+            return getServer().join().getDivision(getGroupId());
+        } catch (IOException e) {
+            throw new IllegalStateException("the division is closed", e);
+        }
+    }
+
+    @Override
+    public void initialize(RaftServer server, RaftGroupId groupId, RaftStorage storage) throws IOException {
+        super.initialize(server, groupId, storage);
+        getStateMachineStorage().init(storage);
+        syncs.started();
+    }
+
+    @Override
+    public void pause() {
+        syncs.snapshotReceived();
+    }
+
+    @Override
+    public void reinitialize() throws IOException {
+        syncs.snapshotInstalled();
+    }
+
+    @Override
+    public final CompletableFuture<Void> flush(long index) {
+        syncs.beforeLogSync();
+        return CompletableFuture.completedFuture(null);
+    }
+
+    /**
+     * Ends the node if the leader replaces an entry that counts as committed here. The image may hold that entry, and
+     * would differ from that of the other controllers for ever. The next start computes it again from the log.
+     */
+    @Override
+    public final CompletableFuture<Void> truncate(long index) {
+        if (index <= division().getRaftLog().getLastCommittedIndex()) {
+            fatal.accept(
+                    "the active controller replaces the metadata entry at index " + index
+                            + ", which counts as committed here; start this controller again",
+                    null);
+        }
+        syncs.beforeTruncation();
+        return CompletableFuture.completedFuture(null);
+    }
+
+    @Override
+    public void notifyLeaderChanged(RaftGroupMemberId member, RaftPeerId leader) {
+        if (leader != null) {
+            syncs.termBegins();
+        }
+    }
+
+    @Override
+    public final void notifyLogFailed(Throwable cause, LogEntryProto failedEntry) {
+        fatal.accept("the metadata log cannot be written", cause);
+    }
+
+    @Override
+    public void close() {
+        syncs.close();
+    }
+}
