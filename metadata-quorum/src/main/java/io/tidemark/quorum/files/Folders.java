@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.stream.Stream;
@@ -28,6 +29,20 @@ public final class Folders {
         try (FileChannel channel = FileChannel.open(folder)) {
             channel.force(true);
         }
+    }
+
+    /** Replaces the file atomically and durably. If that fails, the old file stays as it is. */
+    public static void replace(Path file, byte[] content) throws IOException {
+        Path temporary = file.resolveSibling(file.getFileName() + ".tmp");
+        try {
+            syncFile(Files.write(temporary, content));
+        } catch (IOException e) {
+            // If the disk is full, the log needs this space.
+            Files.deleteIfExists(temporary);
+            throw e;
+        }
+        Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+        sync(file.getParent());
     }
 
     /** Makes the content of that file durable. */

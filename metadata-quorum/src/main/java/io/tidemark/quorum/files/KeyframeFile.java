@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
@@ -36,6 +37,26 @@ public record KeyframeFile(Path path, long term, long index) {
         return name.matches()
                 ? Optional.of(new KeyframeFile(path, Long.parseLong(name.group(1)), Long.parseLong(name.group(2))))
                 : Optional.empty();
+    }
+
+    /** Writes a snapshot and its digest durably into that folder. */
+    public static KeyframeFile write(Path folder, long term, long index, byte[] image) throws IOException {
+        Path file = folder.resolve(nameOf(term, index));
+        Path temporary = file.resolveSibling(file.getFileName() + ".tmp");
+        try {
+            Folders.syncFile(Files.write(temporary, image));
+            // The digest gets its name first: a snapshot without a digest counts as damaged.
+            Folders.replace(
+                    digestOf(file),
+                    (md5(image) + " *" + file.getFileName() + "\n").getBytes(StandardCharsets.US_ASCII));
+        } catch (IOException e) {
+            // If the disk is full, the log needs this space.
+            Files.deleteIfExists(temporary);
+            throw e;
+        }
+        Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+        Folders.sync(folder);
+        return new KeyframeFile(file, term, index);
     }
 
     /** Returns the path of the file with the digest. */

@@ -2,6 +2,7 @@ package io.tidemark.quorum.files;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
 import java.util.zip.CRC32C;
@@ -17,7 +18,9 @@ import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferExce
  * "RaftLog1"  ( varint length, LogEntryProto, CRC32C of both, 4 bytes big-endian )*  0x00*
  * </pre>
  *
- * If a file that is still written to ends in an incomplete entry, that is a torn tail, which a crash leaves behind.
+ * A crash leaves a torn tail in the file that is still written to: an entry that ends early, or has a sector that still
+ * holds the zeros with which Ratis fills the file. Later sectors of that write may be there. If they name the torn entry
+ * as committed, the disk may as well have lost the sector, and that counts as damage.
  */
 public final class SegmentReader implements Closeable {
     /** A greater length is damage: this is twice what the log accepts. */
@@ -25,6 +28,7 @@ public final class SegmentReader implements Closeable {
 
     private static final byte[] HEADER = "RaftLog1".getBytes(StandardCharsets.US_ASCII);
     private static final int CHECKSUM_BYTES = 4;
+    private static final int SECTOR_BYTES = 512;
 
     /** While searching for the next intact entry, its index may be this far ahead of the last one. */
     private static final long PLAUSIBLE_STEP = 10_000_000;
@@ -39,10 +43,12 @@ public final class SegmentReader implements Closeable {
     private long position;
     private long lastIndex;
     private boolean ended;
+    private boolean intact = true;
+    private long tear = -1;
 
     public SegmentReader(SegmentFile segment, Consumer<Finding> findings) throws IOException {
         this.segment = segment;
-        this.findings = findings;
+        this.findings = findings.andThen(finding -> intact = false);
         this.window = new FileWindow(segment.path());
         this.lastIndex = segment.first() - 1;
         readHeader();
@@ -53,6 +59,7 @@ public final class SegmentReader implements Closeable {
         position = HEADER.length;
         if (at < 0) {
             ended = true;
+            tear = segment.isOpen() ? 0 : -1;
             findings.accept(
                     segment.isOpen()
                             ? Finding.note(segment.path(), 0, "nothing was written yet")
@@ -62,6 +69,7 @@ public final class SegmentReader implements Closeable {
         for (int i = 0; i < HEADER.length; i++) {
             if (window.bytes()[at + i] != HEADER[i]) {
                 if (segment.isOpen() && onlyZeros(i)) {
+                    tear = 0;
                     findings.accept(Finding.note(segment.path(), i, "torn tail: the header was not written yet"));
                     ended = true;
                 } else {
@@ -75,6 +83,11 @@ public final class SegmentReader implements Closeable {
     /** The position where the last returned entry ends. */
     public long position() {
         return position;
+    }
+
+    /** Returns the position of the first finding if that looks like a torn tail, otherwise -1. */
+    public long tear() {
+        return tear;
     }
 
     /** Returns the next intact entry, or null at the end. */
@@ -161,17 +174,21 @@ public final class SegmentReader implements Closeable {
     private void passDamage(String what) throws IOException {
         long from = position;
         long next = nextSound(from + 1);
+        boolean torn = isTorn(from);
+        tear = torn && intact ? from : tear;
+        if (torn && !namesNextAsCommitted(next)) {
+            ended = true;
+            findings.accept(Finding.note(segment.path(), from, "torn tail: the last write is incomplete"));
+            return;
+        }
         if (next < 0) {
             ended = true;
-            findings.accept(
-                    isTorn(from)
-                            ? Finding.note(segment.path(), from, "torn tail: the last write is incomplete")
-                            : Finding.damage(
-                                    segment.path(),
-                                    from,
-                                    what + "; entry " + (lastIndex + 1)
-                                            + (segment.isOpen() ? " and all later ones" : " to " + segment.last())
-                                            + " cannot be read"));
+            findings.accept(Finding.damage(
+                    segment.path(),
+                    from,
+                    what + "; entry " + (lastIndex + 1)
+                            + (segment.isOpen() ? " and all later ones" : " to " + segment.last())
+                            + " cannot be read"));
             return;
         }
         LogEntryProto entry = soundEntry(next, entryLength(next));
@@ -192,12 +209,50 @@ public final class SegmentReader implements Closeable {
             return false;
         }
         int length = entryLength(from);
-        if (length <= 0) {
-            // The length is incomplete, or nothing follows it.
-            return window.size() - from < 5 || firstNonZero(from + 5) < 0;
+        // A length that is not valid has up to five bytes.
+        long end = length <= 0 ? from + 5 : from + varintBytes(length) + length + CHECKSUM_BYTES;
+        for (long at = from; at < end; at = nextSector(at)) {
+            if (isBlank(at)) {
+                return true;
+            }
         }
-        long end = from + varintBytes(length) + length + CHECKSUM_BYTES;
-        return end > window.size() || firstNonZero(end - CHECKSUM_BYTES) < 0;
+        return length <= 0 ? onlyZeros(end) : end > window.size() || endsInItsChecksum(from, end);
+    }
+
+    /** True if the rest of that sector is zeros, or lies behind the end of the file. */
+    private boolean isBlank(long from) throws IOException {
+        for (long at = from; at < nextSector(from); at++) {
+            if (byteAt(at) > 0) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static long nextSector(long at) {
+        return (at / SECTOR_BYTES + 1) * SECTOR_BYTES;
+    }
+
+    /** True if only zeros follow where the stored checksum first differs from the right one. */
+    private boolean endsInItsChecksum(long from, long end) throws IOException {
+        int covered = Math.toIntExact(end - from) - CHECKSUM_BYTES;
+        int start = window.locate(from, covered + CHECKSUM_BYTES);
+        checksum.reset();
+        checksum.update(window.bytes(), start, covered);
+        int wrongBits =
+                (int) checksum.getValue() ^ ByteBuffer.wrap(window.bytes()).getInt(start + covered);
+        return onlyZeros(from + covered + Integer.numberOfLeadingZeros(wrongBits) / Byte.SIZE);
+    }
+
+    /** True if an intact entry from that position on says that the entry behind {@link #lastIndex} is committed. */
+    private boolean namesNextAsCommitted(long from) throws IOException {
+        for (long at = from; at >= 0; at = nextSound(at + entryLength(at))) {
+            LogEntryProto entry = soundEntry(at, entryLength(at));
+            if (entry.hasMetadataEntry() && entry.getMetadataEntry().getCommitIndex() > lastIndex) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private long nextSound(long from) throws IOException {

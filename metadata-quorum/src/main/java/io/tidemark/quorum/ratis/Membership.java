@@ -1,7 +1,8 @@
 package io.tidemark.quorum.ratis;
 
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.apache.ratis.server.RaftServer;
 
@@ -10,23 +11,25 @@ import org.apache.ratis.server.RaftServer;
  * shutting down.
  */
 final class Membership {
-    private static final String REMOVED = "it was removed from the quorum";
+    /** Founders elect their first leader within this time if they start together. */
+    private static final long FOUNDING_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final Supplier<RaftServer.Division> division;
     private final FatalHandler fatal;
     private final AtomicBoolean ended = new AtomicBoolean();
     private volatile boolean closing;
     private volatile boolean member;
-    private volatile BooleanSupplier removed = () -> false;
+    private volatile Supplier<Optional<String>> excluded = Optional::empty;
+    private final long begun = System.nanoTime();
 
     Membership(Supplier<RaftServer.Division> division, FatalHandler fatal) {
         this.division = division;
         this.fatal = fatal;
     }
 
-    /** Sets the check whether this controller was removed from the quorum. Called before the server starts. */
-    void removedIf(BooleanSupplier question) {
-        removed = question;
+    /** Sets the check that says why this controller is not a member. Called before the server starts. */
+    void excludedIf(Supplier<Optional<String>> question) {
+        excluded = question;
     }
 
     /** From this call on, a shutdown of the server is not a failure. */
@@ -35,12 +38,12 @@ final class Membership {
     }
 
     /**
-     * Called when the division closed: ends the node unless a shutdown was expected. Can block, to ask the others for
+     * Called when the division closed: ends a member unless a shutdown was expected. Can block, to ask the others for
      * the reason.
      */
     void divisionClosed() {
-        if (!closing && ended.compareAndSet(false, true)) {
-            fatal.fatal(removed.getAsBoolean() ? REMOVED : "the quorum's server closed unexpectedly", null);
+        if (member && !closing && ended.compareAndSet(false, true)) {
+            fatal.fatal(excluded.get().orElse("the quorum's server closed unexpectedly"), null);
         }
     }
 
@@ -50,20 +53,25 @@ final class Membership {
     }
 
     /**
-     * True if the members known to this controller do not include it. A removed controller that is started again may
-     * know this from its own log. Without this check it would wait forever for the quorum to contact it.
+     * True if the members known to this controller do not include it, or if no quorum has taken it up. A removed
+     * controller that is started again may know this from its own log. Without this check it would wait forever for the quorum to contact it.
      */
     boolean leftOut() {
-        return member
-                && !closing
-                && division.get().getRaftConf().getCurrentPeers().stream()
-                        .noneMatch(peer -> peer.getId().equals(division.get().getId()));
+        boolean unknown = division.get().getRaftConf().getCurrentPeers().stream()
+                .noneMatch(peer -> peer.getId().equals(division.get().getId()));
+        return member && !closing && (unknown || isBlank() && System.nanoTime() - begun > FOUNDING_NANOS);
     }
 
-    /** Asks the other controllers, and ends this node if it was removed. */
+    /** True if this controller has never received an entry, so that it knows only the voters of its file. */
+    boolean isBlank() {
+        return division.get().getRaftConf().getLogEntryIndex() < 0;
+    }
+
+    /** Asks the other controllers, and ends this node if it is not a member. */
     void endIfRemoved() {
-        if (removed.getAsBoolean() && !closing && ended.compareAndSet(false, true)) {
-            fatal.fatal(REMOVED, null);
+        Optional<String> reason = excluded.get();
+        if (reason.isPresent() && !closing && ended.compareAndSet(false, true)) {
+            fatal.fatal(reason.get(), null);
         }
     }
 }

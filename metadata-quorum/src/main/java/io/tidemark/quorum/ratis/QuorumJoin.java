@@ -2,11 +2,15 @@ package io.tidemark.quorum.ratis;
 
 import io.tidemark.config.QuorumVoter;
 import io.tidemark.model.metadata.QuorumQuery.MembersAnswer;
+import io.tidemark.node.ClusterCommand;
+import io.tidemark.node.DirectoryException;
+import io.tidemark.node.FileLookup;
 import io.tidemark.node.OtherClusterException;
 import io.tidemark.quorum.files.RecoveryFile;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * server listens, without belonging to a group, the active controller sends it the log and adds it.
  *
  * <p>Both steps are retried until they succeed; the node is not ready meanwhile. After a crash at any moment the start
- * leads here again. Only controllers of another cluster end the attempts, because they would never add it.
+ * leads here again. A controller that has begun a log has left already, and may be needed for the majority by now. Only controllers of another cluster end the attempts, because they would never add it.
  */
 final class QuorumJoin {
     private static final Logger LOG = LoggerFactory.getLogger(QuorumJoin.class);
@@ -46,7 +50,10 @@ final class QuorumJoin {
 
     /** Called before the server starts. */
     void leave() throws IOException {
-        untilDone("cannot leave the quorum before joining it with an empty log", quorum -> {
+        if (FileLookup.exists(QuorumStorage.group(settings.directory(), settings.clusterId()))) {
+            return;
+        }
+        untilDone("cannot leave the quorum before joining it with an empty log", () -> true, quorum -> {
             MembersAnswer members = quorum.members();
             RecoveryFile.write(RecoveryFile.in(settings.directory()), members.recovery());
             if (QuorumAdmin.has(members, self.id())) {
@@ -57,15 +64,25 @@ final class QuorumJoin {
         });
     }
 
-    /** Called once the server listens; returns when this controller is a member and has the log. */
-    void enter() throws IOException {
-        untilDone("cannot join the quorum", quorum -> quorum.add(self));
-        LOG.info("controller {} has joined the quorum", self.id());
+    /**
+     * Called once the server listens. Returns true when this controller is a member and has the log, and false if the
+     * server has closed: Ratis does that to a controller which finds itself outside of the members.
+     */
+    boolean enter(BooleanSupplier serverLives) throws IOException {
+        untilDone("cannot join the quorum", serverLives, quorum -> quorum.add(self));
+        boolean joined = serverLives.getAsBoolean();
+        if (joined) {
+            LOG.info("controller {} has joined the quorum", self.id());
+        }
+        return joined;
     }
 
-    private void untilDone(String what, Step step) throws IOException {
+    private void untilDone(String what, BooleanSupplier goesOn, Step step) throws IOException {
         String said = "";
-        while (!Thread.interrupted()) {
+        while (goesOn.getAsBoolean()) {
+            if (Thread.interrupted()) {
+                throw new InterruptedIOException(what + ": the controller is stopping");
+            }
             try (QuorumAdmin quorum = settings.admin(others, PATIENCE_MS)) {
                 step.take(quorum);
                 return;
@@ -79,6 +96,29 @@ final class QuorumJoin {
                 }
             }
         }
-        throw new InterruptedIOException(what + ": the controller is stopping");
+    }
+
+    /**
+     * Throws {@link DirectoryException} if this controller is about to found a quorum, but the others have one without
+     * it. New voters could otherwise elect a leader among themselves. Asks each other controller once.
+     */
+    static void requireFounder(QuorumSettings settings) {
+        if (settings.others().isEmpty()) {
+            return;
+        }
+        try (QuorumAdmin quorum = settings.admin(settings.others(), 0)) {
+            if (!QuorumAdmin.has(quorum.members(), settings.nodeId())) {
+                throw new DirectoryException(neverAMember(settings));
+            }
+        } catch (IOException e) {
+            LOG.debug("no other controller is active", e);
+        }
+    }
+
+    static String neverAMember(QuorumSettings settings) {
+        return "controller " + settings.nodeId() + " is not a member of the running quorum: controller.quorum.voters"
+                + " names only the first members. To let it join, empty " + settings.directory()
+                + ", and run: " + ClusterCommand.of("quorum add " + settings.nodeId())
+                + ". Without an inventory, format it with --no-initial-controllers, and start it";
     }
 }

@@ -83,12 +83,14 @@ public final class QuorumServer implements AutoCloseable {
         RatisSyncs syncs =
                 new RatisSyncs(QuorumStorage.group(settings.directory(), settings.clusterId()), fatal::fatal);
         machine = new MetadataStateMachine(settings, decisions, clock, new SecureRandom(), fatal, history, syncs);
-        machine.membership().removedIf(this::wasRemoved);
+        machine.membership().excludedIf(this::whyExcluded);
         settings.security().identity().ifPresent(own -> ClusterAction.grantAt(own, this::image));
         FirstEntry first = new FirstEntry(settings);
         requireFreePort(settings.bindHost(), settings.self().port());
         if (joining) {
             new QuorumJoin(settings).leave();
+        } else if (!QuorumStorage.started(settings.directory())) {
+            QuorumJoin.requireFounder(settings);
         }
         boolean forming = QuorumStorage.begin(settings.directory()) && !joining;
         syncs.beforeStart();
@@ -97,7 +99,7 @@ public final class QuorumServer implements AutoCloseable {
         DirectAnswers direct = new DirectAnswers(machine.answers());
         RaftProperties properties = RatisProperties.server(settings, forming ? votersBefore() : 0);
         Parameters parameters = PortGuard.parameters(settings.security().identity(), hangups, direct, gate);
-        CompletableFuture<PeerCalls> calls = GuardedRpc.configure(parameters, settings.rpc(), syncs, tap);
+        CompletableFuture<PeerCalls> calls = GuardedRpc.configure(parameters, settings.rpc(), machine, tap);
         server = RaftServer.newBuilder()
                 .setServerId(RatisProperties.peerId(settings.nodeId()))
                 .setGroup(group)
@@ -167,23 +169,33 @@ public final class QuorumServer implements AutoCloseable {
             FatalHandler fatal,
             UnaryOperator<RaftServer> tap)
             throws IOException {
-        QuorumServer started = new QuorumServer(settings, decisions, clock, fatal, tap);
-        try {
-            started.becomeMember();
-            return started;
-        } catch (IOException | RuntimeException e) {
-            started.closeAbruptly();
-            throw e;
+        while (true) {
+            QuorumServer started = new QuorumServer(settings, decisions, clock, fatal, tap);
+            boolean member = false;
+            try {
+                member = started.becomeMember();
+            } finally {
+                if (!member) {
+                    started.closeAbruptly();
+                }
+            }
+            if (member) {
+                return started;
+            }
         }
     }
 
-    private void becomeMember() throws IOException {
+    /** Returns false if a joining controller needs a new server. */
+    private boolean becomeMember() throws IOException {
         if (QuorumStorage.joining(settings.directory())) {
-            new QuorumJoin(settings).enter();
+            if (!new QuorumJoin(settings).enter(division.getInfo()::isAlive)) {
+                return false;
+            }
             QuorumStorage.takesPart(settings.directory());
             QuorumStorage.joined(settings.directory());
         }
         machine.membership().expectMembership();
+        return true;
     }
 
     /** Returns the number of controllers that stand for the first election before this one. */
@@ -391,23 +403,26 @@ public final class QuorumServer implements AutoCloseable {
     }
 
     /**
-     * Asks the other controllers whether this one was removed, and records that for the next start. Returns false if
-     * they do not answer.
+     * Asks the other controllers whether this one is a member, and records a removal for the next start. Returns why it
+     * is none, or nothing if it is one or they do not answer.
      */
-    private boolean wasRemoved() {
+    private Optional<String> whyExcluded() {
         List<QuorumVoter> others = settings.others();
         if (others.isEmpty()) {
-            return false;
+            return Optional.empty();
         }
-        try (QuorumAdmin quorum = settings.admin(others, REMOVED_MS)) {
+        boolean blank = machine.membership().isBlank();
+        try (QuorumAdmin quorum = settings.admin(others, blank ? 0 : REMOVED_MS)) {
             if (QuorumAdmin.has(quorum.members(), nodeId())) {
-                return false;
+                return Optional.empty();
+            } else if (blank) {
+                return Optional.of(QuorumJoin.neverAMember(settings));
             }
             QuorumStorage.removed(settings.directory());
-            return true;
+            return Optional.of("it was removed from the quorum");
         } catch (IOException e) {
-            LOG.info("cannot find out whether this controller was removed from the quorum: {}", e.getMessage());
-            return false;
+            LOG.debug("cannot find out whether this controller is a member of the quorum: {}", e.getMessage());
+            return Optional.empty();
         }
     }
 }

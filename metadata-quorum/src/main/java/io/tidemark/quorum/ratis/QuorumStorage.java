@@ -7,7 +7,6 @@ import io.tidemark.node.NodeDirectory;
 import io.tidemark.node.Uuids;
 import io.tidemark.quorum.files.Folders;
 import io.tidemark.quorum.files.NodeFiles;
-import io.tidemark.quorum.ratis.guard.UnsharedStart;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -136,7 +135,6 @@ final class QuorumStorage {
                             + " is missing): restore it, or replace the controller (docs/operating/controllers.md)");
         }
         Files.createDirectories(root);
-        UnsharedStart.forget(root);
         try (FileChannel channel = FileChannel.open(mark, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             channel.force(true);
         }

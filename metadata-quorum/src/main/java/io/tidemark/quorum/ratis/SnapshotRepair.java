@@ -12,8 +12,12 @@ import io.tidemark.quorum.files.KeyframeFile;
 import io.tidemark.quorum.files.MetadataSource;
 import io.tidemark.quorum.files.NodeFiles;
 import io.tidemark.quorum.files.SegmentFile;
+import io.tidemark.quorum.ratis.guard.LogRepair;
 import io.tidemark.quorum.ratis.guard.NewestLogFile;
+import io.tidemark.quorum.ratis.guard.ReceivedSnapshots;
+import io.tidemark.quorum.ratis.guard.TermNote;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -33,8 +37,8 @@ import org.slf4j.LoggerFactory;
  *   <li>sets the log aside and joins the quorum again ({@link QuorumJoin}), if the others have a majority without it.
  * </ol>
  *
- * The first two leave the log and the vote as they are, so the controller keeps every promise that it has made. If the
- * end of the log is lost, only the third is safe (R7.103).
+ * The first two leave the log and the vote as they are, so the controller keeps every promise that it has made. If
+ * entries, the term or the members are lost, only the third is safe (R7.103).
  */
 final class SnapshotRepair {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotRepair.class);
@@ -48,7 +52,11 @@ final class SnapshotRepair {
      * @param term {@link Replay#ANY_TERM} if no file name shows it
      * @param index -1 if no file name shows it, or if no snapshot can make up for the loss
      */
-    private record Loss(String what, long term, long index) {}
+    private record Loss(String what, long term, long index) {
+        Loss(String what) {
+            this(what, Replay.ANY_TERM, -1);
+        }
+    }
 
     private final QuorumSettings settings;
     private final Path snapshots;
@@ -63,22 +71,19 @@ final class SnapshotRepair {
     /** Does nothing if the snapshot is intact. Throws {@link DirectoryException} if no way works. */
     static void run(QuorumSettings settings) throws IOException {
         Path group = QuorumStorage.group(settings.directory(), settings.clusterId());
-        Loss loss = lossIn(group);
-        if (loss != null) {
+        ReceivedSnapshots.finish(group);
+        for (Loss loss = lossIn(group, settings); loss != null; loss = lossIn(group, settings)) {
             new SnapshotRepair(settings, group.resolve(NodeFiles.SNAPSHOTS), loss).repair();
         }
     }
 
-    /** Returns null if the latest snapshot and the log make up the whole state. */
-    private static Loss lossIn(Path group) throws IOException {
+    /** Repairs what a crash leaves behind. Returns null if the latest snapshot and the log make up the whole state. */
+    private static Loss lossIn(Path group, QuorumSettings settings) throws IOException {
         Path snapshots = group.resolve(NodeFiles.SNAPSHOTS);
         Path current = group.resolve(NodeFiles.CURRENT);
         long missing = NewestLogFile.missing(group);
         if (missing >= 0) {
-            return new Loss(
-                    current + " has lost the end of its log, the file that begins at index " + missing,
-                    Replay.ANY_TERM,
-                    -1);
+            return new Loss(current + " has lost the end of its log, the file that begins at index " + missing);
         }
         Optional<KeyframeFile> latest = Folders.list(snapshots).stream()
                 .map(SnapshotRepair::withoutDigestSuffix)
@@ -93,16 +98,25 @@ final class SnapshotRepair {
             return new Loss(
                     snapshots + " lacks the snapshot of the entries up to " + beforeLog, Replay.ANY_TERM, beforeLog);
         }
-        if (latest.isPresent()) {
-            String damage = SnapshotStore.damage(latest.get());
-            return damage == null
-                    ? null
-                    : new Loss(damage, latest.get().term(), latest.get().index());
+        String damage = latest.map(SnapshotStore::damage).orElse(null);
+        if (damage != null) {
+            return new Loss(damage, latest.get().term(), latest.get().index());
         }
         // Ratis writes this file when it applies an entry.
-        return logStart.isEmpty() && FileLookup.exists(current.resolve("raft-meta.conf"))
-                ? new Loss(group + " has lost its snapshot and its log", Replay.ANY_TERM, -1)
-                : null;
+        if (latest.isEmpty() && logStart.isEmpty() && FileLookup.exists(current.resolve("raft-meta.conf"))) {
+            return new Loss(group + " has lost its snapshot and its log");
+        }
+        LogRepair log = new LogRepair(
+                group,
+                latest.map(KeyframeFile::term).orElse(0L),
+                latest.map(KeyframeFile::index).orElse(-1L),
+                () -> !settings.others().isEmpty() && !othersDecideWithout(settings));
+        String lost = log.run();
+        if (lost == null && QuorumStorage.joining(settings.directory()) && log.couldLeadAlone(settings.nodeId())) {
+            lost = group + " has only the beginning of the log, in which this controller was the only member";
+        }
+        lost = lost == null ? TermNote.repair(group) : lost;
+        return lost == null ? null : new Loss(lost);
     }
 
     private static Path withoutDigestSuffix(Path file) {
@@ -125,7 +139,7 @@ final class SnapshotRepair {
         }
         long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(PATIENCE_MS);
         while (!rebuiltFromAPeer()) {
-            if (othersDecideWithoutThisOne()) {
+            if (othersDecideWithout(settings)) {
                 joinAgain();
                 return;
             }
@@ -135,6 +149,9 @@ final class SnapshotRepair {
                                 + " state. Start the other controllers and then this one, or run: "
                                 + ClusterCommand.of("quorum replace " + settings.nodeId())
                                 + ". If they are lost too, start a new quorum from an exported image (docs/operating/controllers.md)");
+            }
+            if (Thread.interrupted()) {
+                throw new InterruptedIOException(loss.what() + ", and the controller is stopping");
             }
             ActingController.pause();
         }
@@ -181,7 +198,7 @@ final class SnapshotRepair {
     }
 
     /** True if there is an active controller, which has every committed entry, and this controller is a member. */
-    private boolean othersDecideWithoutThisOne() {
+    private static boolean othersDecideWithout(QuorumSettings settings) {
         QuorumVoter self = settings.self();
         try (QuorumAdmin quorum = settings.admin(settings.others(), 0)) {
             return quorum.members().voters().stream()

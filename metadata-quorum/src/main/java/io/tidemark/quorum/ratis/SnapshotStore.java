@@ -1,16 +1,11 @@
 package io.tidemark.quorum.ratis;
 
 import io.tidemark.model.codec.SnapshotCodec;
-import io.tidemark.quorum.files.Folders;
 import io.tidemark.quorum.files.KeyframeFile;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
@@ -21,7 +16,6 @@ import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.SnapshotRetentionPolicy;
 import org.apache.ratis.statemachine.StateMachineStorage;
 import org.apache.ratis.statemachine.impl.SingleFileSnapshotInfo;
-import org.apache.ratis.util.MD5FileUtil;
 
 /**
  * Stores snapshots on disk: one file {@code snapshot.TERM_INDEX} with the image, and its digest beside it. A snapshot
@@ -91,21 +85,9 @@ final class SnapshotStore implements StateMachineStorage {
     /** Writes a snapshot durably; {@link #adoptWritten} adopts it later. */
     void write(AppliedState state) throws IOException {
         byte[] bytes = SnapshotCodec.encode(state.image());
-        Path file = folder.resolve(KeyframeFile.nameOf(state.term(), state.index()));
-        Path temporary = folder.resolve(file.getFileName() + ".tmp");
-        try {
-            write(bytes, temporary);
-        } catch (IOException e) {
-            // If the disk is full, the log needs this space.
-            Files.deleteIfExists(temporary);
-            throw e;
-        }
-        // Write the digest first: a snapshot without a digest counts as damaged.
-        MD5Hash digest = digest(bytes);
-        MD5FileUtil.saveMD5File(file.toFile(), digest);
-        Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        Folders.sync(folder);
-        written = new SingleFileSnapshotInfo(new FileInfo(file, digest), state.term(), state.index());
+        Path file =
+                KeyframeFile.write(folder, state.term(), state.index(), bytes).path();
+        written = new SingleFileSnapshotInfo(new FileInfo(file, digest(bytes)), state.term(), state.index());
         replaceAdopted(written);
     }
 
@@ -119,17 +101,6 @@ final class SnapshotStore implements StateMachineStorage {
     /** The digest comes from the bytes in memory, so that it cannot confirm what a disk has changed. */
     private static MD5Hash digest(byte[] bytes) {
         return MD5Hash.newInstance(HexFormat.of().parseHex(KeyframeFile.md5(bytes)));
-    }
-
-    private static void write(byte[] content, Path temporary) throws IOException {
-        try (FileChannel channel = FileChannel.open(
-                temporary, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
-            ByteBuffer bytes = ByteBuffer.wrap(content);
-            while (bytes.hasRemaining()) {
-                channel.write(bytes);
-            }
-            channel.force(true);
-        }
     }
 
     /**

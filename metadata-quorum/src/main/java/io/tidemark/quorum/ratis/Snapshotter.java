@@ -112,6 +112,7 @@ final class Snapshotter implements AutoCloseable {
         try {
             long bytes = machine.appliedBytes();
             AppliedState state = machine.applied();
+            machine.membersFile().beforeSnapshot(state.index());
             machine.snapshots().write(state);
             keepHistory(state.index());
             RaftClientReply reply = server.snapshotManagementAsync(SnapshotManagementRequest.newCreate(
@@ -120,6 +121,7 @@ final class Snapshotter implements AutoCloseable {
             if (!reply.isSuccess()) {
                 throw new IOException("Ratis did not accept the snapshot: " + reply.getException());
             }
+            machine.membersFile().dropBefore(state.index());
             lastMs = clock.mono().ms();
             lastBytes = bytes;
             damaged = false;

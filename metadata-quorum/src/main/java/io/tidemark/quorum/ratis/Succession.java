@@ -2,6 +2,7 @@ package io.tidemark.quorum.ratis;
 
 import io.tidemark.node.Threads;
 import io.tidemark.quorum.ratis.guard.PeerCalls;
+import io.tidemark.quorum.ratis.guard.StuckElection;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Future;
@@ -24,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * silent. Ratis alone takes up to twice its random timeout, because it looks only when a whole one has passed.
  *
  * <p>The follower first asks for pre-votes, as Ratis would. So it cannot depose a leader that the majority still hears.
- * Whenever this class gives up, the timer of Ratis remains.
+ * Whenever this class gives up, the timer of Ratis remains. Its thread also watches for a {@link StuckElection}.
  */
 final class Succession implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Succession.class);
@@ -49,6 +50,8 @@ final class Succession implements AutoCloseable {
                 Threads.daemon("controller-" + division.getId() + "-succession"),
                 new ThreadPoolExecutor.DiscardPolicy());
         thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+        thread.scheduleWithFixedDelay(
+                new StuckElection(division)::look, StuckElection.LOOK_MS, StuckElection.LOOK_MS, TimeUnit.MILLISECONDS);
     }
 
     /** May be called on any thread. */

@@ -4,6 +4,7 @@ import com.google.common.reflect.Reflection;
 import io.tidemark.config.QuorumRpc;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import org.apache.ratis.conf.Parameters;
@@ -12,9 +13,7 @@ import org.apache.ratis.grpc.server.GrpcServices;
 import org.apache.ratis.netty.NettyFactory;
 import org.apache.ratis.netty.server.NettyRpcService;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
-import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
-import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.rpc.RpcFactory;
@@ -23,17 +22,25 @@ import org.apache.ratis.server.RaftServer;
 
 /**
  * The server side of either transport. The transport gets a stand-in for Ratis' server, which keeps the calls of other
- * controllers in order ({@link PeerCalls}) and syncs what must be durable before an answer (R7.101). Ratis creates this
+ * controllers in order ({@link PeerCalls}) and checks them ({@link CheckedCalls}). Ratis creates this
  * class by its name.
  */
 public final class GuardedRpc implements RpcType {
     private static final String SETUP = "tidemark.rpc";
 
+    /** A call of the server that a guard takes over. */
+    private interface Call {
+        Object take(Object request) throws IOException;
+    }
+
     private record Setup(
-            QuorumRpc transport, RatisSyncs syncs, UnaryOperator<RaftServer> tap, CompletableFuture<PeerCalls> calls) {
+            QuorumRpc transport,
+            GuardedStateMachine machine,
+            UnaryOperator<RaftServer> tap,
+            CompletableFuture<PeerCalls> calls) {
         RaftServer standIn(RaftServer server) {
-            calls.complete(new PeerCalls(server));
-            return tap.apply(guarded(server, calls.join(), syncs));
+            calls.complete(new PeerCalls(checked(server, new CheckedCalls(server, machine))));
+            return tap.apply(inOrder(server, calls.join()));
         }
     }
 
@@ -43,8 +50,8 @@ public final class GuardedRpc implements RpcType {
      * @param tap wraps the stand-in, so that a fault test sees every call
      */
     public static CompletableFuture<PeerCalls> configure(
-            Parameters parameters, QuorumRpc transport, RatisSyncs syncs, UnaryOperator<RaftServer> tap) {
-        Setup setup = new Setup(transport, syncs, tap, new CompletableFuture<>());
+            Parameters parameters, QuorumRpc transport, GuardedStateMachine machine, UnaryOperator<RaftServer> tap) {
+        Setup setup = new Setup(transport, machine, tap, new CompletableFuture<>());
         parameters.put(SETUP, setup, Setup.class);
         return setup.calls();
     }
@@ -73,38 +80,35 @@ public final class GuardedRpc implements RpcType {
         };
     }
 
-    private static RaftServer guarded(RaftServer server, PeerCalls calls, RatisSyncs syncs) {
+    private static RaftServer inOrder(RaftServer server, PeerCalls calls) {
+        return with(
+                server,
+                Map.of(
+                        "appendEntriesAsync", request -> calls.append((AppendEntriesRequestProto) request),
+                        "appendEntries", request -> calls.appendAndWait((AppendEntriesRequestProto) request),
+                        "requestVote", request -> calls.vote((RequestVoteRequestProto) request),
+                        "startLeaderElection", request -> calls.stand((StartLeaderElectionRequestProto) request),
+                        "installSnapshot", request -> calls.install((InstallSnapshotRequestProto) request)));
+    }
+
+    private static RaftServer checked(RaftServer server, CheckedCalls calls) {
+        return with(
+                server,
+                Map.of(
+                        "appendEntriesAsync", request -> calls.append((AppendEntriesRequestProto) request),
+                        "requestVote", request -> calls.vote((RequestVoteRequestProto) request),
+                        "installSnapshot", request -> calls.install((InstallSnapshotRequestProto) request)));
+    }
+
+    /** Matches the methods by name. {@code GuardedRpcTest} fails if Ratis has one that nobody has looked at. */
+    private static RaftServer with(RaftServer server, Map<String, Call> guarded) {
         return Reflection.newProxy(RaftServer.class, (proxy, method, arguments) -> {
-            Object request = arguments == null ? null : arguments[0];
+            Call call = guarded.get(method.getName());
             try {
-                return switch (method.getName()) {
-                    case "appendEntriesAsync" -> calls.append((AppendEntriesRequestProto) request);
-                    case "appendEntries" -> calls.appendAndWait((AppendEntriesRequestProto) request);
-                    case "requestVote" -> vote((RequestVoteRequestProto) request, calls, syncs);
-                    case "startLeaderElection" -> calls.stand((StartLeaderElectionRequestProto) request);
-                    case "installSnapshot" -> install((InstallSnapshotRequestProto) request, calls, syncs);
-                    default -> method.invoke(server, arguments);
-                };
+                return call == null ? method.invoke(server, arguments) : call.take(arguments[0]);
             } catch (InvocationTargetException e) {
                 throw e.getCause();
             }
         });
-    }
-
-    /** A pre-vote promises nothing, and a sync on a busy disk can take longer than the candidate waits. */
-    private static RequestVoteReplyProto vote(RequestVoteRequestProto request, PeerCalls calls, RatisSyncs syncs)
-            throws IOException {
-        RequestVoteReplyProto answer = calls.vote(request);
-        if (!request.getPreVote()) {
-            syncs.termBegins();
-        }
-        return answer;
-    }
-
-    private static InstallSnapshotReplyProto install(
-            InstallSnapshotRequestProto request, PeerCalls calls, RatisSyncs syncs) throws IOException {
-        InstallSnapshotReplyProto answer = calls.install(request);
-        syncs.snapshotInstalled();
-        return answer;
     }
 }

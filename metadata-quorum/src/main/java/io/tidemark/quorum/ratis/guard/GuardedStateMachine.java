@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -18,10 +19,21 @@ import org.apache.ratis.statemachine.impl.BaseStateMachine;
 public abstract class GuardedStateMachine extends BaseStateMachine {
     private final RatisSyncs syncs;
     private final BiConsumer<String, Throwable> fatal;
+    private final MembersFile membersFile;
+    private final ReceivedSnapshots receivedSnapshots = new ReceivedSnapshots(this);
 
     protected GuardedStateMachine(RatisSyncs syncs, BiConsumer<String, Throwable> fatal) {
         this.syncs = syncs;
         this.fatal = fatal;
+        this.membersFile = new MembersFile(syncs.group());
+    }
+
+    public final MembersFile membersFile() {
+        return membersFile;
+    }
+
+    final ReceivedSnapshots receivedSnapshots() {
+        return receivedSnapshots;
     }
 
     public final RatisSyncs syncs() {
@@ -41,11 +53,12 @@ public abstract class GuardedStateMachine extends BaseStateMachine {
         super.initialize(server, groupId, storage);
         getStateMachineStorage().init(storage);
         syncs.started();
+        membersFile.applied(membersFile.stored());
     }
 
     @Override
     public void pause() {
-        syncs.snapshotReceived();
+        receivedSnapshots.arrived();
     }
 
     @Override
@@ -78,13 +91,22 @@ public abstract class GuardedStateMachine extends BaseStateMachine {
     @Override
     public void notifyLeaderChanged(RaftGroupMemberId member, RaftPeerId leader) {
         if (leader != null) {
-            syncs.termBegins();
+            syncs.termBegins(division().getInfo().getCurrentTerm());
         }
     }
 
     @Override
+    public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto members) {
+        membersFile.applied(LogEntryProto.newBuilder()
+                .setTerm(term)
+                .setIndex(index)
+                .setConfigurationEntry(members)
+                .build());
+    }
+
+    @Override
     public final void notifyLogFailed(Throwable cause, LogEntryProto failedEntry) {
-        fatal.accept("the metadata log cannot be written", cause);
+        syncs.failed(cause);
     }
 
     @Override

@@ -81,7 +81,10 @@ public final class PeerCalls {
                 if (request.getEntriesCount() == 0) {
                     return server.appendEntriesAsync(bounded(request));
                 }
-                boolean replaces = mayReplaceEntries(request);
+                boolean replaces = mayReplaceEntries(
+                        server.getDivision(ProtoUtils.toRaftGroupId(
+                                request.getServerRequest().getRaftGroupId())),
+                        request);
                 obstacle = replaces ? earlierAppends() : replacement;
                 if (obstacle.isDone()) {
                     return store(request, replaces);
@@ -92,9 +95,7 @@ public final class PeerCalls {
     }
 
     /** A leader adds entries of its own until the append deposes it, so its log does not tell beforehand. */
-    private boolean mayReplaceEntries(AppendEntriesRequestProto request) throws IOException {
-        RaftServer.Division division = server.getDivision(
-                ProtoUtils.toRaftGroupId(request.getServerRequest().getRaftGroupId()));
+    static boolean mayReplaceEntries(RaftServer.Division division, AppendEntriesRequestProto request) {
         RaftLog log = division.getRaftLog();
         return !division.getInfo().isFollower()
                 || request.getEntriesList().stream().anyMatch(entry -> {

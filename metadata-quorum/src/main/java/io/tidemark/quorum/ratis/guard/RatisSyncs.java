@@ -34,10 +34,13 @@ public final class RatisSyncs implements AutoCloseable {
      */
     private record OpenSegment(Path path, Object key, FileChannel pin) {}
 
+    private final TermNote terms;
+    private long firstTerm;
+
     /** Null if there is none. */
     private OpenSegment open;
 
-    private interface Work {
+    interface Work {
         void run() throws IOException;
     }
 
@@ -46,6 +49,21 @@ public final class RatisSyncs implements AutoCloseable {
         this.group = group;
         this.current = group.resolve(NodeFiles.CURRENT);
         this.fatal = fatal;
+        this.terms = new TermNote(group);
+    }
+
+    Path group() {
+        return group;
+    }
+
+    /** The term that this controller had reached when it started. */
+    long firstTerm() {
+        return firstTerm;
+    }
+
+    /** Ends the node. */
+    void failed(Throwable cause) {
+        fatal.accept("the metadata log cannot be written", cause);
     }
 
     /**
@@ -54,6 +72,7 @@ public final class RatisSyncs implements AutoCloseable {
      * it try them again. Ratis closes a file only after its sync has succeeded.
      */
     public void beforeStart() throws IOException {
+        firstTerm = terms.begin();
         for (Path file : Folders.list(current)) {
             if (SegmentFile.parse(file).filter(SegmentFile::isOpen).isPresent()) {
                 try {
@@ -96,8 +115,8 @@ public final class RatisSyncs implements AutoCloseable {
     }
 
     /** Called before this controller votes, leads or follows in a term: makes the term and its own vote durable. */
-    void termBegins() {
-        orEnd(() -> Folders.sync(current));
+    void termBegins(long term) {
+        orEnd(() -> terms.reach(term));
     }
 
     /** Called when a snapshot has arrived in full, before Ratis deletes the snapshots and the log that it replaces. */
@@ -166,7 +185,7 @@ public final class RatisSyncs implements AutoCloseable {
     }
 
     /** Runs the work to its end, although Ratis interrupts its threads at every change of role. */
-    private void orEnd(Work work) {
+    void orEnd(Work work) {
         boolean interrupted = false;
         for (boolean done = false; !done; ) {
             interrupted |= Thread.interrupted();
@@ -187,7 +206,7 @@ public final class RatisSyncs implements AutoCloseable {
             // The directory was deleted under the running controller, which its health port reports.
             return true;
         } catch (IOException e) {
-            fatal.accept("the metadata log cannot be written", e);
+            failed(e);
         }
         return true;
     }

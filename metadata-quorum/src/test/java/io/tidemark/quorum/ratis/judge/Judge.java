@@ -145,7 +145,8 @@ final class Judge {
      */
     Optional<String> look(Controller controller) {
         RaftServer.Division division = controller.division();
-        if (division == null) {
+        // A stalled sync may hold the lock of the log.
+        if (division == null || controller.life().disk.health() == ModelDisk.Health.STALLED) {
             return Optional.empty();
         }
         try {
@@ -181,8 +182,7 @@ final class Judge {
             if (entry.getIndex() <= commit) {
                 commits(id, entry);
             }
-            if (header.getLogEntryBodyCase()
-                    == LogEntryProto.LogEntryBodyCase.CONFIGURATIONENTRY) {
+            if (header.getLogEntryBodyCase() == LogEntryProto.LogEntryBodyCase.CONFIGURATIONENTRY) {
                 if (!members.containsKey(entry)) {
                     LogEntryProto stored = log.get(entry.getIndex());
                     knows(TermIndex.valueOf(stored), Members.of(stored));

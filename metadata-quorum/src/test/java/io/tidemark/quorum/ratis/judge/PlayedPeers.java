@@ -60,6 +60,11 @@ final class PlayedPeers implements Run {
     private final List<CompletableFuture<?>> unanswered = new ArrayList<>();
     private long callId;
 
+    /** The leader of the last append, and the index behind its entries. */
+    private Leader lastSent;
+
+    private int sentUpTo;
+
     /** True if the next message is made but not delivered. */
     private boolean holds;
 
@@ -101,7 +106,7 @@ final class PlayedPeers implements Run {
             case "kill", "power" -> real.crash(step.word(0).equals("power"), step.number(1));
             default -> throw new IllegalArgumentException("unknown step " + step.word(0));
         }
-        if (real.life().disk.health() != Health.STALLED && unanswered.isEmpty()) {
+        if (unanswered.isEmpty()) {
             checkMembers();
         }
         promises.checkVotes();
@@ -173,6 +178,10 @@ final class PlayedPeers implements Run {
         RaftServer.Division division = real.division();
         List<Entry> log = history.leader().log();
         int count = log.size();
+        if (real.life().disk.health() == Health.STALLED) {
+            // A stalled sync may hold the lock of the log.
+            return Math.min(count, lastSent == null ? 0 : Math.min(sentUpTo, lastSent.shares(history.leader())));
+        }
         try {
             SnapshotInfo snapshot = division.getStateMachine().getLatestSnapshot();
             while (count > (snapshot == null ? 0 : snapshot.getIndex() + 1)
@@ -197,6 +206,10 @@ final class PlayedPeers implements Run {
             builder.setPreviousLog(leader.log().get(first - 1).position().toProto());
         }
         AppendEntriesRequestProto request = builder.build();
+        if (!entries.isEmpty()) {
+            lastSent = leader;
+            sentUpTo = first + entries.size();
+        }
         String what = entries.isEmpty()
                 ? "a heartbeat after entry " + (first - 1)
                 : "the entries " + first + " to " + (first + entries.size() - 1);
@@ -227,12 +240,12 @@ final class PlayedPeers implements Run {
         Leader leader = history.leader();
         TermIndex last = leader.log().get(index).position();
         byte[] bytes = SnapshotCodec.encode(leader.log().get(index).image());
-        String requestId = "request-" + callId;
+        String requestId = "request-" + callId++;
         for (int part = 0; part < parts; part++) {
             int from = bytes.length * part / parts;
             boolean done = part == parts - 1;
             InstallSnapshotRequestProto request = InstallSnapshotRequestProto.newBuilder()
-                    .setServerRequest(header(leader.id()))
+                    .setServerRequest(header(leader.id()).toBuilder().clearCallId())
                     .setLeaderTerm(leader.term())
                     .setLastRaftConfigurationLogEntryProto(
                             leader.members().toBuilder().clearTerm())
@@ -254,7 +267,8 @@ final class PlayedPeers implements Run {
             String what = "part " + (part + 1) + " of " + parts + " of the snapshot at " + index;
             send(new Message("term " + leader.term() + " sends " + what, life -> {
                 long promised = promises.hears(leader);
-                InstallSnapshotResult result = life.calls.installSnapshot(request).getResult();
+                InstallSnapshotResult result =
+                        life.calls.installSnapshot(request).getResult();
                 boolean has = result == InstallSnapshotResult.ALREADY_INSTALLED
                         || done && result == InstallSnapshotResult.SUCCESS;
                 if (life.runs() && has) {
@@ -274,7 +288,8 @@ final class PlayedPeers implements Run {
                 .build();
         if (last.getTerm() < term) {
             send(new Message(candidate + " asks for a vote in term " + term + " with entry " + lastIndex, life -> {
-                boolean granted = life.calls.requestVote(request).getServerReply().getSuccess();
+                boolean granted =
+                        life.calls.requestVote(request).getServerReply().getSuccess();
                 if (life.runs() && granted) {
                     promises.votes(term, candidate, last);
                 }
@@ -293,7 +308,8 @@ final class PlayedPeers implements Run {
                 .build();
         send(new Message(
                 "term " + leader.term() + " hands over",
-                life -> answer(life.calls.startLeaderElection(request).getServerReply().getSuccess() ? "stands" : "refused")));
+                life -> answer(
+                        life.calls.startLeaderElection(request).getServerReply().getSuccess() ? "stands" : "refused")));
     }
 
     private static CompletableFuture<String> answer(String words) {

@@ -6,13 +6,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.List;
-import java.util.logging.LogManager;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.logging.LogManager;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.apache.logging.log4j.Level;
@@ -33,6 +33,8 @@ public final class QuorumSimMain implements Callable<Integer> {
 
     /** Ratis takes a second to close, during which the next runs begin; each of its servers holds 8 MB. */
     private static final int CLOSING_RUNS = 8;
+
+    private static final int LONGEST_RUN_MINUTES = 5;
 
     enum Kind {
         played,
@@ -208,19 +210,36 @@ public final class QuorumSimMain implements Callable<Integer> {
             throw new UncheckedIOException(e);
         }
         try {
-            Run run = plan.kind().equals("played") ? new PlayedPeers(site) : new RealQuorum(site);
-            for (String step : plan.steps()) {
-                run.take(new Plan.Step(step));
-                site.judge().check();
+            boolean ended = CompletableFuture.supplyAsync(() -> follow(plan, site), Controller.THREADS)
+                    .completeOnTimeout(false, LONGEST_RUN_MINUTES, TimeUnit.MINUTES)
+                    .join();
+            if (!ended) {
+                site.judge().broken("every call is answered", "a controller blocks the judge");
             }
-            run.finish();
             site.judge().check();
             return Optional.empty();
         } catch (Judge.Violation e) {
             return Optional.of(new Failure(e.getMessage(), site.judge().trace()));
         } finally {
             closing.acquireUninterruptibly();
-            site.close().whenComplete((closed, problem) -> closing.release());
+            site.close()
+                    .orTimeout(Judge.PATIENCE.toSeconds(), TimeUnit.SECONDS)
+                    .whenComplete((closed, problem) -> closing.release());
+        }
+    }
+
+    /** Returns true when the plan has ended, or has broken a promise. */
+    private static boolean follow(Plan plan, Site site) {
+        Run run = plan.kind().equals("played") ? new PlayedPeers(site) : new RealQuorum(site);
+        try {
+            for (String step : plan.steps()) {
+                run.take(new Plan.Step(step));
+                site.judge().check();
+            }
+            run.finish();
+            return true;
+        } catch (Judge.Violation e) {
+            return true;
         }
     }
 }

@@ -116,8 +116,9 @@ final class RealQuorum implements Run {
     }
 
     private void found(int count) {
-        List<QuorumVoter> founders =
-                IntStream.range(FIRST_ID, FIRST_ID + count).mapToObj(site::voter).toList();
+        List<QuorumVoter> founders = IntStream.range(FIRST_ID, FIRST_ID + count)
+                .mapToObj(site::voter)
+                .toList();
         founders.forEach(voter -> site.controller(voter.id(), founders, electionMs, network::tap));
         chosen = site.controllers().get(FIRST_ID);
         all().forEach(Controller::start);
@@ -159,7 +160,8 @@ final class RealQuorum implements Run {
 
     private void disk(List<Controller> ones, Health health) {
         for (Controller one : ones) {
-            judge.tell("the disk of controller " + one.id() + " is " + health.name().toLowerCase(Locale.ROOT));
+            judge.tell("the disk of controller " + one.id() + " is "
+                    + health.name().toLowerCase(Locale.ROOT));
             one.life().disk.set(health);
         }
     }
@@ -354,7 +356,7 @@ final class RealQuorum implements Run {
         long highest = 0;
         for (Controller one : all()) {
             Optional<String> problem = judge.look(one);
-            if (problem.isEmpty() || one.life().disk.health() == Health.STALLED) {
+            if (problem.isEmpty()) {
                 wrongLooks.remove(one.id());
             } else if (wrongLooks.merge(one.id(), 1, Integer::sum) >= LOOKS) {
                 judge.broken("the members in memory are those of the log", problem.get());

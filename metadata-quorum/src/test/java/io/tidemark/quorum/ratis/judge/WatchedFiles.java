@@ -199,8 +199,7 @@ public final class WatchedFiles extends FileSystemProvider {
                 return switch (method.getName()) {
                     case "getFileSystem" -> system;
                     case "toFile" -> new File(path.toString());
-                    case "iterator", "spliterator", "forEach" ->
-                        method.invoke(wrapAll(path).toList(), arguments);
+                    case "iterator" -> wrapAll(path).iterator();
                     default -> {
                         Object result = method.invoke(path, arguments);
                         yield result instanceof Path other ? wrap(other) : result;
