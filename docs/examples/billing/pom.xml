@@ -21,7 +21,7 @@
     <dependency>
       <groupId>io.tidemark</groupId>
       <artifactId>tidemark-junit</artifactId>
-      <version>0.5.0</version>
+      <version>0.6.0-SNAPSHOT</version>
       <scope>test</scope>
     </dependency>
     <dependency>
