@@ -52,7 +52,9 @@ public record ProcessFacts(
     /** Returns the text of a file below /proc; an empty one if this system lacks the file. */
     static String kernelFile(String name) {
         try {
-            return Files.readString(Path.of("/proc", name)).strip();
+            // Files.readString begins with a read of one byte, and Linux ends a number of /proc/sys after the first
+            // read.
+            return String.join("\n", Files.readAllLines(Path.of("/proc", name))).strip();
         } catch (IOException e) {
             return "";
         }
