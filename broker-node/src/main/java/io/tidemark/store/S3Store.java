@@ -374,14 +374,14 @@ final class S3Store implements Store {
         }
 
         @Override
-        public Optional<List<String>> expiringRules() {
+        public Optional<RiskyRules> riskyRules() {
             try {
-                return Optional.of(S3Versioning.expiring(
+                return Optional.of(S3Versioning.risky(
                         call(cannot("read the rules of", ""), 0, once(), S3Store.this::lifecycleRules), prefix));
             } catch (StoreException e) {
                 // A server without lifecycle rules has none that could do harm.
                 boolean hasNone = e.getCause() instanceof S3Exception answer && answer.statusCode() == NOT_IMPLEMENTED;
-                return hasNone ? Optional.of(List.of()) : Optional.empty();
+                return hasNone ? Optional.of(new RiskyRules(List.of(), List.of())) : Optional.empty();
             }
         }
     }

@@ -1,9 +1,11 @@
 package io.tidemark.store;
 
+import io.tidemark.store.Store.RiskyRules;
 import io.tidemark.store.Store.Versioning;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Predicate;
 import software.amazon.awssdk.services.s3.model.ExpirationStatus;
 import software.amazon.awssdk.services.s3.model.LifecycleExpiration;
 import software.amazon.awssdk.services.s3.model.LifecycleRule;
@@ -30,9 +32,15 @@ final class S3Versioning {
         return versions && markers ? Versioning.EXPIRING : Versioning.ENDLESS;
     }
 
-    /** Returns the ids of the rules that delete or archive current files below the prefix. Tidemark's files have no tags. */
+    static RiskyRules risky(List<LifecycleRule> rules, String prefix) {
+        return new RiskyRules(
+                idsOf(rules, prefix, S3Versioning::takesCurrentFiles),
+                idsOf(rules, prefix, rule -> movesTo(rule, TransitionStorageClass.INTELLIGENT_TIERING)));
+    }
+
+    /** Returns the ids of the wanted rules that apply to files below the prefix. Tidemark's files have no tags. */
     @SuppressWarnings("deprecation") // Older rules have their prefix outside the filter.
-    static List<String> expiring(List<LifecycleRule> rules, String prefix) {
+    private static List<String> idsOf(List<LifecycleRule> rules, String prefix, Predicate<LifecycleRule> wanted) {
         List<String> ids = new ArrayList<>();
         for (LifecycleRule rule : rules) {
             LifecycleRuleFilter filter = Objects.requireNonNullElse(
@@ -45,7 +53,7 @@ final class S3Versioning {
             if (rule.status() == ExpirationStatus.ENABLED
                     && !byTag
                     && (prefix.startsWith(selected) || selected.startsWith(prefix))
-                    && takesCurrentFiles(rule)) {
+                    && wanted.test(rule)) {
                 ids.add(FileNames.printable(Objects.toString(rule.id(), "one without an id")));
             }
         }
@@ -55,9 +63,12 @@ final class S3Versioning {
     private static boolean takesCurrentFiles(LifecycleRule rule) {
         LifecycleExpiration expiry = rule.expiration();
         return (expiry != null && (expiry.date() != null || Objects.requireNonNullElse(expiry.days(), 0) > 0))
-                || rule.transitions().stream()
-                        .anyMatch(move -> move.storageClass() == TransitionStorageClass.GLACIER
-                                || move.storageClass() == TransitionStorageClass.DEEP_ARCHIVE);
+                || movesTo(rule, TransitionStorageClass.GLACIER)
+                || movesTo(rule, TransitionStorageClass.DEEP_ARCHIVE);
+    }
+
+    private static boolean movesTo(LifecycleRule rule, TransitionStorageClass storageClass) {
+        return rule.transitions().stream().anyMatch(move -> move.storageClass() == storageClass);
     }
 
     /** True if the rule selects by a prefix alone, and that prefix includes the whole store. */

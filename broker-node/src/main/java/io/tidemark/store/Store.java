@@ -32,9 +32,17 @@ public interface Store extends AutoCloseable {
         /** True once the server has answered the read of a range with the whole file. */
         boolean hasIgnoredRange();
 
-        /** Returns the ids of the lifecycle rules that delete or archive files of this store; nothing if the server does not tell. */
-        Optional<List<String>> expiringRules();
+        /** Returns nothing if the server does not show the lifecycle rules. */
+        Optional<RiskyRules> riskyRules();
     }
+
+    /**
+     * The ids of the lifecycle rules that can take files of a store away.
+     *
+     * @param expiring these delete or archive the files
+     * @param tiering these move the files to Intelligent-Tiering, which archives them if another setting of the bucket says so
+     */
+    record RiskyRules(List<String> expiring, List<String> tiering) {}
 
     /** A file in a listing, with its whole name and its size in bytes. */
     record Entry(String name, long size) {}

@@ -151,7 +151,7 @@ public final class StoreCheck {
     }
 
     private static Finding expiry(Store store, Store.Bucket bucket) {
-        Optional<List<String>> rules = bucket.expiringRules();
+        Optional<Store.RiskyRules> rules = bucket.riskyRules();
         if (rules.isEmpty()) {
             return UNKNOWN.of(
                     "store-expiry",
@@ -159,15 +159,26 @@ public final class StoreCheck {
                     "The server does not show the bucket's lifecycle rules.",
                     "A rule that expires or archives files would lose backups and tiered records.",
                     "Make sure that the bucket has none, or grant the right s3:GetLifecycleConfiguration.");
-        } else if (rules.get().isEmpty()) {
-            return Finding.ok("store-expiry", store.location(), "No lifecycle rule expires or archives its files.");
         }
-        return DANGER.of(
-                "store-expiry",
-                store.location(),
-                "These lifecycle rules expire or archive its files: " + String.join(", ", rules.get()) + ".",
-                "Backups and tiered topics lose files that they still need.",
-                "Remove the days and the date from each Expiration, and each transition to an archive.");
+        List<String> expiring = rules.get().expiring();
+        List<String> tiering = rules.get().tiering();
+        if (!expiring.isEmpty()) {
+            return DANGER.of(
+                    "store-expiry",
+                    store.location(),
+                    "These lifecycle rules expire or archive its files: " + String.join(", ", expiring) + ".",
+                    "Backups and tiered topics lose files that they still need.",
+                    "Remove the days and the date from each Expiration, and each transition to an archive.");
+        } else if (!tiering.isEmpty()) {
+            return UNKNOWN.of(
+                    "store-expiry",
+                    store.location(),
+                    "These lifecycle rules move its files to Intelligent-Tiering: " + String.join(", ", tiering) + ".",
+                    "If the bucket has an archive tier for that class, restores and reads of old records fail months later.",
+                    "Make sure that \"aws s3api list-bucket-intelligent-tiering-configurations\" shows neither"
+                            + " ARCHIVE_ACCESS nor DEEP_ARCHIVE_ACCESS for these files.");
+        }
+        return Finding.ok("store-expiry", store.location(), "No lifecycle rule expires or archives its files.");
     }
 
     private static Finding versioning(Store store) {

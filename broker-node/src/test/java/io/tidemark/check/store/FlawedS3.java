@@ -38,6 +38,9 @@ final class FlawedS3 implements AutoCloseable {
         DENIES_DELETIONS,
         EXPIRES_FILES,
         ARCHIVES_FILES,
+        TIERS_FILES,
+        TIERS_OTHER_FILES,
+        TIERS_AND_EXPIRES_FILES,
         EXPIRES_OTHER_FILES,
         HIDES_RULES,
         KEEPS_VERSIONS
@@ -93,7 +96,11 @@ final class FlawedS3 implements AutoCloseable {
 
     private void rules(HttpExchange exchange) throws IOException {
         String days = "<Expiration><Days>30</Days></Expiration>";
+        String tiers = "<Transition><Days>0</Days><StorageClass>INTELLIGENT_TIERING</StorageClass></Transition>";
         String rule = switch (flaw) {
+            case TIERS_FILES -> "<Filter><Prefix></Prefix></Filter>" + tiers;
+            case TIERS_OTHER_FILES -> "<Filter><Prefix>other/</Prefix></Filter>" + tiers;
+            case TIERS_AND_EXPIRES_FILES -> "<Filter><Prefix></Prefix></Filter>" + tiers + days;
             case EXPIRES_FILES -> "<Filter><Prefix></Prefix></Filter>" + days;
             case EXPIRES_OTHER_FILES -> "<Filter><Prefix>other/</Prefix></Filter>" + days;
             case ARCHIVES_FILES ->

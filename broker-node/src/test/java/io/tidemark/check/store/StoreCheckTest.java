@@ -56,6 +56,8 @@ class StoreCheckTest {
         "DENIES_DELETIONS, danger store-deletion warning store-cleanup, s3:DeleteObject",
         "EXPIRES_FILES, danger store-expiry, tidy",
         "ARCHIVES_FILES, danger store-expiry, tidy",
+        "TIERS_FILES, unknown store-expiry, list-bucket-intelligent-tiering-configurations",
+        "TIERS_AND_EXPIRES_FILES, danger store-expiry, tidy",
         "HIDES_RULES, unknown store-expiry, s3:GetLifecycleConfiguration",
         "KEEPS_VERSIONS, warning store-versioning, NoncurrentVersionExpiration"
     })
@@ -74,7 +76,7 @@ class StoreCheckTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "EXPIRES_OTHER_FILES"})
+    @EnumSource(names = {"NONE", "EXPIRES_OTHER_FILES", "TIERS_OTHER_FILES"})
     void soundBucketPassesEveryTrial(Flaw flaw) throws IOException {
         try (FlawedS3 server = new FlawedS3(flaw)) {
             List<Finding> findings = check(server, flaw == Flaw.NONE);
