@@ -11,6 +11,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +31,7 @@ final class LoopDisk {
 
     private static final int MEGABYTES = 512;
     private static final int RELEASE_S = 30;
+    private static final int ROOM_FOR_TEARS = 4 << 20;
 
     /**
      * By default ext4 commits its journal every 5 s, and writes a file out when it replaces another. Both would hide a
@@ -46,6 +48,9 @@ final class LoopDisk {
 
     /** The evidence that a broker had of the file system before the last shutdown. */
     private Boot boot = Boot.UNKNOWN;
+
+    /** The ends of the files before the last shutdown. */
+    private TornWrites writes = TornWrites.NONE;
 
     /**
      * Makes an empty file system and mounts it. Throws DrillException if a program or a right is missing.
@@ -93,6 +98,7 @@ final class LoopDisk {
             boot = BootEvidence.of(directory);
             lengths.clear();
             Disks.below(directory).stream().filter(File::isFile).forEach(file -> lengths.put(file, file.length()));
+            writes = TornWrites.before(directory);
             Files.writeString(marker, MARKER_TEXT);
             Optional<Path> device = device();
             if (device.isEmpty()
@@ -162,5 +168,27 @@ final class LoopDisk {
         return lengths.entrySet().stream()
                 .mapToLong(file -> Math.max(0, file.getValue() - file.getKey().length()))
                 .sum();
+    }
+
+    /**
+     * Tears the writes that the last shutdown has dropped, and returns the names of the torn files.
+     *
+     * @param wasRunning true if the node had a process at the shutdown; only then can a controller have begun another entry
+     */
+    List<Path> tear(boolean wasRunning) {
+        try {
+            List<Path> torn = new ArrayList<>();
+            // A full disk has no block for the torn bytes.
+            if (Files.getFileStore(directory).getUsableSpace() >= ROOM_FOR_TEARS) {
+                torn.addAll(writes.tear());
+                if (wasRunning) {
+                    torn.addAll(TornWrites.tearNextEntry(directory));
+                }
+            }
+            writes = TornWrites.NONE;
+            return torn.stream().map(directory::relativize).distinct().toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 }

@@ -3,6 +3,7 @@ package io.tidemark.drill.run;
 import com.google.common.collect.Sets;
 import io.tidemark.drill.judge.AllowedLoss;
 import io.tidemark.drill.judge.AllowedLoss.Window;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -44,8 +45,8 @@ final class PowerCuts {
     }
 
     /**
-     * Ends the cut for those of the nodes that have no power: they then have their disks again, and no process. Throws
-     * DrillException if the cut has not dropped unsynced data.
+     * Ends the cut for those of the nodes that have no power: they then have their disks again, with torn writes, and no
+     * process. Throws DrillException if the cut has not dropped unsynced data.
      */
     synchronized void restore(Set<Integer> targets) {
         Set<Integer> nodes = new TreeSet<>(Sets.intersection(targets, off));
@@ -53,17 +54,28 @@ final class PowerCuts {
             return;
         }
         off.removeAll(nodes);
-        cluster.signal(Sets.intersection(nodes, cluster.running()), "KILL");
+        Set<Integer> running = Set.copyOf(Sets.intersection(nodes, cluster.running()));
+        cluster.signal(running, "KILL");
         cluster.awaitGone(nodes);
         nodes.forEach(cluster.surroundings()::mountAgain);
         long nowMs = System.currentTimeMillis();
         windows.replaceAll(window -> window.endingBy(nowMs));
         for (int node : nodes) {
-            long bytes = cluster.surroundings().loopDisks().of(node).stream()
-                    .mapToLong(LoopDisk::checkLoss)
-                    .sum();
-            tell.accept("node " + node + " has power again; its files have lost " + bytes + " unsynced bytes");
+            List<LoopDisk> disks = cluster.surroundings().loopDisks().of(node);
+            long bytes = disks.stream().mapToLong(LoopDisk::checkLoss).sum();
+            List<Path> torn = new ArrayList<>();
+            disks.forEach(disk -> torn.addAll(disk.tear(running.contains(node))));
+            tell.accept("node " + node + " has power again; its files have lost " + bytes + " unsynced bytes"
+                    + inWords(torn));
         }
+    }
+
+    private static String inWords(List<Path> torn) {
+        return switch (torn.size()) {
+            case 0 -> "";
+            case 1 -> ", and " + torn.get(0) + " ends in a torn sector";
+            default -> ", and " + torn.get(0) + " and " + (torn.size() - 1) + " more end in a torn sector";
+        };
     }
 
     synchronized AllowedLoss allowedLoss() {

@@ -312,6 +312,25 @@ class DisturbancesTest {
     }
 
     @Test
+    void cutOfPowerTearsOnlyUnsyncedWritesAndTheTearOutlastsTheNextCut() throws Exception {
+        LoopDisk disk = loopDisk("node");
+        Path file = directory.resolve("node/log");
+        writeAndSync(directory.resolve("node/whole"), "synced");
+        writeAndSync(file, "synced");
+        Files.writeString(file, "unsynced", StandardOpenOption.APPEND);
+
+        for (List<Path> torn : List.of(List.of(Path.of("log")), List.<Path>of())) {
+            disk.shutDown();
+            disk.mountAgain();
+            disk.checkLoss();
+
+            assertThat(disk.tear(true)).isEqualTo(torn);
+            assertThat(file).content().isEqualTo("synced" + "unsy\0\0\0\0");
+            assertThat(directory.resolve("node/whole")).hasContent("synced");
+        }
+    }
+
+    @Test
     void cutOfPowerThatDropsNothingIsAnError() throws Exception {
         LoopDisk disk = loopDisk("node");
         disk.shutDown();
