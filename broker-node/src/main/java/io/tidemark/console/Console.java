@@ -38,7 +38,12 @@ public final class Console implements AutoCloseable {
     record Welcome(
             String user, List<String> methods, String obstacle, boolean readOnly, String clusterId, Integer broker) {}
 
-    record Token(String token) {}
+    record Token(String token) {
+        @Override
+        public String toString() {
+            return "a token";
+        }
+    }
 
     private final ConsoleConfig config;
     private final Backend backend;

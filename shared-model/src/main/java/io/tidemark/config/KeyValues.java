@@ -30,4 +30,10 @@ public record KeyValues(Set<NodeRole> roles, Map<String, String> given, Map<Stri
     public String standard(Key key) {
         return computed.getOrDefault(key.name(), key.standard());
     }
+
+    /** Leaves out the values, which may be secrets. */
+    @Override
+    public String toString() {
+        return "KeyValues" + given.keySet();
+    }
 }

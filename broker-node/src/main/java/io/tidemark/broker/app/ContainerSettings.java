@@ -215,4 +215,10 @@ record ContainerSettings(
                 .results()
                 .anyMatch(found -> !found.group(1).equalsIgnoreCase(controllers));
     }
+
+    /** Leaves out the values, which may be secrets. */
+    @Override
+    public String toString() {
+        return "ContainerSettings" + values.keySet();
+    }
 }

@@ -186,4 +186,10 @@ record StraySecurity(Map<String, String> environment, Map<String, String> proper
             return true;
         }
     }
+
+    /** Leaves out the variables and properties, which may hold secrets. */
+    @Override
+    public String toString() {
+        return "StraySecurity[hidden]";
+    }
 }

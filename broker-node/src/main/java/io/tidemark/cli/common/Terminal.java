@@ -51,4 +51,10 @@ public record Terminal(
         String value = environment.get(name);
         return value == null || value.isEmpty() ? null : value;
     }
+
+    /** Leaves out the variables, which may hold secrets. */
+    @Override
+    public String toString() {
+        return "a terminal";
+    }
 }

@@ -43,10 +43,20 @@ public final class SingleSignOn {
     private static final Base64.Encoder BASE64_URL = Base64.getUrlEncoder().withoutPadding();
 
     /** The browser goes to {@code url}, and keeps the other two values for its return. */
-    public record Departure(String url, String state, String verifier) {}
+    public record Departure(String url, String state, String verifier) {
+        @Override
+        public String toString() {
+            return "the start of a single sign-on";
+        }
+    }
 
     /** @param redirect the console's address, as in the call of {@link #begin} */
-    record Arrival(String code, String verifier, String redirect) {}
+    record Arrival(String code, String verifier, String redirect) {
+        @Override
+        public String toString() {
+            return "the return from a single sign-on";
+        }
+    }
 
     private final OidcConfig config;
     private final Entrance entrance;

@@ -196,7 +196,8 @@ final class MirrorChange {
         require(
                 !source.isEmpty() && !settings.patterns().isEmpty() && settings.rate() >= 0,
                 "a mirror needs the cluster id of its source, a pattern, and a rate of 0 or more");
-        require(settings.toString().length() <= MAX_TEXT, "the patterns and settings are too long; use *");
+        String text = source + settings.patterns() + settings.configs();
+        require(text.length() <= MAX_TEXT, "the patterns and settings are too long; use *");
         require(
                 !source.equals(context.settings().clusterId()),
                 "the source has the id of this cluster; check bootstrap.servers in its file");

@@ -558,6 +558,13 @@ class MirrorDecisionsTest {
     }
 
     @Test
+    void valuesOfSettingsCountTowardsTheLimitOfThePatterns() {
+        Map<String, String> configs = Map.of("cleanup.policy", "x".repeat(MirrorChange.MAX_TEXT));
+        Mirror.Settings settings = new Mirror.Settings("east", List.of("x*"), 0, 3, configs, true);
+        assertThat(refusal(new MirrorOrder.Start(OLD, version(), settings))).contains("settings are too long");
+    }
+
+    @Test
     void narrowerPatternsMakeRoomForADrop() {
         List<String> names = longNames();
         give(new MirrorOrder.Drop(OLD, version(), names.subList(0, 1_000)));

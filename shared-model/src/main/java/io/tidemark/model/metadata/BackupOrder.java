@@ -55,7 +55,14 @@ public sealed interface BackupOrder {
             int replicationFactor,
             Map<String, String> configs,
             int sourceEpoch,
-            long sourceHistory) {}
+            long sourceHistory) {
+        @Override
+        public String toString() {
+            return "NewCopy[name=" + name + ", partitions=" + partitions + ", replicationFactor=" + replicationFactor
+                    + ", configs=" + Secret.hideValues(configs) + ", sourceEpoch=" + sourceEpoch + ", sourceHistory="
+                    + sourceHistory + "]";
+        }
+    }
 
     /**
      * Saves at most 10,000 offsets of groups for a topic that has no name yet. Their times are ignored. Offsets beyond

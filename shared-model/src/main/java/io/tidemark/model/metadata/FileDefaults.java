@@ -16,4 +16,9 @@ public record FileDefaults(boolean known, Map<String, String> values) {
     public FileDefaults {
         values = known ? ImmutableSortedMap.copyOf(values) : Map.of();
     }
+
+    @Override
+    public String toString() {
+        return "FileDefaults[known=" + known + ", values=" + Secret.hideValues(values) + "]";
+    }
 }

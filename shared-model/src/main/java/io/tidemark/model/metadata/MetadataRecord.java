@@ -151,7 +151,13 @@ public sealed interface MetadataRecord {
     }
 
     /** Sets a configuration value; null removes the key. */
-    record ConfigSet(ConfigResource resource, String key, String value) implements MetadataRecord {}
+    record ConfigSet(ConfigResource resource, String key, String value) implements MetadataRecord {
+        @Override
+        public String toString() {
+            return "ConfigSet[resource=" + resource + ", key=" + key + ", value="
+                    + (value == null ? null : Secret.HIDDEN) + "]";
+        }
+    }
 
     /** Allocates all producer ids below {@code nextProducerId}. */
     record ProducerIdsAllocated(int brokerId, long brokerEpoch, long nextProducerId) implements MetadataRecord {}

@@ -170,6 +170,13 @@ public record Mirror(
             }
             return after;
         }
+
+        @Override
+        public String toString() {
+            return "Settings[sourceClusterId=" + sourceClusterId + ", patterns=" + patterns + ", rate=" + rate
+                    + ", replicationFactor=" + replicationFactor + ", configs=" + Secret.hideValues(configs) + ", acls="
+                    + acls + "]";
+        }
     }
 
     public Mirror {

@@ -51,6 +51,12 @@ public sealed interface MirrorOrder {
             return copy.partitions().stream()
                     .anyMatch(state -> state.leaderEpoch() - CopyState.EPOCH_LEAD / 2 < leaderEpoch);
         }
+
+        @Override
+        public String toString() {
+            return "SourceTopic[name=" + name + ", id=" + id + ", partitions=" + partitions + ", leaderEpoch="
+                    + leaderEpoch + ", configs=" + Secret.hideValues(configs) + "]";
+        }
     }
 
     /** Notes that the topics have all records that the source had at that wall-clock time (M20). */

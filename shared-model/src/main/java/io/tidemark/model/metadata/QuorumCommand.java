@@ -297,7 +297,13 @@ public sealed interface QuorumCommand {
             int partitions,
             int replicationFactor,
             List<List<Integer>> assignment,
-            Map<String, String> configs) {}
+            Map<String, String> configs) {
+        @Override
+        public String toString() {
+            return "NewTopic[name=" + name + ", partitions=" + partitions + ", replicationFactor=" + replicationFactor
+                    + ", assignment=" + assignment + ", configs=" + Secret.hideValues(configs) + "]";
+        }
+    }
 
     /** Deletes topics, given by id (with the name "") or by name (with the id zero). */
     record DeleteTopics(List<TopicRef> topics, String client) implements QuorumCommand {}
@@ -428,6 +434,11 @@ public sealed interface QuorumCommand {
             DELETE,
             APPEND,
             SUBTRACT
+        }
+
+        @Override
+        public String toString() {
+            return "ConfigEdit[kind=" + kind + ", key=" + key + ", value=" + Secret.HIDDEN + "]";
         }
     }
 
@@ -597,6 +608,12 @@ public sealed interface QuorumCommand {
         /** Begins a cluster without users. */
         public Bootstrap(int level, Map<String, String> clusterConfigs) {
             this(level, clusterConfigs, List.of(), Secret.NONE);
+        }
+
+        @Override
+        public String toString() {
+            return "Bootstrap[level=" + level + ", clusterConfigs=" + Secret.hideValues(clusterConfigs)
+                    + ", firstUsers=" + firstUsers + "]";
         }
     }
 

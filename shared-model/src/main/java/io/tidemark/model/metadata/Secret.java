@@ -1,6 +1,8 @@
 package io.tidemark.model.metadata;
 
 import java.security.MessageDigest;
+import java.util.Map;
+import java.util.stream.Collectors;
 
 /** Immutable bytes that no log line and no tool shows (U4.9). */
 public final class Secret {
@@ -16,6 +18,11 @@ public final class Secret {
 
     public Secret(byte[] bytes) {
         this.bytes = bytes.clone();
+    }
+
+    /** Returns the keys of settings for a {@code toString}. A user may have put a password under any key. */
+    static String hideValues(Map<String, String> settings) {
+        return settings.keySet().stream().map(key -> key + "=" + HIDDEN).collect(Collectors.joining(", ", "{", "}"));
     }
 
     /** Returns a copy. */
