@@ -159,11 +159,11 @@ class SystemdTest {
         machine.succeeds("dpkg --install /root/old.deb;"
                 + " runuser -u tidemark -- tidemark format -c /etc/tidemark/node.properties -t \"$(tidemark random-uuid)\";"
                 + " systemctl enable --now tidemark");
-        write("by 0.4");
+        write("by the release");
 
         String before = property("tidemark", "MainPID");
         assertThat(machine.succeeds("dpkg --install /root/new.deb")).contains("keeps its version");
-        write("by 0.4 beside the new files");
+        write("by the release beside the new files");
         assertThat(property("tidemark", "MainPID")).isEqualTo(before);
         machine.succeeds("systemctl restart tidemark");
         write("after the upgrade");
@@ -179,8 +179,8 @@ class SystemdTest {
         assertThat(machine.succeeds("tidemark consume orders --until end 2>/dev/null")
                         .lines())
                 .containsExactly(
-                        "by 0.4",
-                        "by 0.4 beside the new files",
+                        "by the release",
+                        "by the release beside the new files",
                         "after the upgrade",
                         "after a crash",
                         "after a reboot");

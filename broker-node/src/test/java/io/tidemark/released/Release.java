@@ -25,7 +25,9 @@ public record Release(Path root, Path jars) {
     /** The commit of 0.3. */
     public static final String THIRD = "729a2039";
     /** The commit of 0.4. */
-    public static final String LAST = "2cbeb60c";
+    public static final String FOURTH = "2cbeb60c";
+    /** The commit of 0.5. */
+    public static final String LAST = "7a877617";
 
     private static final Path SOURCES = Path.of("..").toAbsolutePath().normalize();
 

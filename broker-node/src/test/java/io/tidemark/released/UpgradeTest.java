@@ -41,7 +41,7 @@ class UpgradeTest {
 
     @Test
     void loadedClusterIsUpgradedAndGoesBack() throws Exception {
-        upgradeAndGoBack(Release.LAST, "0.4.0", MetadataLevel.BACKUPS, data);
+        upgradeAndGoBack(Release.LAST, "0.5.0", MetadataLevel.RACKS, data);
     }
 
     /**

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A cluster of the last release runs in the layout of config/two-sites.conf, with a cold tier. It is upgraded and converted
+ * A cluster of the release 0.4 runs in the layout of config/two-sites.conf, with a cold tier. It is upgraded and converted
  * as docs/operating/sites.md says, rolled, and backed up while one site is lost.
  */
 @Tag("long")
@@ -35,8 +35,8 @@ class UpgradeToSitesTest {
     Path data;
 
     @Test
-    void clusterOfTheLastReleaseIsConvertedAndSurvivesASite() throws Exception {
-        Release release = Release.require(Release.LAST, data);
+    void clusterWithoutTheKeysAboutRacksIsConvertedAndSurvivesASite() throws Exception {
+        Release release = Release.require(Release.FOURTH, data);
         try (ProcessCluster cluster = ProcessCluster.inTwoSites(
                 data,
                 "set broker remote.log.storage.url="
