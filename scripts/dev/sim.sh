@@ -5,6 +5,7 @@
 # usage: scripts/dev/sim.sh [OPTIONS] [--seed N | --count N | --minutes M]
 #        scripts/dev/sim.sh [OPTIONS] mutants [NAME]...
 #        scripts/dev/sim.sh [OPTIONS] durability
+#        scripts/dev/sim.sh --quorum [--with played|real] [OPTIONS] [mutants [NAME]...]
 #        scripts/dev/sim.sh [--no-build] explore [--states N] [--bounds "NAME=N ..."]
 #        scripts/dev/sim.sh [--no-build] explore mutants [NAME]...
 #
@@ -58,6 +59,11 @@
 # log.durability, and with flush.messages=1 for the topic; --count seeds each (100). Prints a table of what was lost.
 # The exit status is 1 if a simulation found a violation, such as a loss without an unclean election.
 #
+# --quorum: judges real controllers on the real Ratis instead, in real time (docs/internals/simulation-quorum.md). Each
+# seed runs one controller against played peers, and then a whole quorum; --with chooses one of the two, and --count is
+# 20 by default. It takes --seed, --from, --minutes, --schedule, --shrink, --threads, --each and --events, and --log
+# prints the controllers' own log.
+#
 # explore: runs every order of events of a small cluster, breadth first, within bounds (docs/internals/exploration.md). Prints the
 # number of states, their depth, and whether some are left. If a promise is broken, prints the shortest way there as a
 # scenario, with exit status 1. With mutants: does this for the planted faults whose patches contain "explore:" and
@@ -72,6 +78,9 @@ source "$(dirname "$(readlink -f "$0")")/../lib.sh"
 PATCHES=broker-node/src/test/resources/io/tidemark/broker/sim/mutants
 # Faults for the exploration only, because random runs hardly ever find them.
 MORE_PATCHES=broker-node/src/test/resources/io/tidemark/broker/explore/mutants
+module=broker-node
+main=io.tidemark.broker.sim.SimMain
+jvm=()
 options=()
 explore=
 exploring=()
@@ -104,6 +113,13 @@ while [[ $# -gt 0 ]]; do
       options+=("$1" "$2")
       shift
       ;;
+    --quorum)
+      module=metadata-quorum
+      main=io.tidemark.quorum.ratis.judge.QuorumSimMain
+      PATCHES=$module/src/test/resources/io/tidemark/quorum/ratis/judge/mutants
+      jvm=(-Djava.nio.file.spi.DefaultFileSystemProvider=io.tidemark.quorum.ratis.judge.WatchedFiles)
+      ;;
+    --log) options+=("$1") ;;
     --no-build) build= ;;
     explore) explore=1 ;;
     mutants) mutants=1 ;;
@@ -118,23 +134,23 @@ require_maven
 cd "$ROOT"
 if [[ -n $build ]]; then
   echo "building" >&2
-  mvn -B -q -Dstyle.color=never -pl broker-node -am -DskipTests test-compile dependency:build-classpath \
+  mvn -B -q -Dstyle.color=never -pl "$module" -am -DskipTests test-compile dependency:build-classpath \
     -Dmdep.outputFile=target/test.classpath >&2 || die "the build failed"
 fi
-[[ -s broker-node/target/test.classpath ]] || die "the tests are not compiled yet: leave out --no-build"
-classes=broker-node/target/test-classes:broker-node/target/classes:$(<broker-node/target/test.classpath)
+[[ -s $module/target/test.classpath ]] || die "the tests are not compiled yet: leave out --no-build"
+classes=$module/target/test-classes:$module/target/classes:$(<"$module/target/test.classpath")
 commit=$(git describe --always --dirty --abbrev=12 2>/dev/null || echo unknown)
 
 # Runs the simulation with the class directory $1, if any, before all others.
 simulate() {
   local first=$1
   shift
-  "$JAVA" -Xmx1g -XX:+UseSerialGC -Dsim.commit="$commit" -cp "${first:+$first:}$classes" \
-    io.tidemark.broker.sim."${main:-SimMain}" "$@"
+  "$JAVA" -Xmx1g -XX:+UseSerialGC ${jvm[@]+"${jvm[@]}"} -Dsim.commit="$commit" -cp "${first:+$first:}$classes" \
+    "$main" "$@"
 }
 
 if [[ -n $durability ]]; then
-  main=DurabilityMain simulate "" "${count:-100}"
+  main=io.tidemark.broker.sim.DurabilityMain simulate "" "${count:-100}"
   exit
 fi
 
@@ -177,10 +193,10 @@ if [[ ${#names[@]} -eq 0 ]]; then
   fi
   for patch in "${patches[@]}"; do names+=("$(basename "$patch" .patch)"); done
 fi
-mkdir -p broker-node/target/mutants
+mkdir -p "$module/target/mutants"
 missed=0
 for name in "${names[@]}"; do
-  directory=broker-node/target/mutants/$name
+  directory=$module/target/mutants/$name
   patch=$PATCHES/$name.patch
   [[ -s $patch ]] || patch=$MORE_PATCHES/$name.patch
   [[ -s $patch ]] || die "unknown planted fault $name"

@@ -24,11 +24,13 @@ class PlantedFaultsTest {
 
     private static final Path PATCHES = Path.of("src/test/resources/io/tidemark/broker/sim/mutants");
     private static final Path FOR_EXPLORATION = Path.of("src/test/resources/io/tidemark/broker/explore/mutants");
+    private static final Path FOR_QUORUM =
+            ROOT.resolve("metadata-quorum/src/test/resources/io/tidemark/quorum/ratis/judge/mutants");
     private static final String FILE = "+++ b/";
 
     static List<Path> patches() throws IOException {
         List<Path> patches = new ArrayList<>();
-        for (Path folder : List.of(PATCHES, FOR_EXPLORATION)) {
+        for (Path folder : List.of(PATCHES, FOR_EXPLORATION, FOR_QUORUM)) {
             try (Stream<Path> files = Files.list(folder)) {
                 files.sorted().forEach(patches::add);
             }

@@ -113,7 +113,6 @@ public final class QuorumServer implements AutoCloseable {
                 .build();
         try {
             server.start();
-            syncs.logLoaded();
             division = server.getDivision(group.getGroupId());
             if (!joining) {
                 QuorumStorage.takesPart(settings.directory());

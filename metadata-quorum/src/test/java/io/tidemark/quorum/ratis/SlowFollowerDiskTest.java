@@ -2,9 +2,11 @@ package io.tidemark.quorum.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.config.QuorumVoter;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.quorum.ratis.guard.RatisSyncs;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -14,6 +16,7 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.MetadataProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.awaitility.Awaitility;
@@ -156,6 +159,44 @@ class SlowFollowerDiskTest {
                 .singleElement()
                 .asString()
                 .contains("index " + shared.getIndex() + ", which counts as committed");
+    }
+
+    /** The thread of Ratis' own election can overwrite the file with its older term, and a full disk empties it. */
+    @ParameterizedTest
+    @ValueSource(strings = {"term=1\nvotedFor=\n", ""})
+    void noSecondVoteFollowsALostVoteFile(String overwritten) throws IOException {
+        int id = follower.nodeId();
+        long term = shared.getTerm() + 1;
+        assertThat(votes(leaderId, term)).isTrue();
+        quorum.kill(id);
+        Path group = QuorumStorage.group(quorum.directory(id), quorum.clusterId());
+        Files.writeString(group.resolve("current/raft-meta"), overwritten);
+
+        quorum.startNode(id);
+
+        follower = quorum.server(id);
+        int other = quorum.voters().stream()
+                .mapToInt(QuorumVoter::id)
+                .filter(voter -> voter != id && voter != leaderId)
+                .findFirst()
+                .orElseThrow();
+        assertThat(follower.status().term()).isEqualTo(term);
+        assertThat(votes(other, term)).isFalse();
+        assertThat(votes(other, term + 1)).isTrue();
+    }
+
+    private boolean votes(int candidate, long term) throws IOException {
+        return follower.peerCalls()
+                .vote(RequestVoteRequestProto.newBuilder()
+                        .setServerRequest(PreVote.header(
+                                follower.division(),
+                                RatisProperties.peerId(candidate),
+                                follower.division().getId()))
+                        .setCandidateTerm(term)
+                        .setCandidateLastEntry(shared.toProto())
+                        .build())
+                .getServerReply()
+                .getSuccess();
     }
 
     private LogEntryProto withMetadata(long term, long index) {

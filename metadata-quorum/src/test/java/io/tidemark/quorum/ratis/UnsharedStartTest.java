@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.config.QuorumVoter;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.quorum.ratis.guard.PeerCalls;
-import io.tidemark.quorum.ratis.guard.UnsharedStart;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -27,25 +26,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A controller that led for a moment while its cluster was formed kept a first entry that no other controller had. It
- * could never follow the others, and a broker that asked it for metadata stayed out of service.
+ * A controller that leads for a moment while its cluster is formed keeps a first entry that no other controller has.
+ * {@link PeerCalls} must let the log of the others replace it.
  */
 @Tag("long")
 class UnsharedStartTest {
     private static final byte[] HEADER = "RaftLog1".getBytes(StandardCharsets.US_ASCII);
 
     @Test
-    void controllerWithAnUnsharedFirstEntryRecovers(@TempDir Path folder) throws Exception {
-        comesBack(folder, false);
-    }
-
-    /** A controller that does not restart keeps such a log; {@link PeerCalls} must then let it follow the others. */
-    @Test
-    void controllerThatKeepsItsUnsharedEntryStillFollows(@TempDir Path folder) throws Exception {
-        comesBack(folder, true);
-    }
-
-    private static void comesBack(Path folder, boolean keepsItsLog) throws Exception {
+    void controllerWithAnUnsharedFirstEntryFollowsTheOthers(@TempDir Path folder) throws Exception {
         try (QuorumHarness quorum = QuorumHarness.withCore(folder, 3, QuorumHarness.SESSION_MS)) {
             quorum.converged();
             int stuck = quorum.follower().nodeId();
@@ -59,29 +48,12 @@ class UnsharedStartTest {
             write(
                     current.resolve("log_inprogress_0"),
                     first.toBuilder().setTerm(first.getTerm() + 1).build());
-            if (keepsItsLog) {
-                Files.writeString(
-                        Files.createDirectories(current.resolveSibling("sm")).resolve("any"), "");
-            }
             all.stream().filter(id -> id != stuck).forEach(quorum::startNode);
             // The forged entry has a later term than the committed ones, so its controller could win this election.
             quorum.leader();
             quorum.startNode(stuck);
             ClusterImage image = quorum.converged();
             assertThat(quorum.server(stuck).image().digest()).isEqualTo(image.digest());
-        }
-    }
-
-    @Test
-    void logWithMetadataIsKept(@TempDir Path folder) throws Exception {
-        try (QuorumHarness quorum = QuorumHarness.withCore(folder, 1, QuorumHarness.SESSION_MS)) {
-            quorum.converged();
-            int id = quorum.leader().nodeId();
-            quorum.kill(id);
-            Path current = currentOf(quorum.directory(id));
-            List<LogEntryProto> before = entries(current);
-            UnsharedStart.forget(QuorumStorage.root(quorum.directory(id)));
-            assertThat(entries(current)).isEqualTo(before).isNotEmpty();
         }
     }
 

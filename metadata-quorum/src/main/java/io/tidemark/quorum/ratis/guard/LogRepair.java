@@ -56,10 +56,8 @@ public final class LogRepair {
 
     /** Returns what is lost, or null if the log and the members are whole now. */
     public String run() throws IOException {
-        List<SegmentFile> files = Folders.list(group.resolve(NodeFiles.CURRENT)).stream()
-                .flatMap(file -> SegmentFile.parse(file).stream())
-                .sorted()
-                .toList();
+        dropEmptyFiles();
+        List<SegmentFile> files = files();
         for (int i = 0; i < files.size(); i++) {
             SegmentFile file = files.get(i);
             if (file.first() != end + 1 && file.first() > snapshotIndex + 1) {
@@ -84,6 +82,7 @@ public final class LogRepair {
                 return findings.get(0).toString();
             }
         }
+        dropEmptyFiles();
         if (!kept.isEmpty() && (end < snapshotIndex || !leadsToSnapshot)) {
             NewestLogFile.forget(group);
             dropKept("it does not lead to the snapshot at index " + snapshotIndex);
@@ -99,6 +98,31 @@ public final class LogRepair {
         return List.of(named.getPeersList(), named.getOldPeersList()).stream()
                 .anyMatch(peers ->
                         peers.size() == 1 && peers.get(0).getId().toStringUtf8().equals(Integer.toString(nodeId)));
+    }
+
+    private List<SegmentFile> files() throws IOException {
+        return Folders.list(group.resolve(NodeFiles.CURRENT)).stream()
+                .flatMap(file -> SegmentFile.parse(file).stream())
+                .sorted()
+                .toList();
+    }
+
+    /** Ratis begins a new file even if the truncation before it has failed, so an empty one may lie anywhere. */
+    private void dropEmptyFiles() throws IOException {
+        for (SegmentFile file : files()) {
+            if (file.isOpen() && isEmpty(file)) {
+                NewestLogFile.forget(group);
+                Files.delete(file.path());
+                kept.remove(file.path());
+            }
+        }
+    }
+
+    private static boolean isEmpty(SegmentFile file) throws IOException {
+        List<Finding> findings = new ArrayList<>();
+        try (SegmentReader reader = new SegmentReader(file, findings::add)) {
+            return reader.next() == null && findings.stream().noneMatch(Finding::isDamage);
+        }
     }
 
     /** Reads up to the first finding. A closed file ends where its name says: Ratis does not sync a truncation. */
@@ -155,5 +179,6 @@ public final class LogRepair {
         }
         kept.clear();
         members.clear();
+        leadsToSnapshot = true;
     }
 }

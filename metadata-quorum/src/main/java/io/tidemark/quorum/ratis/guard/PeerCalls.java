@@ -43,7 +43,7 @@ public final class PeerCalls {
         this.server = server;
     }
 
-    synchronized RequestVoteReplyProto vote(RequestVoteRequestProto request) throws IOException {
+    public synchronized RequestVoteReplyProto vote(RequestVoteRequestProto request) throws IOException {
         return server.requestVote(request);
     }
 

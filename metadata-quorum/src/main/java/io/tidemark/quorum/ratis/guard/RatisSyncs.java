@@ -107,13 +107,6 @@ public final class RatisSyncs implements AutoCloseable {
         }
     }
 
-    /** Called once Ratis has read its log. It deletes the newest file if the last process wrote no entry to it. */
-    public synchronized void logLoaded() throws IOException {
-        if (NewestLogFile.missing(group) >= 0) {
-            NewestLogFile.forget(group);
-        }
-    }
-
     /** Called before this controller votes, leads or follows in a term: makes the term and its own vote durable. */
     void termBegins(long term) {
         orEnd(() -> terms.reach(term));

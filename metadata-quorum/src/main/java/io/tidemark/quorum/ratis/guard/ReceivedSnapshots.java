@@ -123,12 +123,12 @@ public final class ReceivedSnapshots {
         RaftLog log = machine.division().getRaftLog();
         if (log.getNextIndex() > index) {
             // The entry at this index is not the committed one, so neither it nor a later one can ever be committed.
-            log.truncate(index)
-                    .exceptionally(failure -> {
-                        machine.syncs().failed(failure);
-                        return index;
-                    })
-                    .join();
+            Throwable failure =
+                    log.truncate(index).handle((done, problem) -> problem).join();
+            // Ratis reports a failed truncation as done, but then leaves its mark of synced entries behind it.
+            if (failure != null || log.getFlushIndex() >= index) {
+                machine.syncs().failed(new IOException("the entries from " + index + " on cannot be removed", failure));
+            }
         }
         LogEntryProto members = lastPart.getLastRaftConfigurationLogEntryProto();
         machine.syncs().snapshotReceived();
