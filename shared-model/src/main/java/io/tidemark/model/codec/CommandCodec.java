@@ -180,6 +180,8 @@ public final class CommandCodec {
             builder.setDismissLosses(LossCodec.of(dismiss));
         } else if (command instanceof QuorumCommand.FinalizeLevel raise) {
             builder.setFinalizeLevel(AdminCodec.of(raise));
+        } else if (command instanceof QuorumCommand.NoteDifference note) {
+            builder.setNoteDifference(StampCodec.of(note));
         } else if (command instanceof QuorumCommand.NoOp) {
             builder.setNoOp(DoneP.getDefaultInstance());
         } else {
@@ -255,6 +257,7 @@ public final class CommandCodec {
             case ELECT_FROM_REPORTS -> LogReportCodec.electFromReports(command.getElectFromReports());
             case DISMISS_LOSSES -> LossCodec.command(command.getDismissLosses());
             case FINALIZE_LEVEL -> AdminCodec.finalizeLevel(command.getFinalizeLevel());
+            case NOTE_DIFFERENCE -> StampCodec.note(command.getNoteDifference());
             case NO_OP -> new QuorumCommand.NoOp();
             case KIND_NOT_SET -> throw new UnreadableException("a command of a kind that this version does not know");
         };

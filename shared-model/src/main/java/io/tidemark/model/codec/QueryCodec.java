@@ -79,6 +79,8 @@ public final class QueryCodec {
             builder.setBalance(DoneP.getDefaultInstance());
         } else if (query instanceof QuorumQuery.Levels) {
             builder.setLevels(DoneP.getDefaultInstance());
+        } else if (query instanceof QuorumQuery.Compare compare) {
+            builder.setCompare(StampCodec.of(compare.stamp()));
         } else if (query instanceof QuorumQuery.ClusterId) {
             builder.setClusterId(DoneP.getDefaultInstance());
         } else {
@@ -117,6 +119,7 @@ public final class QueryCodec {
             case LOAD -> Protos.reading("a report of loads", () -> BalanceCodec.load(query.getLoad()));
             case BALANCE -> new QuorumQuery.Balance();
             case LEVELS -> new QuorumQuery.Levels();
+            case COMPARE -> new QuorumQuery.Compare(StampCodec.stamp(query.getCompare()));
             case CLUSTER_ID -> new QuorumQuery.ClusterId();
             case READ_PART ->
                 new QuorumQuery.ReadPart(
@@ -168,7 +171,8 @@ public final class QueryCodec {
                         .setVoidEntries(answer.voidEntries())
                         .setDigest(answer.digest())
                         .setImage(SnapshotCodec.of(answer.image()))
-                        .putAllFastPathOff(answer.fastPathOff()))
+                        .putAllFastPathOff(answer.fastPathOff())
+                        .addAllMembers(answer.members()))
                 .build()
                 .toByteArray();
     }
@@ -379,7 +383,8 @@ public final class QueryCodec {
                 answer.getVoidEntries(),
                 answer.getDigest(),
                 SnapshotCodec.received(answer.getImage()),
-                Map.copyOf(answer.getFastPathOffMap()));
+                Map.copyOf(answer.getFastPathOffMap()),
+                List.copyOf(answer.getMembersList()));
     }
 
     /** Throws {@link QueryFailedException} with the controller's message if it had no answer. */

@@ -27,6 +27,7 @@ import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.Placing;
 import io.tidemark.model.metadata.RackRule;
 import io.tidemark.model.metadata.SeatReport;
+import io.tidemark.model.metadata.Stamp;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -48,6 +49,9 @@ public final class RecordCodec {
                 .setCause(of(entry.cause()))
                 .setReply(CommandCodec.of(entry.reply()));
         entry.records().forEach(record -> builder.addRecords(of(record)));
+        if (entry.stamp().isKnown()) {
+            builder.setStamp(StampCodec.of(entry.stamp()));
+        }
         return builder.build().toByteArray();
     }
 
@@ -69,7 +73,8 @@ public final class RecordCodec {
                 entry.getTimestampMs(),
                 cause(entry.getCause()),
                 records,
-                CommandCodec.reply(entry.getReply()));
+                CommandCodec.reply(entry.getReply()),
+                entry.hasStamp() ? StampCodec.stamp(entry.getStamp()) : Stamp.NONE);
     }
 
     private static CauseP of(MetadataEntry.Cause cause) {

@@ -18,7 +18,8 @@ import java.util.List;
 
 /**
  * Encodes metadata for readers outside the cluster. Keys of users and the cluster's secret become zeros, settings that may be secrets
- * are hidden, and the texts that clients have stored with their offsets are dropped. Such entries still fold, but to other digests.
+ * are hidden, and the texts that clients have stored with their offsets are dropped. Such entries still fold, but to other digests,
+ * so they lose their stamps.
  */
 public final class Redaction {
     private Redaction() {}

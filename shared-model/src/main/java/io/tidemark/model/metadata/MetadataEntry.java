@@ -9,9 +9,15 @@ import java.util.List;
  *     rule)
  * @param timestampMs wall clock of the leader, never below that of an earlier entry
  * @param reply sent to the caller once the entry is applied
+ * @param stamp of the image that the active controller had applied when it decided; the fold ignores it
  */
 public record MetadataEntry(
-        long basedOn, long timestampMs, Cause cause, List<MetadataRecord> records, QuorumReply reply) {
+        long basedOn, long timestampMs, Cause cause, List<MetadataRecord> records, QuorumReply reply, Stamp stamp) {
+
+    /** An entry without a stamp. */
+    public MetadataEntry(long basedOn, long timestampMs, Cause cause, List<MetadataRecord> records, QuorumReply reply) {
+        this(basedOn, timestampMs, cause, records, reply, Stamp.NONE);
+    }
 
     /**
      * The reason for an entry.
@@ -37,5 +43,10 @@ public record MetadataEntry(
 
     public MetadataEntry {
         records = List.copyOf(records);
+    }
+
+    /** The same entry with that stamp. */
+    public MetadataEntry with(Stamp other) {
+        return new MetadataEntry(basedOn, timestampMs, cause, records, reply, other);
     }
 }

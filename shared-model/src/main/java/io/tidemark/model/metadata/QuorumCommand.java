@@ -676,6 +676,18 @@ public sealed interface QuorumCommand {
         }
     }
 
+    /** Writes an entry without records, which says that a node's metadata differed at {@code index} (R7.115). */
+    record NoteDifference(Kind kind, int nodeId, long index) implements QuorumCommand {
+        public enum Kind {
+            /** A majority has outvoted the controller, which joins again. */
+            CONTROLLER,
+            /** The controller differs from another one, and no majority decides. */
+            DISPUTE,
+            /** A majority has outvoted the broker, which loads a new image. */
+            BROKER
+        }
+    }
+
     /**
      * Writes an entry without records. On an idle log this finds followers that lost their disk. Brokers submit it too:
      * once a majority has committed it, the broker knows how long the log is.

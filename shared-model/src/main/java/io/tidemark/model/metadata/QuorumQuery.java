@@ -150,6 +150,8 @@ public sealed interface QuorumQuery {
      * @param digest of that image, to compare replicas
      * @param fastPathOff from the active controller only: brokers whose death only the session timeout would show, each
      *     with the reason
+     * @param members the ids of the quorum's members as this controller holds them at {@code appliedIndex}, in order;
+     *     empty during a change, and below {@link MetadataLevel#STAMPS}
      */
     record StatusAnswer(
             int nodeId,
@@ -160,7 +162,14 @@ public sealed interface QuorumQuery {
             long voidEntries,
             long digest,
             ClusterImage image,
-            Map<Integer, String> fastPathOff) {}
+            Map<Integer, String> fastPathOff,
+            List<Integer> members) {}
+
+    /**
+     * Asks a controller for its own {@link Stamp} at the index of the caller's. A controller whose stamp differs then
+     * asks the others itself. Needs {@link MetadataLevel#STAMPS}.
+     */
+    record Compare(Stamp stamp) implements QuorumQuery {}
 
     /**
      * Reads the log from {@code fromIndex} on as it is on the controller's disk, including the kept history. For tools.

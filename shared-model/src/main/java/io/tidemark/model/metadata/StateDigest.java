@@ -12,7 +12,8 @@ import java.util.UUID;
 
 /**
  * Computes 64-bit digests of single values. The digest of an image is their sum, so the order of changes does not
- * matter.
+ * matter. The log stores digests ({@link Stamp}), so a value must keep its digest in all later releases: a new field
+ * may count only where it differs from its default.
  */
 final class StateDigest {
     /** The size of the single numbers and flags of a partition. */

@@ -23,6 +23,7 @@ import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumQuery;
 import io.tidemark.model.metadata.QuorumReply;
 import io.tidemark.model.metadata.SeatReport;
+import io.tidemark.model.metadata.Stamp;
 import java.io.InputStream;
 import java.util.Arrays;
 import java.util.List;
@@ -145,6 +146,17 @@ class CodecTest {
         byte[] heartbeat =
                 QueryCodec.encode(new QuorumQuery.HeartbeatAnswer(ErrorCode.NONE, 1, true, false, false, 5, 6));
         assertThatThrownBy(() -> QueryCodec.decodePoll(heartbeat)).isInstanceOf(UnreadableException.class);
+    }
+
+    @Test
+    void stampSurvivesTheRoundTripButNotARedaction() {
+        Stamp stamp = new Stamp(0, -7);
+        MetadataEntry entry = entry(new RandomValues(1), List.of()).with(stamp);
+        assertThat(RecordCodec.decode(RecordCodec.encode(entry))).isEqualTo(entry);
+        assertThat(RecordCodec.decode(Redaction.encode(entry)).stamp()).isEqualTo(Stamp.NONE);
+        assertThat(written().hasStamp()).isFalse();
+        assertThat(StampCodec.decodeAnswer(StampCodec.encodeAnswer(stamp))).isEqualTo(stamp);
+        assertThat(StampCodec.decodeAnswer(StampCodec.encodeAnswer(Stamp.NONE))).isEqualTo(Stamp.NONE);
     }
 
     private static MetadataEntryP written() {
