@@ -14,6 +14,7 @@ import io.tidemark.node.MetricSink;
 import io.tidemark.node.NodeFacts;
 import io.tidemark.node.Page;
 import io.tidemark.node.Readiness;
+import io.tidemark.quorum.ratis.Difference;
 import io.tidemark.quorum.ratis.QuorumServer;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -25,6 +26,9 @@ import java.util.stream.Stream;
 
 /** Reports on a controller's health port: its metrics (R9.14), its problems and warnings, and whether it is ready. */
 final class ControllerHealth {
+    static final MetricName DIFFERS = MetricName.of("tidemark.controller", "MetadataLog", "Differs");
+    static final Readiness OUTVOTED = Readiness.of(false, "its metadata differs from the majority's", Map.of());
+
     private static final String GROUP = "kafka.controller";
     /** The active controller hears from a live follower several times a second. */
     private static final long SILENT_MS = 5_000;
@@ -42,8 +46,11 @@ final class ControllerHealth {
         this.raft = new RaftMetrics(server);
     }
 
-    /** Ready if this node is the active controller or follows one. */
+    /** Ready if this node is the active controller or follows one, and no majority has outvoted it. */
     Readiness readiness() {
+        if (server.difference().filter(Difference::outvoted).isPresent()) {
+            return OUTVOTED;
+        }
         QuorumQuery.StatusAnswer status = server.status();
         boolean acts = server.leads();
         boolean follows = server.follows();
@@ -57,7 +64,7 @@ final class ControllerHealth {
     }
 
     /** The page of warnings on a port that this controller owns. A broker's port already names the node's volumes. */
-    Page.Answer volumeWarning() {
+    static Page.Answer volumeWarning(Path directory) {
         return Page.Answer.text(
                 200, DiskSpace.warning(directory).map(line -> line + "\n").orElse(""));
     }
@@ -88,7 +95,7 @@ final class ControllerHealth {
     }
 
     /** {@link NodeFacts} of a controller. */
-    Page.Answer facts() {
+    static Page.Answer facts(Path directory) {
         return Page.Answer.text(
                 200, NodeFacts.of(directory, NodeFacts.UNKNOWN, List.of()).text());
     }
@@ -151,6 +158,7 @@ final class ControllerHealth {
                 MetricName.of(GROUP, "ControllerStats", "ElectionFromEligibleLeaderReplicasPerSec"),
                 server.counts().elrElections());
         sink.gauge(MetricName.of("tidemark.controller", "MetadataLog", "VoidEntries"), status.voidEntries());
+        sink.gauge(DIFFERS, server.difference().isPresent() ? 1 : 0);
         sink.gauge(
                 MetricName.of("tidemark.controller", "PossibleLoss", "Partitions"),
                 PossibleLoss.partitions(PossibleLoss.in(image)));

@@ -18,9 +18,11 @@ import io.tidemark.node.check.CheckPages;
 import io.tidemark.quorum.core.BalanceSchedule;
 import io.tidemark.quorum.core.ControllerSettings;
 import io.tidemark.quorum.ratis.CoreDecisions;
+import io.tidemark.quorum.ratis.DecisionMaker;
 import io.tidemark.quorum.ratis.FatalHandler;
 import io.tidemark.quorum.ratis.QuorumServer;
 import io.tidemark.quorum.ratis.QuorumSettings;
+import io.tidemark.quorum.ratis.RepairingServer;
 import io.tidemark.tls.NodeIdentity;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -29,6 +31,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,13 +39,13 @@ import org.slf4j.LoggerFactory;
 public final class ControllerNode implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ControllerNode.class);
 
-    private final QuorumServer server;
+    private final RepairingServer server;
     /** Null if there is no health port, or if it belongs to another node. */
     private final HealthServer ownHealth;
 
     private final Optional<NodeIdentity> identity;
 
-    private ControllerNode(QuorumServer server, HealthServer ownHealth, Optional<NodeIdentity> identity) {
+    private ControllerNode(RepairingServer server, HealthServer ownHealth, Optional<NodeIdentity> identity) {
         this.server = server;
         this.identity = identity;
         this.ownHealth = ownHealth;
@@ -61,10 +64,9 @@ public final class ControllerNode implements AutoCloseable {
         try {
             ControllerNode node = start(config, directory, fatal, health, true);
             if (health != null) {
-                ControllerHealth told = new ControllerHealth(node.server, directory.path());
-                health.add("/warnings", query -> told.volumeWarning());
-                health.add(NodeFacts.PATH, query -> told.facts());
-                health.ready(told::readiness);
+                health.add("/warnings", query -> ControllerHealth.volumeWarning(directory.path()));
+                health.add(NodeFacts.PATH, query -> ControllerHealth.facts(directory.path()));
+                health.ready(new RepairHealth(node.server, directory.path())::readiness);
                 CheckPages.add(health, new NodeConfig(Optional.of(config), Optional.empty()), node.server::image);
             }
             return node;
@@ -96,13 +98,12 @@ public final class ControllerNode implements AutoCloseable {
         Optional<NodeIdentity> identity = NodeIdentity.ofNode(config.security(), config.nodeId(), config.roles());
         try {
             PortClaim.make(config.bindHost(), config.self().port());
-            QuorumServer server = serve(config, directory, identity, fatal);
+            RepairingServer server = serve(config, directory, identity, fatal);
             if (health != null) {
-                ControllerHealth told = new ControllerHealth(server, directory.path());
+                RepairHealth told = new RepairHealth(server, directory.path());
                 health.add(told::collect);
                 health.problems(told::problems);
                 health.warnings(told::warnings);
-                health.warnings(server::listenerWarnings);
                 identity.ifPresent(own -> health.report(own.certificates()));
             }
             return new ControllerNode(server, owned ? health : null, identity);
@@ -119,7 +120,7 @@ public final class ControllerNode implements AutoCloseable {
         }
     }
 
-    private static QuorumServer serve(
+    private static RepairingServer serve(
             ControllerConfig config, NodeDirectory directory, Optional<NodeIdentity> identity, FatalHandler fatal)
             throws IOException {
         LeadershipConfig leadership = config.leadership();
@@ -130,14 +131,14 @@ public final class ControllerNode implements AutoCloseable {
                 config.maxPartitionsPerRequest(),
                 config.topicDeletion(),
                 leadership.isolationFailover());
-        CoreDecisions decisions = new CoreDecisions(
+        Supplier<DecisionMaker> decisions = () -> new CoreDecisions(
                 rules,
                 config.session().sessionTimeoutMs(),
                 config.session().heartbeatIntervalMs(),
                 new BalanceSchedule(
                         leadership.autoRebalance() ? leadership.imbalanceCheckIntervalMs() : 0,
                         leadership.uncleanIntervalMs()));
-        return QuorumServer.start(settings(config, directory, identity), decisions, fatal);
+        return RepairingServer.start(settings(config, directory, identity), decisions, fatal);
     }
 
     private static QuorumSettings settings(
@@ -205,6 +206,11 @@ public final class ControllerNode implements AutoCloseable {
         return ownHealth == null ? -1 : ownHealth.port();
     }
 
+    /** For fault tests. */
+    RepairingServer server() {
+        return server;
+    }
+
     /** The image up to the last entry that this controller has applied. */
     public ClusterImage image() {
         return server.image();
@@ -212,17 +218,20 @@ public final class ControllerNode implements AutoCloseable {
 
     /** True if this is the active controller. */
     public boolean leads() {
-        return server.leads();
+        return server.current().filter(QuorumServer::leads).isPresent();
     }
 
     /** True if this node is the active controller or follows one. */
     public boolean takesPart() {
-        return server.leads() || server.follows();
+        return server.current().filter(one -> one.leads() || one.follows()).isPresent();
     }
 
     /** {@link QuorumServer#requireSameCluster}. */
     void requireSameCluster() throws OtherClusterException {
-        server.requireSameCluster();
+        Optional<QuorumServer> current = server.current();
+        if (current.isPresent()) {
+            current.get().requireSameCluster();
+        }
     }
 
     /** Hands the leadership over if this is the active controller, and stops. Takes a few seconds at most. */

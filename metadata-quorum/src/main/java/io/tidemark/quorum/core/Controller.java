@@ -115,6 +115,8 @@ public final class Controller {
             return RackWaivers.decide(pending, waive, context.outOfService());
         } else if (command instanceof QuorumCommand.PlaceController place) {
             return ControllerRacks.decide(pending, place);
+        } else if (command instanceof QuorumCommand.NoteDifference note) {
+            return DifferenceNotes.decide(note);
         } else if (command instanceof QuorumCommand.DismissLosses dismiss) {
             return LossRules.dismiss(pending, dismiss);
         } else if (command instanceof QuorumCommand.ReportDisks disks) {

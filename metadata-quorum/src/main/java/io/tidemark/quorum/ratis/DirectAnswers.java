@@ -83,6 +83,7 @@ final class DirectAnswers implements ServerInterceptor {
         if (!request.getRead().getPreferNonLinearizable()
                 || request.getRead().getDummy()
                 || query.size() > MOST_HEARTBEAT_BYTES
+                || !answers.serves()
                 || !leads(header.getRaftGroupId().getId())) {
             return null;
         }

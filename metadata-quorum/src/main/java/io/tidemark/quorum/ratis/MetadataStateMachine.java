@@ -6,6 +6,7 @@ import io.tidemark.model.codec.RecordCodec;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.MetadataEntry;
+import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.QuorumQuery;
 import io.tidemark.model.metadata.QuorumReply;
 import io.tidemark.model.metadata.Requester;
@@ -15,6 +16,7 @@ import io.tidemark.quorum.ratis.guard.GuardedStateMachine;
 import io.tidemark.quorum.ratis.guard.RatisSyncs;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
@@ -29,6 +31,7 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
+import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
@@ -45,7 +48,7 @@ import org.slf4j.LoggerFactory;
  * <pre>
  * startTransaction   any thread     parse the command; refuse what needs no state (no entry)
  * preAppend          leader, serial decide on the pending image; the entry holds the decision
- * apply              serial         fold the entry's bytes: void unless it was decided on the image's tip
+ * apply              serial         compare the entry's stamp; fold its bytes: void unless it was decided on the image's tip
  * query, queryStale  any thread     see {@link QueryAnswers}
  * </pre>
  *
@@ -70,6 +73,7 @@ final class MetadataStateMachine extends GuardedStateMachine {
     private final AtomicLong voidEntries = new AtomicLong();
     private final AtomicLong appliedBytes = new AtomicLong();
     private final ControllerCounts counts;
+    private final StampCheck stamps = new StampCheck();
 
     private volatile AppliedState applied = AppliedState.NOTHING;
     private volatile long lastEntryMs;
@@ -114,7 +118,7 @@ final class MetadataStateMachine extends GuardedStateMachine {
                 clock,
                 random);
         this.historyReads = new HistoryReads(name, directory, () -> raftLog().getLastCommittedIndex());
-        this.proposals = new Proposals(nodeId, decisions, clock, random, this::term, () -> applied.image());
+        this.proposals = new Proposals(nodeId, decisions, clock, random, this::term, () -> applied.image(), stamps);
         this.answers = new QueryAnswers(
                 settings.clusterId(),
                 decisions,
@@ -124,7 +128,8 @@ final class MetadataStateMachine extends GuardedStateMachine {
                 this::status,
                 feed,
                 historyReads,
-                members);
+                members,
+                stamps);
     }
 
     /** The state that this replica has applied. */
@@ -142,6 +147,10 @@ final class MetadataStateMachine extends GuardedStateMachine {
 
     QueryAnswers answers() {
         return answers;
+    }
+
+    StampCheck stamps() {
+        return stamps;
     }
 
     Membership membership() {
@@ -220,6 +229,7 @@ final class MetadataStateMachine extends GuardedStateMachine {
             setLastAppliedTermIndex(TermIndex.valueOf(loaded.term(), loaded.index()));
             LOG.info("restored the metadata from the snapshot at index {}", loaded.index());
         }
+        stamps.trail().restart(applied.image());
         feed.reset(applied.image().index());
     }
 
@@ -289,16 +299,18 @@ final class MetadataStateMachine extends GuardedStateMachine {
         if (decidedHere) {
             counts.committed(System.currentTimeMillis() - entry.timestampMs());
         }
-        boolean effective = before.chains(entry);
-        applied = new AppliedState(before.apply(index, entry), term, index);
+        ClusterImage after = stamps.apply(before, index, entry);
+        boolean effective = after.tip() == index;
+        applied = new AppliedState(after, term, index);
         updateLastAppliedTermIndex(term, index);
         if (!effective) {
             proposals.pending().voided(index);
             LOG.warn(
-                    "the entry at index {} is void: it was decided after entry {}, but follows entry {}",
+                    "the entry at index {} is void: it was decided {}",
                     index,
-                    entry.basedOn(),
-                    before.tip());
+                    before.chains(entry)
+                            ? "on other metadata, and does not fit this controller's"
+                            : "after entry " + entry.basedOn() + ", but follows entry " + before.tip());
             voidEntries.incrementAndGet();
         } else {
             counts.applies(before, entry);
@@ -371,7 +383,21 @@ final class MetadataStateMachine extends GuardedStateMachine {
                 voidEntries.get(),
                 state.image().digest(),
                 state.image(),
-                leaderId() == nodeId ? decisions.fastPathOff(state.image()) : Map.of());
+                leaderId() == nodeId ? decisions.fastPathOff(state.image()) : Map.of(),
+                membersAt(state));
+    }
+
+    /** Returns nothing if the members have changed since that state, or are changing. */
+    private List<Integer> membersAt(AppliedState state) {
+        RaftConfiguration held = division().getRaftConf();
+        return state.image().level() < MetadataLevel.STAMPS
+                        || held.getLogEntryIndex() > state.index()
+                        || !held.getPreviousPeers().isEmpty()
+                ? List.of()
+                : held.getCurrentPeers().stream()
+                        .map(peer -> Integer.valueOf(peer.getId().toString()))
+                        .sorted()
+                        .toList();
     }
 
     // --- the division around it

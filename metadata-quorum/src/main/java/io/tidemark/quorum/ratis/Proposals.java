@@ -9,6 +9,7 @@ import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.MetadataEntry;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumReply;
+import io.tidemark.model.metadata.Stamp;
 import io.tidemark.node.Complaints;
 import io.tidemark.quorum.core.Decision;
 import java.io.IOException;
@@ -33,6 +34,7 @@ final class Proposals {
     private final RandomGenerator random;
     private final LongSupplier term;
     private final Supplier<ClusterImage> applied;
+    private final StampCheck stamps;
     private final PendingImage pending = new PendingImage();
     private final Complaints complaints = new Complaints();
 
@@ -42,13 +44,15 @@ final class Proposals {
             NodeClock clock,
             RandomGenerator random,
             LongSupplier term,
-            Supplier<ClusterImage> applied) {
+            Supplier<ClusterImage> applied,
+            StampCheck stamps) {
         this.nodeId = nodeId;
         this.decisions = decisions;
         this.clock = clock;
         this.random = random;
         this.term = term;
         this.applied = applied;
+        this.stamps = stamps;
     }
 
     PendingImage pending() {
@@ -66,6 +70,12 @@ final class Proposals {
         try {
             QuorumCommand command = CommandCodec.decodeCommand(request);
             refusal = own || !(command instanceof QuorumCommand.Duty) ? decisions.refuse(command) : notTheirs(command);
+            if (refusal == null) {
+                refusal = stamps.refusal()
+                        .map(why ->
+                                new QuorumReply.Refused(ErrorCode.NOT_CONTROLLER, "controller " + nodeId + ": " + why))
+                        .orElse(null);
+            }
             if (refusal == null) {
                 refusal = decisions.refuseAgain(command, clock.mono());
             }
@@ -131,11 +141,17 @@ final class Proposals {
     }
 
     private MetadataEntry decide(ClusterImage image, QuorumCommand command, long nowMs) {
+        ClusterImage committed = applied.get();
         Decision decided = decisions.decide(
-                term.getAsLong(), image, applied.get(), command, new WallTime(nowMs), clock.mono(), random.nextLong());
+                term.getAsLong(), image, committed, command, new WallTime(nowMs), clock.mono(), random.nextLong());
         long timestampMs = Math.max(image.timestampMs(), nowMs);
         return new MetadataEntry(
-                image.tip(), timestampMs, decided.cause().by(nodeId), decided.records(), decided.reply());
+                image.tip(),
+                timestampMs,
+                decided.cause().by(nodeId),
+                decided.records(),
+                decided.reply(),
+                Stamp.of(committed));
     }
 
     private static MetadataEntry refusal(

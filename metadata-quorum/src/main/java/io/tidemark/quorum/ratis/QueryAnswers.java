@@ -1,12 +1,14 @@
 package io.tidemark.quorum.ratis;
 
 import io.tidemark.model.codec.QueryCodec;
+import io.tidemark.model.codec.StampCodec;
 import io.tidemark.model.codec.UnreadableException;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumQuery;
 import io.tidemark.quorum.core.HeartbeatOutcome;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -32,6 +34,7 @@ final class QueryAnswers {
     private final RecordFeed feed;
     private final HistoryReads historyReads;
     private final QuorumMembers members;
+    private final StampCheck stamps;
 
     /** Receives the commands that heartbeats lead to. */
     private volatile Consumer<QuorumCommand> submitter = command -> {};
@@ -48,7 +51,8 @@ final class QueryAnswers {
             Supplier<QuorumQuery.StatusAnswer> status,
             RecordFeed feed,
             HistoryReads historyReads,
-            QuorumMembers members) {
+            QuorumMembers members,
+            StampCheck stamps) {
         this.clusterId = clusterId;
         this.decisions = decisions;
         this.clock = clock;
@@ -58,6 +62,7 @@ final class QueryAnswers {
         this.feed = feed;
         this.historyReads = historyReads;
         this.members = members;
+        this.stamps = stamps;
     }
 
     /** Called before the server starts. */
@@ -76,7 +81,13 @@ final class QueryAnswers {
         CompletableFuture<byte[]> answer = new CompletableFuture<>();
         try {
             QuorumQuery query = QueryCodec.decodeQuery(request.getContent().toByteArray());
-            if (query instanceof QuorumQuery.Poll poll) {
+            Optional<String> refusal = stamps.refusal();
+            if (refusal.isPresent()
+                    && !(query instanceof QuorumQuery.Levels || query instanceof QuorumQuery.ClusterId)) {
+                answer.complete(QueryCodec.encodeFailure(refusal.get()));
+            } else if (query instanceof QuorumQuery.Compare compare) {
+                answer.complete(StampCodec.encodeAnswer(stamps.answer(compare.stamp())));
+            } else if (query instanceof QuorumQuery.Poll poll) {
                 answer = feed.poll(poll);
             } else if (query instanceof QuorumQuery.ReadHistory read) {
                 historyReads.read(read, answer);
@@ -110,12 +121,17 @@ final class QueryAnswers {
         return answer.thenApply(feed.large()::sent).thenApply(QueryAnswers::message);
     }
 
+    /** False if a majority has outvoted this controller (R7.112). */
+    boolean serves() {
+        return stamps.refusal().isEmpty();
+    }
+
     /** Returns the encoded answer to {@link QuorumQuery.ClusterId}. */
     byte[] clusterId() {
         return QueryCodec.encodeClusterId(clusterId);
     }
 
-    /** The caller must have checked that this controller leads and is ready. */
+    /** The caller must have checked that this controller leads, is ready and {@link #serves}. */
     QuorumQuery.HeartbeatAnswer heartbeat(QuorumQuery.Heartbeat heartbeat) {
         long inTerm = term.getAsLong();
         AppliedState here = applied.get();

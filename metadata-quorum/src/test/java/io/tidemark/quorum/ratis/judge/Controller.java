@@ -1,7 +1,7 @@
 package io.tidemark.quorum.ratis.judge;
 
-import io.tidemark.config.QuorumVoter;
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.tidemark.config.QuorumVoter;
 import io.tidemark.node.NodeDirectory;
 import io.tidemark.quorum.ratis.Insides;
 import io.tidemark.quorum.ratis.QuorumServer;

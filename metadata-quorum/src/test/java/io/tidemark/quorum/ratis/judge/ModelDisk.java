@@ -105,7 +105,9 @@ final class ModelDisk {
         if (inode instanceof Content content) {
             ((Content) copy).write(0, content.bytes(), content.bytes().length);
         } else {
-            ((Folder) inode).names().forEach((name, child) -> ((Folder) copy).names().put(name, copy(child)));
+            ((Folder) inode)
+                    .names()
+                    .forEach((name, child) -> ((Folder) copy).names().put(name, copy(child)));
         }
         copy.sync();
         return copy;

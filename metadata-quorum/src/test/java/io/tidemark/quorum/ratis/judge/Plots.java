@@ -53,7 +53,8 @@ final class Plots {
             "{|in-change " + CRASH + " {leader|newest|all}}; add; {|start all; commits}",
             "{|in-change " + CRASH + " {leader|all}}; remove " + WHO,
             "kill {0..3} 0; add; {|remove {0..3}}; kill leader 0; start {0..3}; start {0..3}; commits",
-            "write 15; run 100; purge all; lose " + WHO + " {members|members|vote|snapshot|digest|log|closed-log}; run 300",
+            "write 15; run 100; purge all; lose " + WHO
+                    + " {members|members|vote|snapshot|digest|log|closed-log}; run 300",
             "heal",
             "commits",
             "settle");

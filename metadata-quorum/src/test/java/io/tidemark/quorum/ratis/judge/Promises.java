@@ -87,7 +87,8 @@ final class Promises {
         for (TermIndex entry : owed(Long.MAX_VALUE)) {
             if ((snapshot == null || snapshot.getIndex() < entry.getIndex())
                     && !division.getRaftLog().contains(entry)) {
-                judge.broken(KEPT, "the confirmed entry " + entry.getIndex() + " of term " + entry.getTerm() + " is gone");
+                judge.broken(
+                        KEPT, "the confirmed entry " + entry.getIndex() + " of term " + entry.getTerm() + " is gone");
             }
         }
     }

@@ -39,12 +39,13 @@ final class Writers {
         String name = "t" + number;
         Map<String, String> padding = Map.of("padding", "x".repeat(number * 7 % 9 * 90));
         QuorumCommand.NewTopic topic = new QuorumCommand.NewTopic(name, 1, 1, List.of(), padding);
-        Insides.submit(life.server, new QuorumCommand.CreateTopics(List.of(topic), false, "")).thenAccept(answer -> {
-            if (life.runs() && answer.reply() instanceof QuorumReply.Topics) {
-                acknowledged.put(name, answer.index());
-                newestAcknowledged.accumulateAndGet(number, Math::max);
-            }
-        });
+        Insides.submit(life.server, new QuorumCommand.CreateTopics(List.of(topic), false, ""))
+                .thenAccept(answer -> {
+                    if (life.runs() && answer.reply() instanceof QuorumReply.Topics) {
+                        acknowledged.put(name, answer.index());
+                        newestAcknowledged.accumulateAndGet(number, Math::max);
+                    }
+                });
     }
 
     /** The number of the next command. */
