@@ -56,6 +56,7 @@ public final class QuorumServer implements AutoCloseable {
     private final SilentMembers silentMembers;
     private final PeerCalls peerCalls;
     private final Succession succession;
+    private final Inquiry inquiry;
     private final LeaderGate gate = new LeaderGate();
 
     private QuorumServer(
@@ -133,6 +134,7 @@ public final class QuorumServer implements AutoCloseable {
         silentMembers = new SilentMembers(division, clock, settings.electionTimeoutMinMs(), !forming);
         peerCalls = calls.join();
         succession = new Succession(division, peerCalls, settings.electionTimeoutMinMs());
+        inquiry = new Inquiry(settings, machine, division);
         hangups.reportTo(brokers::line, succession::hungUp, silentMembers::greeted);
         direct.started(division);
         machine.onActive(() -> {
@@ -261,6 +263,16 @@ public final class QuorumServer implements AutoCloseable {
         return machine.voidEntries();
     }
 
+    /** Empty unless the other controllers have confirmed that this one's metadata differs from one of theirs. */
+    public Optional<Difference> difference() {
+        return machine.stamps().difference();
+    }
+
+    /** Entries since this server started whose stamp differed from its own. Outside of fault tests each is a bug. */
+    public long stampMismatches() {
+        return machine.stamps().trail().mismatches();
+    }
+
     /** The counts since this process started. */
     public ControllerCounts counts() {
         return machine.counts();
@@ -293,6 +305,10 @@ public final class QuorumServer implements AutoCloseable {
 
     MetadataStateMachine machine() {
         return machine;
+    }
+
+    Inquiry inquiry() {
+        return inquiry;
     }
 
     InternalCommands commands() {
@@ -337,6 +353,7 @@ public final class QuorumServer implements AutoCloseable {
     }
 
     private void stop() throws IOException {
+        inquiry.close();
         succession.close();
         silentMembers.close();
         gate.close();

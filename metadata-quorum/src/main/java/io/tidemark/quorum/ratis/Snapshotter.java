@@ -72,7 +72,7 @@ final class Snapshotter implements AutoCloseable {
         boolean byTime = intervalMs > 0
                 && clock.mono().ms() - lastMs >= intervalMs
                 && machine.applied().image().index() > lastTip;
-        if (bySize || byTime || isDamaged()) {
+        if ((bySize || byTime) && !machine.stamps().inDoubt() || isDamaged()) {
             takeNow();
         }
     }
