@@ -50,6 +50,11 @@ final class ClusterStory implements Story {
                 return false;
             }
         }
+        if (topic == null && step.entry() != null && step.entry().cause().kind().equals("NoteDifference")) {
+            // The note holds even where it is void, as it is on a controller with a wrong tip.
+            latest = step.known() ? step.after() : latest;
+            return tell(step, step.entry().cause().reason());
+        }
         if (!step.known()) {
             return true;
         }

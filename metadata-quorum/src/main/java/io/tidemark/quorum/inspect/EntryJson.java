@@ -6,6 +6,7 @@ import io.tidemark.model.metadata.MetadataEntry;
 import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.QuorumReply;
 import io.tidemark.model.metadata.Requester;
+import io.tidemark.model.metadata.Stamp;
 import io.tidemark.quorum.files.RawEntry;
 import io.tidemark.quorum.inspect.EntryView.Effect;
 import java.time.Instant;
@@ -42,6 +43,9 @@ final class EntryJson {
         row.put("time", Instant.ofEpochMilli(entry.timestampMs()).toString());
         row.put("void", view.effect() == Effect.UNKNOWN ? null : view.effect() == Effect.VOID);
         row.put("basedOn", entry.basedOn());
+        Stamp stamp = entry.stamp();
+        row.put("stampIndex", stamp.isKnown() ? stamp.index() : null);
+        row.put("stampDigest", stamp.isKnown() ? String.format("%016x", stamp.digest()) : null);
         row.put("cause", cause(entry.cause(), names));
         List<Object> records = new ArrayList<>();
         for (MetadataRecord record : filter.records(entry, names)) {

@@ -20,12 +20,13 @@ import java.util.Set;
  * Checks the whole history of one source. Other classes report some problems already: the source reports wrong
  * checksums, missing entries and foreign files while it is read, and the fold reports broken invariants (I5, I11) and
  * records about unknown things. This class checks the rest: terms and times that go back, void entries, I6 and I7, and
- * snapshots that differ from the state that the entries lead to.
+ * snapshots and stamps that differ from the state that the entries lead to.
  */
 final class Verification implements Timeline.Visitor {
     private final MetadataSource source;
     private final Output output;
     private final Map<Long, Keyframe> keyframes = new LinkedHashMap<>();
+    private final StampComparison stamps;
     private long first = -1;
     private long last = -1;
     private long entries;
@@ -40,11 +41,13 @@ final class Verification implements Timeline.Visitor {
     Verification(MetadataSource source, Output output) throws IOException {
         this.source = source;
         this.output = output;
+        this.stamps = new StampComparison(output::finding);
         source.keyframes().forEach(keyframe -> keyframes.put(keyframe.index(), keyframe));
     }
 
     void run() throws IOException {
         new Timeline(source, output::finding).run(0, Long.MAX_VALUE, this);
+        stamps.end();
         // Snapshots that no entry leads to can at least be read.
         for (Keyframe keyframe : keyframes.values()) {
             if (keyframe.load() != null) {
@@ -68,6 +71,7 @@ final class Verification implements Timeline.Visitor {
         lastTerm = raw.term();
         if (step.entry() != null) {
             entry(step);
+            stamps.meet(step);
         }
         image = step.after();
         compare(raw.index());
@@ -166,6 +170,7 @@ final class Verification implements Timeline.Visitor {
             beforeGap = null;
         }
         image = known;
+        stamps.known(known);
         lastTimeMs = known.timestampMs();
     }
 
@@ -211,6 +216,7 @@ final class Verification implements Timeline.Visitor {
         row.put("void", voids);
         row.put("beforeHistory", unknown);
         row.put("snapshots", images);
+        row.put("stamps", stamps.compared());
         row.put("digest", image == null ? null : String.format("%016x", image.digest()));
         return row;
     }

@@ -307,6 +307,7 @@ public record ClusterStatus(
         if (replicasDiverge()) {
             problems.add("controllers that have applied the same entries hold different metadata");
         }
+        membersDiffer().ifPresent(problems::add);
         if (image != null && image.brokers().isEmpty()) {
             problems.add("no broker is registered");
         }
@@ -384,6 +385,23 @@ public record ClusterStatus(
                 : Optional.of("topic " + topic.name() + " has min.insync.replicas=" + asked + " and only " + replicas
                         + (replicas == 1 ? " replica" : " replicas")
                         + ", all of which must be in sync for a write with acks=all: add replicas or lower the value");
+    }
+
+    /** Names two controllers that have applied the same entries, but hold different members of the quorum. */
+    private Optional<String> membersDiffer() {
+        List<StatusAnswer> answers = controllers.stream()
+                .map(Controller::answer)
+                .filter(answer -> answer != null && !answer.members().isEmpty())
+                .toList();
+        return answers.stream()
+                .flatMap(left -> answers.stream()
+                        .filter(right -> left.appliedIndex() == right.appliedIndex()
+                                && !left.members().equals(right.members()))
+                        .map(right -> "controller " + left.nodeId() + " takes " + left.members()
+                                + " for the members of the quorum, but controller " + right.nodeId() + " takes "
+                                + right.members() + ": restart the one that is wrong, and replace it if that does not"
+                                + " help"))
+                .findFirst();
     }
 
     private boolean replicasDiverge() {

@@ -276,6 +276,29 @@ class ClusterStatusTest {
         return new NodeAnswer(id, "localhost:1", answered, ready, "facts of " + id, List.of(), List.of(), List.of());
     }
 
+    @Test
+    void controllersThatHoldDifferentMembersAreAProblem() {
+        List<Integer> five = List.of(101, 102, 103, 104, 105);
+        assertThat(ClusterStatus.of(List.of(holding(101, 7, five), holding(102, 7, List.of(101, 102, 103))))
+                        .problems())
+                .anyMatch(
+                        line -> line.startsWith("controller 101 takes [101, 102, 103, 104, 105] for the members of the"
+                                + " quorum, but controller 102 takes [101, 102, 103]"));
+        assertThat(ClusterStatus.of(List.of(
+                                holding(101, 7, five),
+                                holding(102, 6, List.of(101, 102, 103)),
+                                holding(103, 7, List.of())))
+                        .problems())
+                .noneMatch(line -> line.contains("members"));
+    }
+
+    private static StatusProbe.Result holding(int id, long applied, List<Integer> members) {
+        return new StatusProbe.Result(
+                new QuorumVoter(id, "localhost", 1),
+                new StatusAnswer(id, 101, 1, applied, applied, 0, image().digest(), image(), Map.of(), members),
+                null);
+    }
+
     /** The answer of a controller whose image has one broker, unfenced. */
     private static StatusProbe.Result answer(int id, int leader) {
         return answer(id, leader, image());
@@ -284,7 +307,7 @@ class ClusterStatusTest {
     private static StatusProbe.Result answer(int id, int leader, ClusterImage image) {
         return new StatusProbe.Result(
                 new QuorumVoter(id, "localhost", 1),
-                new StatusAnswer(id, leader, 1, 1, 1, 0, image.digest(), image, Map.of()),
+                new StatusAnswer(id, leader, 1, 1, 1, 0, image.digest(), image, Map.of(), List.of()),
                 null);
     }
 

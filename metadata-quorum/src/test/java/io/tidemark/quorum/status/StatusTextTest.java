@@ -117,7 +117,17 @@ class StatusTextTest {
         ClusterStatus status = ClusterStatus.of(List.of(
                 new StatusProbe.Result(
                         new QuorumVoter(101, "127.0.0.1", 9101),
-                        new StatusAnswer(101, 101, 1, image.index(), image.index(), 0, image.digest(), image, Map.of()),
+                        new StatusAnswer(
+                                101,
+                                101,
+                                1,
+                                image.index(),
+                                image.index(),
+                                0,
+                                image.digest(),
+                                image,
+                                Map.of(),
+                                List.of()),
                         null),
                 new StatusProbe.Result(new QuorumVoter(102, "127.0.0.1", 9102), null, "connection refused")));
         NodeFacts.Copy copy = new NodeFacts.Copy("orders-2", 4, 14_862, 32_492);
