@@ -220,11 +220,31 @@ groups:
           summary: "{{ $labels.instance }} cannot upload to the cold tier, or cannot read from it."
           description: "tidemark tier status names the cause. Watch the disks: they fill while uploads wait."
 
+      - alert: TidemarkMetadataDiffers
+        expr: tidemark_controller_metadatalog_differs > 0 or tidemark_server_metadata_differs > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} holds other metadata than a controller, and is not repaired yet."
+          description: >-
+            A repair needs a majority of controllers that agree: start those that are down. tidemark cluster health
+            names any other obstacle.
+
+      - alert: TidemarkMetadataRepaired
+        expr: >-
+          delta(tidemark_controller_metadatalog_repairs[60m]) > 0 or delta(tidemark_server_metadata_repairs[60m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} held other metadata than the majority of the controllers, and has replaced it."
+          description: >-
+            This is a fault of Tidemark or of the machine: report it with the node's log. tidemark metadata why shows
+            when it happened.
+
       - alert: TidemarkMetadataError
         expr: max by (job) (kafka_controller_kafkacontroller_metadataerrorcount) > 0
         labels: {severity: warning}
         annotations:
           summary: "{{ $value }} entries in the metadata log of {{ $labels.job }} had no effect."
           description: >-
-            Nothing is lost, because such commands are repeated, but this is a bug of Tidemark: report it with the log
-            of the controllers. The alert ends when the controllers are restarted.
+            Such commands are repeated, so nothing is lost unless a node's metadata has differed too. This is a bug of
+            Tidemark: report it with the log of the controllers. The alert ends when the controllers are restarted.

@@ -7,6 +7,7 @@ import io.tidemark.broker.api.admin.AuditedCommands;
 import io.tidemark.broker.controllers.QuorumPort;
 import io.tidemark.broker.controllers.link.LinkSettings;
 import io.tidemark.broker.controllers.link.MetadataListener.IndexedEntry;
+import io.tidemark.broker.controllers.link.QuorumLink;
 import io.tidemark.broker.disks.drive.DataDrive;
 import io.tidemark.broker.disks.drive.HangingLoops;
 import io.tidemark.broker.net.ListenerSecurity;
@@ -241,7 +242,7 @@ public final class Broker {
         return console.address();
     }
 
-    QuorumPort controllers() {
+    QuorumLink controllers() {
         return quorum.link();
     }
 

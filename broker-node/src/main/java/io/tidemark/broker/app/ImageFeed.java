@@ -5,11 +5,14 @@ import io.tidemark.broker.controllers.link.MetadataListener;
 import io.tidemark.broker.controllers.link.MetadataListener.IndexedEntry;
 import io.tidemark.broker.controllers.link.QuorumLink;
 import io.tidemark.broker.storage.directory.Removal;
+import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.MetadataRecord;
+import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.QuorumQuery;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.function.BiConsumer;
@@ -33,6 +36,7 @@ final class ImageFeed implements MetadataListener {
         String problem() throws IOException;
     }
 
+    private final int brokerId;
     private final KnownMetadata known;
     private final HistoryCheck history;
     private final QuorumLink link;
@@ -50,9 +54,12 @@ final class ImageFeed implements MetadataListener {
     private boolean ended;
     /** True if an image was received as a whole and its history has not been compared yet. */
     private boolean notCompared;
+    /** True from the replacement of a wrong image until the next image is published. */
+    private boolean replaced;
 
     /** @param publish receives each image, and the kind of removal for logs whose topics it does not contain */
     ImageFeed(
+            int brokerId,
             KnownMetadata known,
             HistoryCheck history,
             QuorumLink link,
@@ -60,6 +67,7 @@ final class ImageFeed implements MetadataListener {
             Consumer<List<IndexedEntry>> received,
             BiConsumer<ClusterImage, Removal> publish,
             Consumer<String> fatal) {
+        this.brokerId = brokerId;
         this.known = known;
         this.history = history;
         this.link = link;
@@ -91,8 +99,39 @@ final class ImageFeed implements MetadataListener {
         if (!keepTold(after, entries, whole)) {
             return;
         }
-        publish.accept(after, whole ? history.unknownTopics() : Removal.DELETE);
+        publish.accept(after, replaced ? Removal.SET_ASIDE : whole ? history.unknownTopics() : Removal.DELETE);
+        replaced = false;
         caughtUp.countDown();
+    }
+
+    /** Keeps the logs of topics that only {@code before} had: a single controller may be the node that is wrong. */
+    @Override
+    public synchronized void onReplaced(ClusterImage before, ClusterImage after) {
+        Optional<PartitionId> ahead = hasPublished() && !ended ? ahead(before, after, brokerId) : Optional.empty();
+        if (ahead.isPresent()) {
+            ended = true;
+            fatal.accept("this broker's metadata differed from that of the controllers, and its replica of "
+                    + before.anyTopic(ahead.get().topicId()).name() + "-"
+                    + ahead.get().partition()
+                    + " has acted on a state that they do not have: start this broker again");
+            return;
+        }
+        replaced = true;
+        onImage(before, after, null);
+    }
+
+    /** Finds a running replica that cannot take its state in {@code after}, because epochs never go back (I6, I7). */
+    static Optional<PartitionId> ahead(ClusterImage before, ClusterImage after, int brokerId) {
+        return before.partitionsOf(brokerId).stream()
+                .filter(id -> {
+                    PartitionState wrong = before.partition(id);
+                    PartitionState right = after.partition(id);
+                    return right != null
+                            && (right.partitionEpoch() < wrong.partitionEpoch()
+                                    || right.leaderEpoch() < wrong.leaderEpoch()
+                                    || right.leaderEpoch() == wrong.leaderEpoch() && right.leader() != wrong.leader());
+                })
+                .findAny();
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.tidemark.broker.app;
 
 import io.tidemark.broker.controllers.OutOfServiceReports;
+import io.tidemark.broker.controllers.link.ImageCheck;
 import io.tidemark.broker.controllers.link.LinkSettings;
 import io.tidemark.broker.controllers.link.MetadataListener.IndexedEntry;
 import io.tidemark.broker.controllers.link.QuorumLink;
@@ -13,6 +14,8 @@ import io.tidemark.model.metadata.Endpoint;
 import io.tidemark.model.metadata.FileDefaults;
 import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.QuorumCommand;
+import io.tidemark.model.metadata.QuorumCommand.NoteDifference;
+import io.tidemark.node.MetricName;
 import io.tidemark.node.MonoClock;
 import io.tidemark.node.Uuids;
 import java.io.IOException;
@@ -60,7 +63,14 @@ final class QuorumWiring implements Part {
         this.history = new HistoryCheck(
                 broker.node().path(), storage.known(), link, threads.blocking(), broker.stopping(), broker.fatal());
         this.feed = new ImageFeed(
-                storage.known(), history, link, broker.epoch(), member::received, member::publish, broker.fatal());
+                broker.id(),
+                storage.known(),
+                history,
+                link,
+                broker.epoch(),
+                member::received,
+                member::publish,
+                broker.fatal());
         this.failures =
                 new OutOfServiceReports(broker.id(), broker.epoch(), broker.image(), link, MonoClock.SYSTEM::now);
         BrokerConfig config = broker.config();
@@ -72,6 +82,17 @@ final class QuorumWiring implements Part {
     public void register(Registry registry) {
         registry.jobs()
                 .every(COMPARE_HISTORY_MS, "compare the metadata with that of the controllers", history::compareSoon);
+        ImageCheck check = link.check();
+        // The note's entry also gives the controllers an image that is newer than the last one published here.
+        check.onOutvoted(index -> link.submit(new NoteDifference(NoteDifference.Kind.BROKER, broker.id(), index)));
+        registry.health().problems(() -> check.problem().stream().toList());
+        registry.health().warnsOf(() -> check.warning().stream().toList());
+        registry.health().add(sink -> {
+            sink.gauge(
+                    MetricName.of("tidemark.server", "Metadata", "Differs"),
+                    check.problem().isPresent() ? 1 : 0);
+            sink.gauge(MetricName.of("tidemark.server", "Metadata", "Repairs"), check.loads());
+        });
     }
 
     /**

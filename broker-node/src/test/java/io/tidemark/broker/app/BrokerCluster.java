@@ -1,5 +1,6 @@
 package io.tidemark.broker.app;
 
+import io.tidemark.broker.controllers.link.ImageCheck;
 import io.tidemark.broker.net.LoopThreads;
 import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.partition.loop.PartitionLoop;
@@ -181,6 +182,16 @@ public final class BrokerCluster implements AutoCloseable {
     /** Returns the loop of a broker's replica. */
     public PartitionLoop loopOf(int id, String topic, int partition) {
         return brokers.get(id).partitions().loopOf(partition(topic, partition).id());
+    }
+
+    /** Returns the comparison of a broker's metadata with that of the controllers. */
+    public ImageCheck check(int id) {
+        return brokers.get(id).controllers().check();
+    }
+
+    /** Returns the image that a broker has published. */
+    public ClusterImage imageOf(int id) {
+        return brokers.get(id).image();
     }
 
     /** Returns the threads of a broker's event loops. */

@@ -22,6 +22,7 @@ import io.tidemark.quorum.ratis.GhostClock;
 import io.tidemark.quorum.ratis.HarnessClient;
 import io.tidemark.quorum.ratis.QuorumHarness;
 import io.tidemark.quorum.ratis.QuorumServer;
+import io.tidemark.quorum.ratis.WrongRecords;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -187,6 +188,7 @@ class PrometheusAlertsTest {
         aReplicaFails();
         aBrokerIsBusy();
         anEntryOfTheMetadataLogIsVoid();
+        aBrokerAndAControllerHoldOtherMetadata();
         mostControllersAreDown();
 
         assertThat(prometheus.firedWithin("1h")).isEqualTo(prometheus.alerts());
@@ -352,6 +354,14 @@ class PrometheusAlertsTest {
         clock.haunt(cluster.quorum().leader());
         GroupClients.createTopic(cluster, "another", 1, 1);
         expect("TidemarkMetadataError");
+    }
+
+    private void aBrokerAndAControllerHoldOtherMetadata() {
+        cluster.check(1).trail().misreadNext(WrongRecords.EXTRA_RECORD);
+        expect("TidemarkMetadataRepaired");
+        // These controllers do not repair themselves, so the difference lasts.
+        WrongRecords.EXTRA_RECORD.plantIn(cluster.quorum().follower());
+        expect("TidemarkMetadataDiffers");
     }
 
     private void mostControllersAreDown() {

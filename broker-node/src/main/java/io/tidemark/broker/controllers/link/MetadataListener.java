@@ -16,6 +16,14 @@ public interface MetadataListener {
     void onImage(ClusterImage before, ClusterImage after, List<IndexedEntry> entries);
 
     /**
+     * Called in place of {@link #onImage} when {@code before} differed from the metadata of the controllers, and their
+     * image has replaced it.
+     */
+    default void onReplaced(ClusterImage before, ClusterImage after) {
+        onImage(before, after, null);
+    }
+
+    /**
      * Called when the metadata log cannot be followed any further, because this version cannot read an entry or a
      * listener failed. No other call follows, and the node should stop.
      */

@@ -33,6 +33,7 @@ public final class QuorumLink implements QuorumPort, QuorumMembership, AutoClose
     private final LinkSettings settings;
     private final LeaderGuess leader;
     private final CommandSender commands;
+    private final ImageCheck check = new ImageCheck();
     private RecordFollower follower;
     private HeartbeatSender heartbeats;
     /** Created for the first query, because queries are rare. */
@@ -135,8 +136,13 @@ public final class QuorumLink implements QuorumPort, QuorumMembership, AutoClose
             if (follower != null) {
                 throw new IllegalStateException("the metadata is followed already");
             }
-            follower = new RecordFollower(settings, leader, listener);
+            follower = new RecordFollower(settings, leader, check, listener);
         }
+    }
+
+    /** Compares the image that {@link #follow} computes with that of the controllers. */
+    public ImageCheck check() {
+        return check;
     }
 
     /**

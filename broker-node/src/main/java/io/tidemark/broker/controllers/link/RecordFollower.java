@@ -16,6 +16,7 @@ import io.tidemark.node.Threads;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -29,6 +30,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The next controller may have been restored from older data. So it must first repeat the last entry that was
  * received, in the same answer as the new ones.
+ *
+ * <p>If {@link ImageCheck} finds that the image differs, a controller's image takes the place of the next entries.
  */
 final class RecordFollower implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RecordFollower.class);
@@ -44,6 +47,7 @@ final class RecordFollower implements AutoCloseable {
 
     private final LeaderGuess leader;
     private final QuorumCaller caller;
+    private final ImageCheck check;
     private final MetadataListener listener;
     private final ScheduledThreadPoolExecutor thread;
     private final boolean longPolls;
@@ -69,7 +73,8 @@ final class RecordFollower implements AutoCloseable {
     private long knownQuorum = QuorumQuery.Poll.ANY_QUORUM;
     private int failures;
 
-    RecordFollower(LinkSettings settings, LeaderGuess leader, MetadataListener listener) {
+    RecordFollower(LinkSettings settings, LeaderGuess leader, ImageCheck check, MetadataListener listener) {
+        this.check = check;
         this.leader = leader;
         this.listener = listener;
         this.longPolls = settings.rpc() == QuorumRpc.GRPC;
@@ -90,7 +95,7 @@ final class RecordFollower implements AutoCloseable {
                 unconfirmed ? last.index() : nextIndex, longPolls ? pollMs : 0, MAX_BYTES, knownQuorum);
         caller.read(from, QueryCodec.encode(poll))
                 .whenComplete((reply, failure) ->
-                        run(() -> read(from, reply, failure, answer -> answered(from, answer)), 0));
+                        run(() -> read(from, reply, failure, whole(from, answer -> polled(from, answer))), 0));
     }
 
     /** Decodes one kind of answer. */
@@ -117,38 +122,77 @@ final class RecordFollower implements AutoCloseable {
         }
     }
 
-    private void answered(QuorumVoter from, byte[] answer) {
-        AnswerParts parts = AnswerParts.of(answer);
-        if (parts == null) {
-            answered(from, QueryCodec.decodePoll(answer));
-        } else {
-            LOG.info("controller {} sends {} bytes of metadata, in parts", from.id(), parts.size());
-            readOn(from, parts);
-        }
+    /** Returns a reader that passes an answer on once all its parts have arrived. */
+    private Reader whole(QuorumVoter from, Reader reader) {
+        return answer -> {
+            AnswerParts parts = AnswerParts.of(answer);
+            if (parts == null) {
+                reader.read(answer);
+            } else {
+                LOG.info("controller {} sends {} bytes of metadata, in parts", from.id(), parts.size());
+                readOn(from, parts, reader);
+            }
+        };
     }
 
     /**
      * Reads an answer that comes in several parts. If the controller fails meanwhile, the parts are dropped and the
      * next controller is polled from the same index.
      */
-    private void readOn(QuorumVoter from, AnswerParts parts) {
+    private void readOn(QuorumVoter from, AnswerParts parts, Reader reader) {
         if (parts.complete()) {
-            answered(from, QueryCodec.decodePoll(parts.answer()));
+            reader.read(parts.answer());
             return;
         }
         caller.read(from, QueryCodec.encode(parts.next()))
                 .whenComplete((reply, failure) -> run(
                         () -> read(from, reply, failure, answer -> {
                             parts.add(answer);
-                            readOn(from, parts);
+                            readOn(from, parts, reader);
                         }),
                         0));
     }
 
-    private void answered(QuorumVoter from, PollAnswer answer) {
+    private void polled(QuorumVoter from, byte[] bytes) {
+        PollAnswer answer = QueryCodec.decodePoll(bytes);
         if (!learn(answer.quorum())) {
             return;
         }
+        Optional<QuorumVoter> source = answer.nextIndex() > nextIndex ? check.takeSource(from) : Optional.empty();
+        if (source.isPresent()) {
+            load(source.get());
+        } else {
+            answered(from, answer);
+        }
+    }
+
+    /** Reads a controller's image. After a failure the entries are polled again, and their stamps lead here again. */
+    private void load(QuorumVoter source) {
+        Reader status = answer -> replace(QueryCodec.decodeStatus(answer).image());
+        caller.read(source, QueryCodec.encode(new QuorumQuery.Status()))
+                .whenComplete((reply, failure) -> run(() -> read(source, reply, failure, whole(source, status)), 0));
+    }
+
+    private void replace(ClusterImage loaded) {
+        if (loaded.index() > image.index()) {
+            LOG.info("loaded the metadata at index {} in place of this broker's own", loaded.index());
+            ClusterImage before = image;
+            image = loaded;
+            nextIndex = loaded.index() + 1;
+            last = null;
+            unconfirmed = false;
+            check.loaded(loaded);
+            try {
+                listener.onReplaced(before, loaded);
+            } catch (RuntimeException e) {
+                listener.onFailure(e);
+                return;
+            }
+        }
+        poll();
+    }
+
+    private void answered(QuorumVoter from, PollAnswer answer) {
         List<QuorumQuery.IndexedEntry> entries = answer.entries();
         if (unconfirmed && !entries.isEmpty()) {
             if (entries.get(0).index() != last.index()
@@ -231,17 +275,19 @@ final class RecordFollower implements AutoCloseable {
                         answer.image().index(),
                         before.index());
                 image = answer.image();
+                check.trail().restart(image);
                 listener.onImage(before, image, null);
             }
         } else if (!fresh.isEmpty()) {
             List<MetadataListener.IndexedEntry> entries = new ArrayList<>(fresh.size());
             for (QuorumQuery.IndexedEntry indexed : fresh) {
                 MetadataEntry entry = RecordCodec.decode(indexed.bytes());
-                image = image.apply(indexed.index(), entry);
+                image = check.trail().apply(image, indexed.index(), entry);
                 entries.add(new MetadataListener.IndexedEntry(indexed.index(), entry, indexed.bytes()));
             }
             last = fresh.get(fresh.size() - 1);
             listener.onImage(before, image, entries);
+            check.applied(caller, leader.voters());
         }
         nextIndex = Math.max(nextIndex, answer.nextIndex());
     }
