@@ -44,8 +44,10 @@ final class EntryJson {
         row.put("void", view.effect() == Effect.UNKNOWN ? null : view.effect() == Effect.VOID);
         row.put("basedOn", entry.basedOn());
         Stamp stamp = entry.stamp();
-        row.put("stampIndex", stamp.isKnown() ? stamp.index() : null);
-        row.put("stampDigest", stamp.isKnown() ? String.format("%016x", stamp.digest()) : null);
+        if (stamp.isKnown()) {
+            row.put("stampIndex", stamp.index());
+            row.put("stampDigest", String.format("%016x", stamp.digest()));
+        }
         row.put("cause", cause(entry.cause(), names));
         List<Object> records = new ArrayList<>();
         for (MetadataRecord record : filter.records(entry, names)) {

@@ -55,7 +55,8 @@ class EntryStampsTest {
         append(0);
         assertThat(run("verify").out()).contains("\"stamps\":1", "\"sound\":true");
         assertThat(run("dump").out())
-                .contains("\"stampIndex\":null", "\"stampIndex\":" + index + ",\"stampDigest\":\"" + digest + "\"");
+                .containsOnlyOnce("stampIndex")
+                .contains("\"stampIndex\":" + index + ",\"stampDigest\":\"" + digest + "\"");
     }
 
     @Test
