@@ -146,7 +146,7 @@ final class Judge {
     Optional<String> look(Controller controller) {
         RaftServer.Division division = controller.division();
         // A stalled sync may hold the lock of the log.
-        if (division == null || controller.life().disk.health() == ModelDisk.Health.STALLED) {
+        if (division == null || controller.life().disk.health().blocks()) {
             return Optional.empty();
         }
         try {

@@ -30,10 +30,16 @@ final class ModelDisk {
         HEALTHY,
         /** No sync returns. */
         STALLED,
+        /** No sync of a log file returns. */
+        LAGGING,
         /** No file grows. */
         FULL,
         /** Every third operation fails. */
-        FAILING
+        FAILING;
+
+        boolean blocks() {
+            return this == STALLED || this == LAGGING;
+        }
     }
 
     interface Operation {
@@ -232,7 +238,7 @@ final class ModelDisk {
 
     synchronized void sync(Inode inode, String name) throws IOException {
         boolean interrupted = false;
-        while (health == Health.STALLED) {
+        while (health == Health.STALLED || health == Health.LAGGING && name.startsWith("log_")) {
             try {
                 wait();
             } catch (InterruptedException e) {

@@ -4,14 +4,21 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * A schedule of faults. Every step has a meaning in every state, or does nothing, so any steps can be left out. As a
- * file, a plan has its kind in the first line, a step in each further one, and comments after {@code #}.
+ * file, a plan has its kind in the first line, a step in each further one, and comments after {@code #}. The
+ * line {@code for N in 1..9: STEP; STEP} repeats its steps with each number, as for a crash at every file operation.
  *
  * @param kind {@code played} for {@link PlayedPeers}, or {@code real} for {@link RealQuorum}
  */
 record Plan(String kind, List<String> steps) {
+    private static final Pattern LOOP = Pattern.compile("for N in (\\d+)\\.\\.(\\d+): *(.*)");
+
     /** One line of a plan: a verb and its arguments. */
     record Step(List<String> words) {
         Step(String line) {
@@ -41,7 +48,18 @@ record Plan(String kind, List<String> steps) {
         if (content.isEmpty() || !content.get(0).matches("played|real")) {
             throw new IllegalArgumentException("a schedule begins with the line 'played' or 'real'");
         }
-        return new Plan(content.get(0), content.subList(1, content.size()));
+        return new Plan(
+                content.get(0), content.stream().skip(1).flatMap(Plan::unroll).toList());
+    }
+
+    private static Stream<String> unroll(String line) {
+        Matcher loop = LOOP.matcher(line);
+        return !loop.matches()
+                ? Stream.of(line)
+                : IntStream.rangeClosed(Integer.parseInt(loop.group(1)), Integer.parseInt(loop.group(2)))
+                        .boxed()
+                        .flatMap(number -> Stream.of(
+                                loop.group(3).replace("N", number.toString()).split(" *; *")));
     }
 
     String text() {

@@ -168,7 +168,7 @@ final class PlayedPeers implements Run {
     private void disk(Health health) {
         judge.tell("the disk is " + health.name().toLowerCase(Locale.ROOT));
         real.life().disk.set(health);
-        if (health != Health.STALLED) {
+        if (!health.blocks()) {
             awaitAnswers();
         }
     }
@@ -178,7 +178,7 @@ final class PlayedPeers implements Run {
         RaftServer.Division division = real.division();
         List<Entry> log = history.leader().log();
         int count = log.size();
-        if (real.life().disk.health() == Health.STALLED) {
+        if (real.life().disk.health().blocks()) {
             // A stalled sync may hold the lock of the log.
             return Math.min(count, lastSent == null ? 0 : Math.min(sentUpTo, lastSent.shares(history.leader())));
         }
@@ -361,7 +361,7 @@ final class PlayedPeers implements Run {
                     }
                 });
         unanswered.add(answered);
-        if (life.disk.health() == Health.STALLED) {
+        if (life.disk.health().blocks()) {
             judge.within(HEAD_START, answered::isDone);
         } else if (!overlaps) {
             awaitAnswers();

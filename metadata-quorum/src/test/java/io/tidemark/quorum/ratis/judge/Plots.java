@@ -34,7 +34,12 @@ final class Plots {
             "stand",
             CRASH + " {0|{1..5}|{1..25}}",
             CRASH + " {1..12}; {append 0 9|snapshot 0 1|purge|write 5; append 0 9}",
-            "disk stalled",
+            "write 5; {change {104..106}|}; commit 0; {" + CRASH
+                    + " {1..40}|disk full}; snapshot 0 1; disk healthy; append 0 9",
+            "write 6; append 0 99; elect 0 {1..5}; write 2; " + CRASH + " {1..10}; append 0 9; append 0 9",
+            "write 5; append 0 99; elect 0 {1..5}; write 5; disk lagging; append 0 1; append 0 9; power {1..8}; disk healthy",
+            "write 9; disk lagging; append 0 2; append 0 2; commit 0; snapshot 0 1; disk healthy",
+            "disk {stalled|lagging}",
             "disk {full|failing}",
             "disk healthy",
             "disk healthy");
@@ -44,7 +49,7 @@ final class Plots {
             "net " + WHO + " {in|out|both|both} {cut|cut|lossy|slow|repeats|reorders}; write {0..5}; run {100..900}",
             "net all both {lossy|slow|repeats|reorders}; run {200..900}",
             "net leader both cut; write {1..9}; idle 50; {kill same 0|}; run 600",
-            "disk {" + WHO + "|all} {stalled|full|failing}; {write 5|kill leader 0}; {run|idle} {100..1200}",
+            "disk {" + WHO + "|all} {stalled|lagging|full|failing}; {write 5|kill leader 0}; {run|idle} {100..1200}",
             CRASH + " {" + WHO + "|all} {0|{1..6}|{1..30}}; write 5; run {50..600}",
             CRASH + " " + WHO + " 0; commits",
             "start {all|all|{0..3}}; {|power {0..3} {1..40}}; run {0..500}",
@@ -62,7 +67,9 @@ final class Plots {
     private Plots() {}
 
     static List<String> played(Random random) {
-        return draw(PLAYED, 15 + random.nextInt(45), random);
+        List<String> steps = new ArrayList<>(steps("{||append 0 9; elect 0 9; commit 0; heartbeat 99}", random));
+        steps.addAll(draw(PLAYED, 15 + random.nextInt(35), random));
+        return steps;
     }
 
     /** The second number of the first step is the least election timeout; 300 ms is the shipped one. */

@@ -1,5 +1,6 @@
 package io.tidemark.quorum.ratis.judge;
 
+import io.tidemark.node.ProcessStart;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -95,6 +96,7 @@ public final class QuorumSimMain implements Callable<Integer> {
     private Path folder;
 
     public static void main(String[] arguments) {
+        ProcessStart.begin();
         Runtime.getRuntime().halt(new CommandLine(new QuorumSimMain()).execute(arguments));
     }
 

@@ -361,6 +361,10 @@ final class RealQuorum implements Run {
             } else if (wrongLooks.merge(one.id(), 1, Integer::sum) >= LOOKS) {
                 judge.broken("the members in memory are those of the log", problem.get());
             }
+            QuorumServer server = one.life().server;
+            if (server != null && one.runs() && server.stampMismatches() > 0) {
+                judge.broken("an index has one digest", "controller " + one.id() + " finds that its state differs");
+            }
             RaftServer.Division division = one.division();
             if (division != null) {
                 long term = division.getInfo().getCurrentTerm();
