@@ -328,13 +328,28 @@ public final class QuorumHarness implements AutoCloseable {
 
     /** Starts a controller that is not running. */
     public void startNode(int id) {
+        startNode(id, voters());
+    }
+
+    /** Starts a controller whose file names these controllers. */
+    public void startNode(int id, List<QuorumVoter> file) {
+        running.put(id, startProcess(id, file, directory(id)));
+    }
+
+    /** Gives a controller another port in the files of all later starts. */
+    public void changePort(int id) {
+        voters.replaceAll(voter -> voter.id() == id ? freeVoters(id, 1).get(0) : voter);
+    }
+
+    /** Starts a controller in any directory. The caller closes it. */
+    QuorumServer startProcess(int id, List<QuorumVoter> file, Path directory) {
         try {
-            Files.createDirectories(directory(id));
+            Files.createDirectories(directory);
             QuorumSettings settings = adjust.apply(new QuorumSettings(
                     id,
-                    voters(),
+                    file,
                     clusterId,
-                    directory(id),
+                    directory,
                     rpc,
                     ELECTION_MIN_MS,
                     ELECTION_MAX_MS,
@@ -348,12 +363,9 @@ public final class QuorumHarness implements AutoCloseable {
                             List.of(BalanceSettings.MODE, Deletion.RETENTION),
                             key -> Keys.get(key).standard())));
             // The port may be in use for a moment, because outgoing connections get ports from the same range.
-            promptly("the port of controller " + id)
+            return promptly("the port of controller " + id)
                     .ignoreExceptionsMatching(BindException.class::isInstance)
-                    .until(() -> {
-                        running.put(id, start(id, settings));
-                        return true;
-                    });
+                    .until(() -> start(id, settings), server -> true);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
