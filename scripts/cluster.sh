@@ -47,12 +47,15 @@
 #   pause N           suspends a node's process (SIGSTOP)
 #   resume N          continues a paused node (SIGCONT)
 #   quorum members [--json]  shows the members of the quorum, how much of the log each has, and how many may fail
-#   quorum add N      formats and starts a new controller of the inventory, which becomes a member when it has the log
-#   quorum remove MEMBER [--force]  removes a controller and stops it; if it is active, another one takes over first.
-#                     Refused if too few live controllers would remain; --force does it in any case
-#   quorum replace MEMBER [N]  adds controller N, then removes MEMBER. Without N, adds MEMBER again, whose directory is
-#                     lost or empty. Repeat the command if it was interrupted
-#   quorum transfer [N]  makes N, or the member with the longest log, the active controller
+#   quorum add N [--timeout S]  formats and starts a new controller of the inventory, which becomes a member when it has
+#                     the log. Retries each step for S, such as 90 or 2m (60), and may be repeated
+#   quorum remove MEMBER [--force] [--timeout S]  removes a controller and stops it; if it is active, another one takes
+#                     over first. Retries for S (60) while too few live controllers would remain; --force does not wait
+#                     for them
+#   quorum replace MEMBER [N] [--timeout S]  adds controller N, then removes MEMBER. Without N, adds MEMBER again, whose
+#                     directory is lost or empty. Retries each step for S (60), and may be repeated
+#   quorum transfer [N] [--timeout S]  makes N, or the member with the longest log, the active controller. Retries for
+#                     S (60)
 #   disk list [BROKER] [--json]  shows the disks of the brokers: state, room, replicas and moves
 #   disk online BROKER PATH [--json]  brings a disk back that has failed or was missing, without a restart
 #   disk format BROKER PATH [--yes] [--json]  brings in a new, empty disk, and gives up the one that it replaces
@@ -896,7 +899,7 @@ quorum_join() {
   ask_nodes "$id" || exit 1
   [[ $dry_run == no ]] || state[$id]=STATE process[$id]=PID marks[$id]=MARKS
   plan=$(quorum_main plan "$id" ${old:+--replaces "$old"} --state "${state[$id]}" --pid "${process[$id]}" \
-    --marks "${marks[$id]}" --directory "${path[$id]}") || exit 1
+    --marks "${marks[$id]}" --directory "${path[$id]}" ${GIVEN[--timeout]:+--timeout "${GIVEN[--timeout]}"}) || exit 1
   if [[ $dry_run == yes ]]; then
     echo "$plan"
     # The plan for a new node.
@@ -913,6 +916,7 @@ quorum_join() {
 quorum_step() {
   case $1 in
     say) echo "$2" ;;
+    timeout) export TIDEMARK_START_TIMEOUT_S=$2 && START_TIMEOUT_S=$2 ;;
     format) on_nodes format-nodes joining "$(cluster_id)" -- "$2" ;;
     start) start_where_they_are "$2" ;;
     stop) on_nodes halt -- "$2" ;;
@@ -929,7 +933,7 @@ quorum_step() {
 
 quorum_remove() {
   local id=$1
-  quorum_main remove "$@" || exit 1
+  quorum_main remove "$@" ${GIVEN[--timeout]:+--timeout "${GIVEN[--timeout]}"} || exit 1
   [[ ${role[$id]:-} == controller ]] || return 0
   on_nodes removed -- "$id" || exit 1
   [[ $dry_run == yes ]] || echo "now delete the line of controller $id from $inventory: nodes contact the" \
@@ -950,15 +954,16 @@ quorum() {
   case $command in
     members) quorum_main members "$@" ;;
     transfer)
-      [[ $# -eq 0 ]] || require_controller "$1"
+      [[ ${#WORDS[@]} -eq 0 ]] || require_controller "${WORDS[0]}"
       quorum_main transfer "$@"
       ;;
     add)
-      require_controller "$1"
-      quorum_join "$1"
+      require_controller "${WORDS[0]}"
+      quorum_join "${WORDS[0]}"
       ;;
     remove) quorum_remove "${WORDS[0]}" ${GIVEN[--force]:+--force} ;;
     replace)
+      set -- "${WORDS[@]}"
       require_controller "${2:-$1}"
       [[ $1 != "${2:-}" ]] || die "to replace $1 by itself, with an empty directory: $(hint quorum replace "$1")"
       quorum_join "${2:-$1}" "$1"

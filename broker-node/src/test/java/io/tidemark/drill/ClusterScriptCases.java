@@ -602,6 +602,21 @@ abstract class ClusterScriptCases {
     }
 
     @Test
+    void quorumCommandsPassTheirTimeoutToEachStep() throws Exception {
+        answer("plan", "timeout 120\nawait 104\nremove 103\n");
+        answer("await", "");
+        answer("remove", "");
+        answer("transfer", "");
+        assertThat(cluster("quorum replace --timeout 2m 103 104").status()).isZero();
+        assertThat(cluster("quorum transfer --timeout 2m").status()).isZero();
+        assertThat(asked()).hasSize(4);
+        assertThat(asked().get(0)).contains(" 104 --replaces 103 ").endsWith(" --timeout 2m");
+        assertThat(asked().get(1)).endsWith(" 104 --timeout 120");
+        assertThat(asked().get(2)).endsWith(" 103 --timeout 2m");
+        assertThat(asked().get(3)).startsWith("QuorumMain transfer").endsWith(" --timeout 2m");
+    }
+
+    @Test
     void quorumReplaceEndsAtTheFirstFailedStep() throws Exception {
         answer("plan", "format 104\nstart 104\nawait 104\nremove 103\n");
         answer("remove", "");

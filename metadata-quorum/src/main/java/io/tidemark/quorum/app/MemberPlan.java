@@ -5,6 +5,7 @@ import io.tidemark.model.metadata.QuorumQuery.MembersAnswer;
 import io.tidemark.node.ClusterCommand;
 import io.tidemark.node.NodeDirectory;
 import io.tidemark.quorum.ratis.QuorumAdmin;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -15,8 +16,8 @@ import java.util.stream.Collectors;
  *
  * <p>A plan is a list of steps for {@code cluster.sh}: {@code stop ID}, {@code format ID}, {@code start ID}, {@code
  * await ID} (until it is a member), {@code remove ID} and {@code say TEXT}. It holds only steps that are still to do, so
- * an interrupted change can be repeated. All methods throw IllegalArgumentException with the reason and the remedy if the change is
- * refused.
+ * a change can be repeated, also one that has finished. All methods name the reason and the remedy if they refuse: with
+ * an IOException if the members may allow the change later, else with an IllegalArgumentException.
  */
 final class MemberPlan {
     private static final String FORMATTED = "meta.properties";
@@ -52,14 +53,14 @@ final class MemberPlan {
         }
     }
 
-    static List<String> add(Node node, MembersAnswer members) {
+    static List<String> add(Node node, MembersAnswer members) throws IOException {
         if (node.runsWithoutDirectory() && QuorumAdmin.has(members, node.id())) {
             requireMajorityWithout(node, members);
             List<String> steps = new ArrayList<>(List.of("stop " + node.id()));
             steps.addAll(add(node.stopped(), members));
             return steps;
         }
-        if (node.state().equals("running") && node.used() && QuorumAdmin.has(members, node.id())) {
+        if (runsAsMember(node, members)) {
             return List.of(alreadyMember(node));
         }
         requireUnused(node);
@@ -76,15 +77,19 @@ final class MemberPlan {
     /**
      * @param old the member to replace; the id of {@code node} if that one has lost its directory, or has a new disk
      */
-    static List<String> replace(int old, Node node, MembersAnswer members) {
+    static List<String> replace(int old, Node node, MembersAnswer members) throws IOException {
         if (old == node.id()) {
+            if (runsAsMember(node, members)) {
+                return List.of(alreadyMember(node) + ", and keeps its log. To discard that log, stop " + old
+                        + " and move " + node.directory() + " away first");
+            }
             if (node.used()) {
                 throw new IllegalArgumentException(node.directory() + " is not empty: stop " + old
                         + " and move that directory away first, or replace it by another node");
             }
             return add(node, members);
         }
-        if (!QuorumAdmin.has(members, old)) {
+        if (!QuorumAdmin.has(members, old) && !QuorumAdmin.has(members, node.id())) {
             throw new IllegalArgumentException("controller " + old
                     + " is no member of the quorum, so there is nothing to replace; members are: "
                     + members.voters().stream()
@@ -100,6 +105,10 @@ final class MemberPlan {
         }
         steps.add("remove " + old);
         return steps;
+    }
+
+    private static boolean runsAsMember(Node node, MembersAnswer members) {
+        return node.state().equals("running") && node.used() && QuorumAdmin.has(members, node.id());
     }
 
     private static String alreadyMember(Node node) {
@@ -134,13 +143,13 @@ final class MemberPlan {
     }
 
     /** Refuses to let a member join anew, with an empty log, while another member lacks a part of the log. */
-    static void requireMayJoin(int id, MembersAnswer members) {
+    static void requireMayJoin(int id, MembersAnswer members) throws IOException {
         List<Integer> missing = members.voters().stream()
                 .filter(other -> other.id() != id && !QuorumAdmin.isThere(members, other))
                 .map(Member::id)
                 .toList();
         if (QuorumAdmin.has(members, id) && !missing.isEmpty()) {
-            throw new IllegalArgumentException("controller " + id + " is a member whose log is gone, and " + missing
+            throw new IOException("controller " + id + " is a member whose log is gone, and " + missing
                     + " is down or lacks a part of the log. With two copies missing at once, no remaining copy may have"
                     + " all committed entries. Bring " + missing + " back first");
         }

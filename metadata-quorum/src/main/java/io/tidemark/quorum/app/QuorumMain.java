@@ -7,6 +7,7 @@ import io.tidemark.model.metadata.QuorumQuery.Member;
 import io.tidemark.model.metadata.QuorumQuery.MembersAnswer;
 import io.tidemark.node.ClusterCommand;
 import io.tidemark.node.DirectoryException;
+import io.tidemark.node.Durations;
 import io.tidemark.node.ProcessStart;
 import io.tidemark.node.Uuids;
 import io.tidemark.quorum.ratis.NewQuorum;
@@ -15,13 +16,13 @@ import io.tidemark.tls.Operator;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -38,8 +39,8 @@ import picocli.CommandLine.Parameters;
         exitCodeListHeading = "Exit status:%n",
         exitCodeList = {"0:done", "1:refused or impossible, with the reason", "2:usage"})
 public final class QuorumMain {
-    private static final long PATIENCE_MS = 10_000;
-    private static final long LOOK_AGAIN_MS = 200;
+    /** A question waits this long for an active controller. */
+    private static final Duration PATIENCE = Duration.ofSeconds(10);
 
     private final PrintStream out;
     private final PrintStream err;
@@ -57,6 +58,13 @@ public final class QuorumMain {
     /** Returns the exit status. */
     static int run(PrintStream out, PrintStream err, String... arguments) {
         CommandLine line = new CommandLine(new QuorumMain(out, err));
+        line.registerConverter(
+                Duration.class, text -> Durations.timeout(text, CommandLine.TypeConversionException::new));
+        // The usage would list options that the script sets, and that its users do not know.
+        line.setParameterExceptionHandler((wrong, words) -> {
+            err.println("tidemark: " + wrong.getMessage());
+            return CommandLine.ExitCode.USAGE;
+        });
         line.setExecutionExceptionHandler((problem, command, parsed) -> {
             if (problem instanceof IOException
                     || problem instanceof IllegalArgumentException
@@ -80,14 +88,29 @@ public final class QuorumMain {
         @Option(names = "--rpc", defaultValue = "grpc", description = "transport of the quorum, grpc or netty")
         private String rpc;
 
-        QuorumAdmin open() throws IOException {
+        QuorumAdmin open(Duration patience) throws IOException {
             return new QuorumAdmin(
                     QuorumVoter.parseList(controllers),
                     clusterId,
                     QuorumRpc.valueOf(rpc.toUpperCase(Locale.ROOT)),
                     Operator.current().identity(),
-                    PATIENCE_MS);
+                    patience.toMillis());
         }
+    }
+
+    /** The option of the commands that retry. */
+    static final class Timeout {
+        private static final Duration DEFAULT = Duration.ofSeconds(60);
+
+        @Option(names = "--timeout", paramLabel = "TIME", description = "how long to retry, 60 s by default")
+        private Duration given;
+    }
+
+    /** Returns a client that retries until the timeout, and says meanwhile what it waits for. */
+    private QuorumAdmin retrying(Where where, Timeout timeout) throws IOException {
+        QuorumAdmin quorum = where.open(timeout.given == null ? Timeout.DEFAULT : timeout.given);
+        quorum.reportWaitsTo(obstacle -> err.println("retrying until --timeout: " + obstacle));
+        return quorum;
     }
 
     @Command(
@@ -95,7 +118,7 @@ public final class QuorumMain {
             mixinStandardHelpOptions = true,
             description = "shows the members and how much of the log each has")
     int members(@Mixin Where where, @Option(names = "--json") boolean json) throws IOException {
-        try (QuorumAdmin quorum = where.open()) {
+        try (QuorumAdmin quorum = where.open(PATIENCE)) {
             MembersAnswer members = quorum.members();
             if (json) {
                 out.println(Json.of(row(members)));
@@ -165,10 +188,11 @@ public final class QuorumMain {
             description = "removes a member; if it is the active controller, another one takes over first")
     int remove(
             @Mixin Where where,
+            @Mixin Timeout timeout,
             @Parameters(paramLabel = "ID") int id,
             @Option(names = "--force", description = "remove it even if too few of the others are live") boolean force)
             throws IOException {
-        try (QuorumAdmin quorum = where.open()) {
+        try (QuorumAdmin quorum = retrying(where, timeout)) {
             if (quorum.remove(id, force)) {
                 out.println("controller " + id + " is no longer a member");
                 out.println(tolerance(quorum.membersHeardFrom()));
@@ -183,9 +207,12 @@ public final class QuorumMain {
             name = "transfer",
             mixinStandardHelpOptions = true,
             description = "makes another member the active controller, by default the one with the longest log")
-    int transfer(@Mixin Where where, @Parameters(paramLabel = "ID", arity = "0..1", defaultValue = "-1") int to)
+    int transfer(
+            @Mixin Where where,
+            @Mixin Timeout timeout,
+            @Parameters(paramLabel = "ID", arity = "0..1", defaultValue = "-1") int to)
             throws IOException {
-        try (QuorumAdmin quorum = where.open()) {
+        try (QuorumAdmin quorum = retrying(where, timeout)) {
             out.println("controller " + quorum.transfer(to).leaderId() + " is the active controller");
             return 0;
         }
@@ -199,8 +226,8 @@ public final class QuorumMain {
                 "Refuses a member while another one is down or does not have the whole log."
             })
     int mayJoin(@Mixin Where where, @Parameters(paramLabel = "ID") int id) throws IOException {
-        try (QuorumAdmin quorum = where.open()) {
-            MembersAnswer members = quorum.members();
+        try (QuorumAdmin quorum = where.open(PATIENCE)) {
+            MembersAnswer members = quorum.membersHeardFrom();
             MemberPlan.requireMayJoin(id, members);
             out.println(QuorumAdmin.has(members, id) ? "member" : "new");
             return 0;
@@ -212,11 +239,12 @@ public final class QuorumMain {
             mixinStandardHelpOptions = true,
             description = {
                 "Prints the steps that make a controller a member, one a line:",
-                "stop ID, format ID, start ID, await ID, remove ID, or say TEXT.",
+                "timeout SECONDS, stop ID, format ID, start ID, await ID, remove ID, or say TEXT.",
                 "After an interrupted change only the remaining steps."
             })
     int plan(
             @Mixin Where where,
+            @Mixin Timeout timeout,
             @Parameters(paramLabel = "ID") int id,
             @Option(names = "--replaces", paramLabel = "ID", description = "the member to replace; may be the same ID")
                     Integer old,
@@ -227,9 +255,13 @@ public final class QuorumMain {
             @Option(names = "--directory", required = true, description = "the node's data directory") String directory)
             throws IOException {
         MemberPlan.Node node = new MemberPlan.Node(id, state, pid, Set.of(marks.split(",")), directory);
-        try (QuorumAdmin quorum = where.open()) {
-            MembersAnswer members = quorum.members();
-            List<String> steps = old == null ? MemberPlan.add(node, members) : MemberPlan.replace(old, node, members);
+        try (QuorumAdmin quorum = retrying(where, timeout)) {
+            List<String> steps = quorum.decide(
+                    members -> old == null ? MemberPlan.add(node, members) : MemberPlan.replace(old, node, members));
+            if (timeout.given != null) {
+                // The script waits for the start of the node, and counts in whole seconds.
+                out.println("timeout " + timeout.given.plusMillis(999).toSeconds());
+            }
             steps.forEach(out::println);
             return 0;
         }
@@ -239,29 +271,14 @@ public final class QuorumMain {
             name = "await",
             mixinStandardHelpOptions = true,
             description = "waits until a controller is a member; exit status 1 if it is none in time")
-    int await(
-            @Mixin Where where,
-            @Parameters(paramLabel = "ID") int id,
-            @Option(names = "--timeout", required = true, paramLabel = "SECONDS") int seconds)
-            throws IOException, InterruptedException {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
-        try (QuorumAdmin quorum = where.open()) {
-            while (!isMember(quorum, id)) {
-                if (System.nanoTime() - deadline >= 0) {
-                    return 1;
+    int await(@Mixin Where where, @Mixin Timeout timeout, @Parameters(paramLabel = "ID") int id) throws IOException {
+        try (QuorumAdmin quorum = retrying(where, timeout)) {
+            return quorum.decide(members -> {
+                if (!QuorumAdmin.has(members, id)) {
+                    throw new IOException("controller " + id + " is not a member yet");
                 }
-                TimeUnit.MILLISECONDS.sleep(LOOK_AGAIN_MS);
-            }
-            return 0;
-        }
-    }
-
-    /** Also false while no controller is active: an election may be in progress. */
-    private static boolean isMember(QuorumAdmin quorum, int id) {
-        try {
-            return QuorumAdmin.has(quorum.members(), id);
-        } catch (IOException e) {
-            return false;
+                return 0;
+            });
         }
     }
 

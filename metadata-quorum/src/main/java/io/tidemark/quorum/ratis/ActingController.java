@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 import org.apache.ratis.client.RaftClient;
 import org.apache.ratis.client.RaftClientConfigKeys;
 import org.apache.ratis.conf.RaftProperties;
@@ -38,6 +39,7 @@ import org.apache.ratis.protocol.exceptions.NotLeaderException;
 import org.apache.ratis.protocol.exceptions.TimeoutIOException;
 import org.apache.ratis.rpc.CallId;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
+import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.util.TimeDuration;
 
 /**
@@ -48,39 +50,36 @@ final class ActingController implements Closeable {
     private static final long ANSWER_MS = 2_000;
     private static final long RETRY_MS = 100;
 
-    /** A busy machine may need more than one {@link #ANSWER_MS} for a TLS handshake. */
-    private static final int TIMEOUTS_PER_CONNECTION = 3;
+    /** The answer to a change may take this long. The caller then looks for the active controller again. */
+    private static final long CHANGE_MS = 5_000;
 
-    private final Map<QuorumVoter, Integer> timeouts = new HashMap<>();
+    /** A busy machine may need more than one {@link #ANSWER_MS} for a TLS handshake. */
+    private static final int FAILURES_PER_CONNECTION = 3;
+
+    private final Map<QuorumVoter, Integer> failures = new HashMap<>();
     private final Set<QuorumVoter> known;
     private final String clusterId;
     private final RaftClient questions;
     private final RaftClient changes;
-    private final long patienceMs;
     private final boolean tool;
     private final Optional<NodeIdentity> identity;
 
+    /** The controller that has last answered {@link #members}. It receives all other requests. */
+    private QuorumVoter active;
+
     /**
      * @param known some controllers of the quorum
-     * @param patienceMs how long to look for an active controller, milliseconds
-     * @param changeMs how long a change may take to be answered, milliseconds
      * @param tool true if failures of TLS are explained for the user of a tool ({@link TlsFailures})
      */
     ActingController(
-            List<QuorumVoter> known,
-            String clusterId,
-            QuorumRpc rpc,
-            Optional<NodeIdentity> identity,
-            long patienceMs,
-            long changeMs,
-            boolean tool) {
+            List<QuorumVoter> known, String clusterId, QuorumRpc rpc, Optional<NodeIdentity> identity, boolean tool) {
         this.tool = tool;
-        this.known = new LinkedHashSet<>(known);
+        this.known = new LinkedHashSet<>();
         this.clusterId = clusterId;
-        this.patienceMs = patienceMs;
         this.identity = identity;
         this.questions = client(known, clusterId, rpc, identity, ANSWER_MS);
-        this.changes = client(known, clusterId, rpc, identity, changeMs);
+        this.changes = client(known, clusterId, rpc, identity, CHANGE_MS);
+        known.forEach(this::know);
     }
 
     private static RaftClient client(
@@ -97,17 +96,20 @@ final class ActingController implements Closeable {
     /**
      * Returns the members as the active controller sees them. Throws IOException if no active controller is found in
      * time, and {@link OtherClusterException} at once if most of the controllers belong to another cluster.
+     *
+     * @param patienceMs how long to look for an active controller, milliseconds
      */
-    MembersAnswer members() throws IOException {
+    MembersAnswer members(long patienceMs) throws IOException {
         long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(patienceMs);
         Map<QuorumVoter, Exception> problems = new LinkedHashMap<>();
         Set<QuorumVoter> others = new LinkedHashSet<>();
         do {
             problems.clear();
             others.clear();
-            for (QuorumVoter controller : List.copyOf(known)) {
+            for (QuorumVoter controller = next(problems); controller != null; controller = next(problems)) {
                 try {
                     MembersAnswer members = ask(controller);
+                    active = controller;
                     members.voters()
                             .forEach(member -> know(QuorumVoter.parseList(member.id() + "@" + member.address())
                                     .get(0)));
@@ -115,7 +117,7 @@ final class ActingController implements Closeable {
                 } catch (IOException | QueryFailedException e) {
                     problems.put(controller, e);
                     learnFrom(e);
-                    renewIfSilent(controller, e);
+                    renewIfUseless(controller, e);
                     if (e instanceof GroupMismatchException) {
                         others.add(controller);
                     }
@@ -135,18 +137,30 @@ final class ActingController implements Closeable {
                 + String.join("; ", reasons) + ")");
     }
 
+    /** Returns a controller that was not asked in this round, or null. Answers add controllers during a round. */
+    private QuorumVoter next(Map<QuorumVoter, Exception> asked) {
+        return Stream.concat(Stream.ofNullable(active), known.stream())
+                .filter(controller -> !asked.containsKey(controller))
+                .findFirst()
+                .orElse(null);
+    }
+
     private static boolean provesItIsNotActive(Exception problem) {
         return problem instanceof NotLeaderException
                 || ControllerClient.isClosedPort(ControllerClient.firstLine(problem));
     }
 
-    /** Only a new connection finds a controller whose machine was replaced. Closing the old one blocks for seconds. */
-    private void renewIfSilent(QuorumVoter controller, Exception problem) {
-        if (problem instanceof TimeoutIOException
-                && timeouts.merge(controller, 1, Integer::sum) % TIMEOUTS_PER_CONNECTION == 0) {
+    /**
+     * Only a new connection finds a controller whose machine was replaced, and the transport waits ever longer before
+     * it tries a closed port again. Closing the old connection blocks for seconds.
+     */
+    private void renewIfUseless(QuorumVoter controller, Exception problem) {
+        boolean useless = problem instanceof TimeoutIOException
+                || ControllerClient.isClosedPort(ControllerClient.firstLine(problem));
+        if (useless && failures.merge(controller, 1, Integer::sum) % FAILURES_PER_CONNECTION == 0) {
             for (RaftClient client : List.of(questions, changes)) {
                 Threads.daemon("quorum-admin-closing")
-                        .newThread(() -> client.getClientRpc().handleException(peer(controller.id()), problem, true))
+                        .newThread(() -> client.getClientRpc().handleException(connection(controller), problem, true))
                         .start();
             }
         }
@@ -154,20 +168,20 @@ final class ActingController implements Closeable {
 
     private MembersAnswer ask(QuorumVoter controller) throws IOException {
         byte[] query = QueryCodec.encode(new QuorumQuery.Members());
-        return QueryCodec.decodeMembers(ask(controller.id(), query, RaftClientRequest.readRequestType(true)));
+        return QueryCodec.decodeMembers(ask(controller, query, RaftClientRequest.readRequestType(true)));
     }
 
     /** Makes one attempt; throws IOException if the command does not reach the log. */
-    void submit(int actingId, QuorumCommand command) throws IOException {
-        ask(actingId, CommandCodec.encode(command), RaftClientRequest.writeRequestType());
+    void submit(QuorumCommand command) throws IOException {
+        ask(active, CommandCodec.encode(command), RaftClientRequest.writeRequestType());
     }
 
-    private byte[] ask(int controller, byte[] content, RaftClientRequest.Type type) throws IOException {
+    private byte[] ask(QuorumVoter controller, byte[] content, RaftClientRequest.Type type) throws IOException {
         RaftClientReply reply = questions
                 .getClientRpc()
                 .sendRequest(RaftClientRequest.newBuilder()
                         .setClientId(questions.getId())
-                        .setServerId(peer(controller))
+                        .setServerId(connection(controller))
                         .setGroupId(questions.getGroupId())
                         .setCallId(CallId.getAndIncrement())
                         .setMessage(Message.valueOf(UnsafeByteOperations.unsafeWrap(content)))
@@ -180,7 +194,7 @@ final class ActingController implements Closeable {
     }
 
     /** Learns the address of the active controller from a failed request, if the answer names one. */
-    void learnFrom(Exception problem) {
+    private void learnFrom(Exception problem) {
         if (problem instanceof NotLeaderException notLeader && notLeader.getSuggestedLeader() != null) {
             RaftPeer leader = notLeader.getSuggestedLeader();
             know(QuorumVoter.parseList(leader.getId() + "@" + leader.getAddress())
@@ -191,38 +205,49 @@ final class ActingController implements Closeable {
     /** Adds a controller to those that are asked. */
     void know(QuorumVoter voter) {
         if (known.add(voter)) {
-            List<RaftPeer> peer = List.of(RatisProperties.peer(voter));
+            List<RaftPeer> peer = List.of(RaftPeer.newBuilder()
+                    .setId(connection(voter))
+                    .setAddress(voter.address())
+                    .build());
             questions.getClientRpc().addRaftPeers(peer);
             changes.getClientRpc().addRaftPeers(peer);
         }
     }
 
     /** Makes one attempt; throws IOException for every answer but success. */
-    void change(int actingId, SetConfigurationRequest.Arguments members) throws IOException {
+    void change(SetConfigurationRequest.Arguments members) throws IOException {
         send(new SetConfigurationRequest(
-                changes.getId(), peer(actingId), changes.getGroupId(), CallId.getAndIncrement(), members));
+                changes.getId(), connection(active), changes.getGroupId(), CallId.getAndIncrement(), members));
     }
 
     /** Makes one attempt; throws IOException for every answer but success. */
-    void transfer(int actingId, int successor) throws IOException {
+    void transfer(int successor) throws IOException {
         send(new TransferLeadershipRequest(
                 changes.getId(),
-                peer(actingId),
+                connection(active),
                 changes.getGroupId(),
                 CallId.getAndIncrement(),
-                peer(successor),
+                RatisProperties.peerId(successor),
                 ANSWER_MS));
     }
 
     private void send(RaftClientRequest request) throws IOException {
-        RaftClientReply reply = changes.getClientRpc().sendRequest(request);
-        if (!reply.isSuccess()) {
-            throw reply.getException();
+        try {
+            RaftClientReply reply = changes.getClientRpc().sendRequest(request);
+            if (!reply.isSuccess()) {
+                throw reply.getException();
+            }
+        } catch (IOException e) {
+            if (Status.fromThrowable(e).getCode() == Status.Code.PERMISSION_DENIED) {
+                throw new Attempts.Refused(ControllerClient.firstLine(e));
+            }
+            throw e;
         }
     }
 
-    private static RaftPeerId peer(int nodeId) {
-        return RatisProperties.peerId(nodeId);
+    /** Ratis keeps the first address that it gets for an id, so each address of a controller needs an id of its own. */
+    private static RaftPeerId connection(QuorumVoter controller) {
+        return RaftPeerId.valueOf(controller.toString());
     }
 
     /** Waits between two attempts. */

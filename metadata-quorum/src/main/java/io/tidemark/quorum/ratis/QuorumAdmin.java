@@ -5,6 +5,7 @@ import io.tidemark.config.QuorumVoter;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumQuery.Member;
 import io.tidemark.model.metadata.QuorumQuery.MembersAnswer;
+import io.tidemark.quorum.ratis.Attempts.Refused;
 import io.tidemark.tls.NodeIdentity;
 import java.io.Closeable;
 import java.io.IOException;
@@ -15,34 +16,44 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.protocol.exceptions.ReconfigurationInProgressException;
 import org.apache.ratis.protocol.exceptions.ReconfigurationTimeoutException;
 
 /**
- * Changes the members of a running quorum, one at a time. Every change names the members that it was decided on, and
- * has no effect if the quorum has others. If the answer to a change is lost, this class looks up the result. Failures
- * are IOExceptions with a message for the operator. Not thread-safe.
+ * Changes the members of a running quorum, one at a time. Each request is retried until it is done or the patience
+ * ends. Every attempt looks at the members first, so a lost answer or an earlier request that has finished does no harm.
+ * A change names the members that it was decided on, and has no effect if the quorum has others. Failures are
+ * IOExceptions with a message for the operator. Not thread-safe.
  */
 public final class QuorumAdmin implements Closeable {
     /** A member that was silent for longer counts as down, milliseconds. */
     static final long SILENT_MS = 3_000;
 
-    /** Timeout of a change, which includes copying the log to a new member; milliseconds. */
-    private static final long CHANGE_MS = 60_000;
+    /** One attempt looks for an active controller this long, milliseconds. */
+    private static final long SEARCH_MS = 2_000;
 
-    /** Attempts to transfer the leadership to one controller: another one may win the election that follows. */
-    private static final int TRANSFERS = 5;
+    private static final String CHANGING =
+            "a change of the members is in progress; a new controller may still be copying the log";
+
+    /** Decides on the members. Throws IOException if they do not allow a decision yet. */
+    public interface Decision<T> {
+        T on(MembersAnswer members) throws IOException;
+    }
 
     private final ActingController acting;
     private final long patienceMs;
+    private Consumer<String> waiting = obstacle -> {};
 
     /**
      * Creates the client of a tool.
      *
      * @param known some controllers of the quorum; the others are learned from them
      * @param identity empty for a plain port
-     * @param patienceMs how long to look for an active controller, milliseconds
+     * @param patienceMs how long each request is retried, milliseconds
      */
     public QuorumAdmin(
             List<QuorumVoter> known,
@@ -62,7 +73,12 @@ public final class QuorumAdmin implements Closeable {
             long patienceMs,
             boolean tool) {
         this.patienceMs = patienceMs;
-        this.acting = new ActingController(known, clusterId, rpc, identity, patienceMs, CHANGE_MS, tool);
+        this.acting = new ActingController(known, clusterId, rpc, identity, tool);
+    }
+
+    /** Tells the listener every few seconds why a request is not done yet. */
+    public void reportWaitsTo(Consumer<String> listener) {
+        waiting = listener;
     }
 
     /**
@@ -70,7 +86,7 @@ public final class QuorumAdmin implements Closeable {
      * time.
      */
     public MembersAnswer members() throws IOException {
-        return acting.members();
+        return acting.members(patienceMs);
     }
 
     /**
@@ -89,21 +105,20 @@ public final class QuorumAdmin implements Closeable {
 
     /** Sends a command to the active controller once. The metadata shows whether it has taken effect. */
     void submit(QuorumCommand command) throws IOException {
-        acting.submit(members().leaderId(), command);
+        members();
+        acting.submit(command);
     }
 
-    /** Waits until no change is in progress, then returns the members. */
-    private MembersAnswer settled() throws IOException {
-        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(patienceMs);
-        MembersAnswer members = members();
-        while (members.changing()) {
-            if (System.nanoTime() - deadline >= 0) {
-                throw new IOException("another change of the members is in progress: " + names(voters(members)));
+    /** Retries the decision on the latest members, whenever no change is in progress, until it returns. */
+    public <T> T decide(Decision<T> decision) throws IOException {
+        Attempts attempts = new Attempts(patienceMs, waiting);
+        return attempts.untilDone(() -> {
+            MembersAnswer now = acting.members(Math.min(SEARCH_MS, attempts.leftMs()));
+            if (now.changing()) {
+                throw new IOException(CHANGING + ": " + names(voters(now)));
             }
-            ActingController.pause();
-            members = members();
-        }
-        return members;
+            return decision.on(now);
+        });
     }
 
     /**
@@ -112,21 +127,21 @@ public final class QuorumAdmin implements Closeable {
      */
     public boolean add(QuorumVoter voter) throws IOException {
         acting.know(voter);
-        MembersAnswer now = settled();
-        if (has(now, voter.id())) {
-            return false;
-        }
-        List<QuorumVoter> coming = new ArrayList<>(voters(now));
-        coming.add(voter);
-        now = awaitMajority(now, coming, voter.id());
-        change(
-                now,
-                coming,
-                "controller " + voter.id()
-                        + " did not receive the log: check that it is running and that the other controllers reach it"
-                        + " at "
-                        + voter.address());
-        return true;
+        AtomicBoolean wasMissing = new AtomicBoolean();
+        return decide(now -> {
+            if (!has(now, voter.id())) {
+                wasMissing.set(true);
+                List<QuorumVoter> coming = new ArrayList<>(voters(now));
+                coming.add(voter);
+                requireMajority(now, coming, voter.id());
+                change(
+                        now,
+                        coming,
+                        "controller " + voter.id() + " did not receive the log: check that it is running and that the"
+                                + " other controllers reach it at " + voter.address());
+            }
+            return wasMissing.get();
+        });
     }
 
     /**
@@ -136,124 +151,94 @@ public final class QuorumAdmin implements Closeable {
      * @param force removes it even if the remaining members are too few for a majority, or too many of them are down
      */
     public boolean remove(int id, boolean force) throws IOException {
-        MembersAnswer now = settled();
-        if (!has(now, id)) {
-            return false;
-        }
-        List<QuorumVoter> coming = new ArrayList<>(voters(now));
-        coming.removeIf(voter -> voter.id() == id);
-        if (coming.isEmpty()) {
-            throw new IOException("controller " + id + " is the only one");
-        }
-        if (!force) {
-            now = awaitMajority(now, coming, -1);
-        }
-        if (now.leaderId() == id) {
-            now = transfer(-1);
-        }
-        change(now, coming, "the other controllers did not agree in time");
-        return true;
+        AtomicBoolean wasMember = new AtomicBoolean();
+        return decide(now -> {
+            if (has(now, id)) {
+                wasMember.set(true);
+                List<QuorumVoter> coming = new ArrayList<>(voters(now));
+                coming.removeIf(voter -> voter.id() == id);
+                if (coming.isEmpty()) {
+                    throw new Refused("controller " + id + " is the only one; add another one first");
+                }
+                if (!force) {
+                    requireMajority(now, coming, -1);
+                }
+                if (now.leaderId() == id) {
+                    handOver(now, -1);
+                }
+                change(now, coming, "the other controllers did not agree in time");
+            }
+            return wasMember.get();
+        });
     }
 
     /**
      * Makes another controller the active one; returns the members after that.
      *
-     * @param to a member that is up, or -1 for the one with the longest log
+     * @param to a member, or -1 for the one with the longest log
      */
     public MembersAnswer transfer(int to) throws IOException {
-        MembersAnswer now = settled();
-        int from = now.leaderId();
-        String problem = "";
-        for (int i = 0; i < TRANSFERS; i++) {
-            if (to >= 0 ? now.leaderId() == to : now.leaderId() != from) {
-                return now;
-            }
-            now = awaitSuccessor(now, to);
-            problem = handOver(now, successor(now, to));
-            // Another controller may have won the election; the next attempt asks that one to hand over.
-            now = members();
-        }
-        if (to >= 0 ? now.leaderId() == to : now.leaderId() != from) {
-            return now;
-        }
-        throw new IOException("controller " + now.leaderId() + " is still the active controller"
-                + (problem.isEmpty() ? "" : ": " + problem));
+        AtomicInteger first = new AtomicInteger(-1);
+        return decide(now -> {
+            first.compareAndSet(-1, now.leaderId());
+            boolean done = to < 0 ? now.leaderId() != first.get() : now.leaderId() == to;
+            return done ? now : handOver(now, to);
+        });
     }
 
-    /** Waits for a successor: just after an election the active controller has not yet heard from every member. */
-    private MembersAnswer awaitSuccessor(MembersAnswer members, int to) throws IOException {
-        MembersAnswer now = members;
-        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(SILENT_MS);
-        while ((to < 0 || has(now, to)) && !canSucceed(now, to) && System.nanoTime() - deadline < 0) {
-            ActingController.pause();
-            now = members();
+    /** Makes one attempt, and returns the members as the successor sees them. */
+    private MembersAnswer handOver(MembersAnswer now, int to) throws IOException {
+        int successor = successor(now, to).id();
+        String problem = "the successor has lost the leadership again";
+        try {
+            acting.transfer(successor);
+        } catch (Refused e) {
+            throw e;
+        } catch (IOException e) {
+            problem = ControllerClient.firstLine(e);
         }
-        return now;
-    }
-
-    /** True if controller {@code to}, or for -1 any but the active one, is up and has the log. */
-    private static boolean canSucceed(MembersAnswer now, int to) {
-        return now.voters().stream()
-                .filter(member -> to < 0 ? member.id() != now.leaderId() : member.id() == to)
-                .anyMatch(member -> isThere(now, member));
+        // The answer proves little: it may be lost, and another controller may have won the election.
+        MembersAnswer after = acting.members(SEARCH_MS);
+        if (to < 0 ? after.leaderId() == now.leaderId() : after.leaderId() != to) {
+            throw new IOException("controller " + after.leaderId() + " is still the active controller: "
+                    + (problem.contains("reconfiguration in progress") ? CHANGING : problem));
+        }
+        return after;
     }
 
     private static Member successor(MembersAnswer now, int to) throws IOException {
-        Member successor = now.voters().stream()
+        if (to >= 0 && !has(now, to)) {
+            throw new Refused("controller " + to + " is not a member of the quorum: " + names(voters(now)));
+        }
+        if (now.voters().size() == 1) {
+            throw new Refused("controller " + now.leaderId() + " is the only one; add another one first");
+        }
+        return now.voters().stream()
                 .filter(member -> to < 0 ? member.id() != now.leaderId() : member.id() == to)
-                .filter(member -> to >= 0 || isThere(now, member))
+                .filter(member -> isThere(now, member))
                 .max(Comparator.comparingLong(Member::endIndex))
                 .orElseThrow(() -> new IOException(
                         to < 0
-                                ? "no other controller has the whole log"
-                                : "controller " + to + " is not a member of the quorum: " + names(voters(now))));
-        if (!isThere(now, successor)) {
-            throw new IOException("controller " + successor.id() + " is down or does not have the whole log");
-        }
-        return successor;
+                                ? "no other controller has the whole log; start one"
+                                : "controller " + to + " is down or does not have the whole log; start it"));
     }
 
-    /** Returns the problem, or an empty text. */
-    private String handOver(MembersAnswer now, Member successor) {
-        try {
-            acting.transfer(now.leaderId(), successor.id());
-            return "";
-        } catch (IOException e) {
-            return ControllerClient.firstLine(e);
-        }
-    }
-
+    /** Makes one attempt. A change goes on at the active controller if its answer is late. */
     private void change(MembersAnswer from, List<QuorumVoter> coming, String whatIfLate) throws IOException {
-        List<QuorumVoter> present = voters(from);
-        MembersAnswer now = from;
-        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(CHANGE_MS);
-        String problem = "";
-        while (System.nanoTime() - deadline < 0) {
-            try {
-                acting.change(now.leaderId(), arguments(present, coming));
-                return;
-            } catch (ReconfigurationTimeoutException e) {
-                throw new IOException(whatIfLate, e);
-            } catch (ReconfigurationInProgressException e) {
-                problem = "another change of the members is in progress";
-            } catch (IOException e) {
-                problem = ControllerClient.firstLine(e);
-                acting.learnFrom(e);
-            }
-            ActingController.pause();
-            now = members();
-            if (now.changing()) {
-                // This change or an earlier one is still in progress. The next attempt shows how it ended.
-                continue;
-            }
-            if (ids(voters(now)).equals(ids(coming))) {
-                return;
-            }
-            if (!ids(voters(now)).equals(ids(present))) {
-                throw new IOException("the members were changed by another command: " + names(voters(now)));
-            }
+        try {
+            acting.change(arguments(voters(from), coming));
+        } catch (Refused e) {
+            throw e;
+        } catch (ReconfigurationTimeoutException e) {
+            throw new IOException(whatIfLate, e);
+        } catch (ReconfigurationInProgressException e) {
+            throw new IOException(CHANGING, e);
+        } catch (IOException e) {
+            throw new IOException(
+                    "the active controller has not confirmed the change of the members: "
+                            + ControllerClient.firstLine(e),
+                    e);
         }
-        throw new IOException(whatIfLate + " (" + problem + ")");
     }
 
     private static SetConfigurationRequest.Arguments arguments(List<QuorumVoter> present, List<QuorumVoter> coming) {
@@ -263,25 +248,6 @@ public final class QuorumAdmin implements Closeable {
                         present.stream().map(RatisProperties::peer).toList())
                 .setServersInNewConf(coming.stream().map(RatisProperties::peer).toList())
                 .build();
-    }
-
-    /** Retries the check: just after an election the active controller has not yet heard from every member. */
-    private MembersAnswer awaitMajority(MembersAnswer members, List<QuorumVoter> coming, int joining)
-            throws IOException {
-        MembersAnswer now = members;
-        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(SILENT_MS);
-        while (true) {
-            try {
-                requireMajority(now, coming, joining);
-                return now;
-            } catch (IOException e) {
-                if (System.nanoTime() - deadline >= 0) {
-                    throw e;
-                }
-            }
-            ActingController.pause();
-            now = settled();
-        }
     }
 
     /** Refuses a change that leaves the quorum without a majority: it could be neither completed nor undone. */

@@ -7,6 +7,7 @@ import io.tidemark.model.metadata.QuorumQuery.Member;
 import io.tidemark.model.metadata.QuorumQuery.MembersAnswer;
 import io.tidemark.model.metadata.QuorumQuery.Recovery;
 import io.tidemark.quorum.app.MemberPlan.Node;
+import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -48,12 +49,13 @@ class MemberPlanTest {
                 "the old one is away       | 101 102 103-| replace 103 104| stopped blank  | format 104, start 104, await 104, remove 103",
                 "interrupted when started  | 101 102 103 | replace 103 104| running joining| start 104, await 104, remove 103"
             })
-    void onlyRemainingStepsArePlanned(String name, String members, String change, String node, String steps) {
+    void onlyRemainingStepsArePlanned(String name, String members, String change, String node, String steps)
+            throws IOException {
         assertThat(plan(members, change, node)).isEqualTo(List.of(steps.split(", ")));
     }
 
     @Test
-    void aMemberIsNotAddedTwice() {
+    void aMemberIsNotAddedTwice() throws IOException {
         String members = "101 102 103 104";
         String already = "say controller 104 is a member already";
         assertThat(plan(members, "add 104", "running used")).containsExactly(already);
@@ -61,6 +63,17 @@ class MemberPlanTest {
                 .containsExactly(already, "start 104", "remove 103");
         assertThat(plan("101 102 103 104-", "replace 103 104", "stopped used"))
                 .containsExactly(already, "start 104", "remove 103");
+    }
+
+    @Test
+    void finishedReplacementCanBeRepeated() throws IOException {
+        // The last step also stops the old controller, which an interruption may have left running.
+        assertThat(plan("101 102 104", "replace 103 104", "running used"))
+                .containsExactly("say controller 104 is a member already", "start 104", "remove 103");
+        assertThat(plan("101 102 103", "replace 103 103", "running used"))
+                .singleElement()
+                .asString()
+                .startsWith("say controller 103 is a member already, and keeps its log");
     }
 
     @ParameterizedTest(name = "{0}")
@@ -82,11 +95,12 @@ class MemberPlanTest {
             })
     void aRefusedChangeHasNoSteps(String name, String members, String change, String node, String reason) {
         assertThatThrownBy(() -> plan(members, change, node))
-                .isInstanceOf(IllegalArgumentException.class)
+                // Only a missing member can come back, so only that refusal is retried.
+                .isInstanceOf(reason.endsWith("back first") ? IOException.class : IllegalArgumentException.class)
                 .hasMessageContaining(reason);
     }
 
-    private static List<String> plan(String members, String change, String node) {
+    private static List<String> plan(String members, String change, String node) throws IOException {
         String[] words = change.split(" ");
         String[] facts = node.split(" ");
         Node joining = new Node(Integer.parseInt(words[words.length - 1]), facts[0], "77", MARKS.get(facts[1]), "/d");

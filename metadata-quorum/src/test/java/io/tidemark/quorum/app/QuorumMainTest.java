@@ -2,6 +2,7 @@ package io.tidemark.quorum.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.ObjectArrays;
 import io.tidemark.quorum.ratis.QuorumHarness;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -89,6 +90,9 @@ class QuorumMainTest {
         String[] blank = {"999", "--state", "stopped", "--pid", "-", "--marks", ",", "--directory", "d"};
         Run plan = run(quorum, "plan", blank);
         assertThat(plan.out().lines()).as(plan.err()).containsExactly("format 999", "start 999", "await 999");
+        assertThat(run(quorum, "plan", ObjectArrays.concat(blank, "--timeout=2m"))
+                        .out())
+                .startsWith("timeout 120");
         String[] used = {"999", "--state", "stopped", "--pid", "-", "--marks", ",meta.properties,", "--directory", "d"};
         Run refused = run(quorum, "plan", used);
         assertThat(refused.status()).isEqualTo(1);

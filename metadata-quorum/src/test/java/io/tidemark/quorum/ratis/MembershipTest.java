@@ -269,7 +269,8 @@ class MembershipTest {
         int away = quorum.follower().nodeId();
         quorum.kill(away);
         int other = otherFollower(away);
-        try (QuorumAdmin admin = quorum.admin()) {
+        try (QuorumAdmin admin = quorum.admin();
+                QuorumAdmin once = quorum.admin(0)) {
             Awaitility.await("its silence is noticed")
                     .atMost(QuorumHarness.PATIENCE)
                     .untilAsserted(() -> assertThat(admin.members().voters())
@@ -281,11 +282,11 @@ class MembershipTest {
                                     throw new IllegalStateException(e);
                                 }
                             }));
-            assertThatThrownBy(() -> admin.remove(other, false))
+            assertThatThrownBy(() -> once.remove(other, false))
                     .isInstanceOf(IOException.class)
                     .hasMessageContaining("[" + away + "]")
                     .hasMessageContaining("too few would remain");
-            assertThatThrownBy(() -> admin.transfer(away)).hasMessageContaining("is down");
+            assertThatThrownBy(() -> once.transfer(away)).hasMessageContaining("is down");
             assertThatThrownBy(() -> admin.transfer(999)).hasMessageContaining("not a member");
             assertThat(admin.remove(999, false)).isFalse();
             // The one that is away may go: the two others are enough.

@@ -266,7 +266,12 @@ public final class QuorumHarness implements AutoCloseable {
 
     /** Returns a client that can change the members. */
     public QuorumAdmin admin() {
-        return new QuorumAdmin(voters(), clusterId, rpc, Optional.empty(), PATIENCE.toMillis());
+        return admin(PATIENCE.toMillis());
+    }
+
+    /** Returns a client that retries for that long; with 0 it makes one attempt. */
+    public QuorumAdmin admin(long patienceMs) {
+        return new QuorumAdmin(voters(), clusterId, rpc, Optional.empty(), patienceMs);
     }
 
     public String clusterId() {
