@@ -3,10 +3,12 @@ package io.tidemark.broker.controllers.link;
 import io.tidemark.config.QuorumVoter;
 import java.net.ConnectException;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.apache.ratis.protocol.exceptions.NotLeaderException;
 
 /**
@@ -15,6 +17,9 @@ import org.apache.ratis.protocol.exceptions.NotLeaderException;
  */
 final class LeaderGuess {
     private List<QuorumVoter> voters;
+    /** The controllers of this broker's file, and of every later list. */
+    private final Set<QuorumVoter> everKnown;
+
     private int current;
     private boolean confirmed;
     /** How often a controller has answered as the active one. */
@@ -24,11 +29,20 @@ final class LeaderGuess {
 
     LeaderGuess(List<QuorumVoter> voters) {
         this.voters = voters;
+        this.everKnown = new LinkedHashSet<>(voters);
     }
 
     /** All controllers, at least one. */
     synchronized List<QuorumVoter> voters() {
         return voters;
+    }
+
+    /**
+     * Returns the controllers, and then all other addresses that this broker has known. A controller names outdated
+     * addresses if it lags, or if its own new one is not in the log yet. Only the other addresses lead to a better list.
+     */
+    synchronized List<QuorumVoter> contacts() {
+        return Stream.concat(voters.stream(), everKnown.stream()).distinct().toList();
     }
 
     /** Replaces the list of controllers after a change of the quorum. An empty list is ignored. */
@@ -38,6 +52,7 @@ final class LeaderGuess {
         }
         QuorumVoter before = voters.get(current);
         voters = List.copyOf(members);
+        everKnown.addAll(members);
         current = Math.max(0, voters.indexOf(before));
         confirmed = confirmed && voters.contains(before);
     }

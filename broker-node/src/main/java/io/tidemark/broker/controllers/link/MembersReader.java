@@ -10,6 +10,7 @@ import io.tidemark.model.metadata.QuorumQuery.Members;
 import io.tidemark.model.metadata.QuorumQuery.MembersAnswer;
 import io.tidemark.node.OtherClusterException;
 import io.tidemark.node.Threads;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -18,6 +19,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.exceptions.GroupMismatchException;
@@ -36,15 +38,22 @@ final class MembersReader implements AutoCloseable {
 
     private final String clusterId;
     private final LeaderGuess leader;
+    private final Supplier<List<QuorumVoter>> announced;
+    /** The list that {@link #leader} has last taken from {@link #announced}. */
+    private volatile List<QuorumVoter> adopted;
+
     private final QuorumCaller caller;
     private final ScheduledThreadPoolExecutor thread;
     /** Controllers whose last answer was that they belong to another cluster. */
     private final Set<QuorumVoter> ofOtherClusters = ConcurrentHashMap.newKeySet();
 
-    MembersReader(LinkSettings settings) {
+    /** @param announced the controllers as the metadata log names them; a new list after each change */
+    MembersReader(LinkSettings settings, Supplier<List<QuorumVoter>> announced) {
+        this.announced = announced;
+        this.adopted = announced.get();
         this.clusterId = settings.clusterId();
         // Not the shared one: what this search finds out must not redirect the heartbeats.
-        this.leader = new LeaderGuess(settings.voters());
+        this.leader = new LeaderGuess(adopted);
         this.caller = new QuorumCaller(settings, "members-calls", settings.rpcTimeoutMs());
         this.thread = new ScheduledThreadPoolExecutor(1, Threads.daemon(settings.name() + "-members"));
         this.thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
@@ -165,9 +174,20 @@ final class MembersReader implements AutoCloseable {
                 } else {
                     ofOtherClusters.remove(to);
                 }
+                adoptNewList();
                 again(result, deadlineNanos, e);
             }
         });
+    }
+
+    /** Queries are rare, so all controllers may have moved since the last answer. */
+    @SuppressWarnings("ReferenceEquality") // an equal list is news if the controllers have named another in between
+    private void adoptNewList() {
+        List<QuorumVoter> latest = announced.get();
+        if (latest != adopted) {
+            adopted = latest;
+            leader.update(latest);
+        }
     }
 
     private static MembersAnswer decode(RaftClientReply reply, Throwable failure) throws Exception {

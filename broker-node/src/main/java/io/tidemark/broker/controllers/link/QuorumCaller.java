@@ -78,8 +78,9 @@ final class QuorumCaller implements CommandSender.Caller {
         }
     }
 
+    /** Ratis' client keeps the first address that it gets for an id, so each address needs an id of its own. */
     static RaftPeerId peerId(QuorumVoter voter) {
-        return RaftPeerId.valueOf(Integer.toString(voter.id()));
+        return RaftPeerId.valueOf(voter.toString());
     }
 
     /** Returns a call id that was not used before. */

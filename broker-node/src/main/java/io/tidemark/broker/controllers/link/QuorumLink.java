@@ -125,7 +125,7 @@ public final class QuorumLink implements QuorumPort, QuorumMembership, AutoClose
             return CompletableFuture.failedFuture(new IllegalStateException("the link is closed"));
         }
         if (members == null) {
-            members = new MembersReader(settings);
+            members = new MembersReader(settings, leader::voters);
         }
         return question.apply(members);
     }
