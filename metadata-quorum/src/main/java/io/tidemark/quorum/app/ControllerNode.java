@@ -180,7 +180,8 @@ public final class ControllerNode implements AutoCloseable {
         }
         List<QuorumVoter> voters = new ArrayList<>(config.voters());
         founders.stream().filter(founder -> founder.id() != config.nodeId()).forEach(voters::add);
-        if (!founders.isEmpty()) {
+        // Later the addresses without an id lead to members that have moved.
+        if (QuorumServer.foundsQuorum(directory)) {
             voters.removeIf(voter -> !voter.named());
         }
         return voters;

@@ -57,6 +57,7 @@ final class QuorumJoin {
             MembersAnswer members = quorum.members();
             RecoveryFile.write(RecoveryFile.in(settings.directory()), members.recovery());
             if (QuorumAdmin.has(members, self.id())) {
+                SecondProcess.requireNoOther(settings, quorum);
                 quorum.remove(self.id(), false);
                 // Nothing here tells a lost log from a first start after the others have founded the quorum.
                 LOG.info("controller {} has no log yet, so it gets the log from the others before it votes", self.id());

@@ -6,6 +6,7 @@ import io.tidemark.model.metadata.QuorumQuery;
 import io.tidemark.node.OtherClusterException;
 import io.tidemark.quorum.files.NodeFiles;
 import io.tidemark.quorum.files.RecoveryFile;
+import io.tidemark.quorum.ratis.guard.AddressedCalls;
 import io.tidemark.quorum.ratis.guard.GuardedRpc;
 import io.tidemark.quorum.ratis.guard.LeaderGate;
 import io.tidemark.quorum.ratis.guard.PeerCalls;
@@ -54,6 +55,7 @@ public final class QuorumServer implements AutoCloseable {
     private final BrokerConnections brokers;
     private final Snapshotter snapshotter;
     private final SilentMembers silentMembers;
+    private final MemberAddresses addresses;
     private final PeerCalls peerCalls;
     private final Succession succession;
     private final Inquiry inquiry;
@@ -73,7 +75,9 @@ public final class QuorumServer implements AutoCloseable {
         QuorumStorage.requireImage(settings.directory());
         SnapshotRepair.run(settings);
         boolean joining = QuorumStorage.joining(settings.directory());
-        RaftGroup founders = RatisProperties.group(settings.clusterId(), settings.voters());
+        RaftGroup founders = RatisProperties.group(
+                settings.clusterId(),
+                settings.voters().stream().filter(QuorumVoter::named).toList());
         // A joining controller belongs to no group until the active controller adds it.
         group = joining ? RaftGroup.valueOf(founders.getGroupId()) : founders;
         HistoryKeeper history = new HistoryKeeper(
@@ -96,11 +100,16 @@ public final class QuorumServer implements AutoCloseable {
         boolean forming = QuorumStorage.begin(settings.directory()) && !joining;
         syncs.beforeStart();
         machine.recovery(RecoveryFile.read(RecoveryFile.in(settings.directory())));
+        Introductions introductions = new Introductions(settings.self());
         Hangups hangups = new Hangups();
         DirectAnswers direct = new DirectAnswers(machine.answers());
         RaftProperties properties = RatisProperties.server(settings, forming ? votersBefore() : 0);
         Parameters parameters = PortGuard.parameters(settings.security().identity(), hangups, direct, gate);
-        CompletableFuture<PeerCalls> calls = GuardedRpc.configure(parameters, settings.rpc(), machine, tap);
+        CompletableFuture<PeerCalls> calls = GuardedRpc.configure(
+                parameters,
+                settings.rpc(),
+                machine,
+                standIn -> tap.apply(AddressedCalls.around(standIn, introductions)));
         server = RaftServer.newBuilder()
                 .setServerId(RatisProperties.peerId(settings.nodeId()))
                 .setGroup(group)
@@ -132,6 +141,7 @@ public final class QuorumServer implements AutoCloseable {
         brokers = new BrokerConnections(machine, division.getInfo(), decisions, clock, duties::submit, settings);
         snapshotter = new Snapshotter(machine, server, group.getGroupId(), clock, history, settings);
         silentMembers = new SilentMembers(division, clock, settings.electionTimeoutMinMs(), !forming);
+        addresses = new MemberAddresses(division, settings, clock, introductions, fatal);
         peerCalls = calls.join();
         succession = new Succession(division, peerCalls, settings.electionTimeoutMinMs());
         inquiry = new Inquiry(settings, machine, division);
@@ -356,6 +366,7 @@ public final class QuorumServer implements AutoCloseable {
         inquiry.close();
         succession.close();
         silentMembers.close();
+        addresses.close();
         gate.close();
         server.close();
         machine.close();

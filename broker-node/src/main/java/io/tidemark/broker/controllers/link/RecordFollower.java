@@ -89,7 +89,7 @@ final class RecordFollower implements AutoCloseable {
     }
 
     private void poll() {
-        List<QuorumVoter> voters = leader.voters();
+        List<QuorumVoter> voters = failures < leader.voters().size() ? leader.voters() : leader.contacts();
         QuorumVoter from = voters.get(Math.floorMod(current, voters.size()));
         QuorumQuery.Poll poll = new QuorumQuery.Poll(
                 unconfirmed ? last.index() : nextIndex, longPolls ? pollMs : 0, MAX_BYTES, knownQuorum);
@@ -295,7 +295,11 @@ final class RecordFollower implements AutoCloseable {
     private void failed(QuorumVoter from, Throwable problem) {
         failures++;
         if (failures == 1 || failures % 100 == 0) {
-            LOG.info("controller {} does not send metadata ({}), trying another one", from.id(), problem.toString());
+            LOG.info(
+                    "controller {} does not send metadata ({}), trying another one{}",
+                    from,
+                    problem.toString(),
+                    failures == 1 ? "" : ". If all controllers have new addresses, restart this broker with them");
         }
         nextController();
         // Try the other controllers without delay, then slow down.

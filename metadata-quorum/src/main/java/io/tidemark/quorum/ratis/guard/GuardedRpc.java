@@ -19,6 +19,9 @@ import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.rpc.RpcFactory;
 import org.apache.ratis.rpc.RpcType;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.leader.LeaderState;
+import org.apache.ratis.server.leader.LogAppender;
 
 /**
  * The server side of either transport. The transport gets a stand-in for Ratis' server, which keeps the calls of other
@@ -70,12 +73,22 @@ public final class GuardedRpc implements RpcType {
                 public NettyRpcService newRaftServerRpc(RaftServer server) {
                     return super.newRaftServerRpc(setup.standIn(server));
                 }
+
+                @Override
+                public LogAppender newLogAppender(RaftServer.Division division, LeaderState leader, FollowerInfo to) {
+                    return StalledJoin.watch(leader, super.newLogAppender(division, leader, to));
+                }
             };
         }
         return new GrpcFactory(parameters) {
             @Override
             public GrpcServices newRaftServerRpc(RaftServer server) {
                 return super.newRaftServerRpc(setup.standIn(server));
+            }
+
+            @Override
+            public LogAppender newLogAppender(RaftServer.Division division, LeaderState leader, FollowerInfo to) {
+                return StalledJoin.watch(leader, super.newLogAppender(division, leader, to));
             }
         };
     }
