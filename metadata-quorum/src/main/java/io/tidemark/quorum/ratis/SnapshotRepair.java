@@ -199,11 +199,8 @@ final class SnapshotRepair {
 
     /** True if there is an active controller, which has every committed entry, and this controller is a member. */
     private static boolean othersDecideWithout(QuorumSettings settings) {
-        QuorumVoter self = settings.self();
         try (QuorumAdmin quorum = settings.admin(settings.others(), 0)) {
-            return quorum.members().voters().stream()
-                    .anyMatch(member ->
-                            member.id() == self.id() && member.address().equals(self.address()));
+            return QuorumAdmin.has(quorum.members(), settings.nodeId());
         } catch (IOException e) {
             LOG.debug("no other controller is active", e);
             return false;

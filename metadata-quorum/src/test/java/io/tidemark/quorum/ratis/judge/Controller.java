@@ -46,6 +46,9 @@ final class Controller {
     /** True if this controller has lost a file, and so may refuse to start. */
     volatile boolean damaged;
 
+    /** True if this controller has a new port, which the others may not know yet. */
+    volatile boolean moved;
+
     Controller(
             int id,
             Path folder,

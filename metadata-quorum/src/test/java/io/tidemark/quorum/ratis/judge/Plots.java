@@ -55,6 +55,7 @@ final class Plots {
             "start {all|all|{0..3}}; {|power {0..3} {1..40}}; run {0..500}",
             "write 12; run 100; purge {all|all|leader|{0..3}}",
             "transfer {0..3}",
+            "move " + WHO + "; {run 500|settle}",
             "{|in-change " + CRASH + " {leader|newest|all}}; add; {|start all; commits}",
             "{|in-change " + CRASH + " {leader|all}}; remove " + WHO,
             "kill {0..3} 0; add; {|remove {0..3}}; kill leader 0; start {0..3}; start {0..3}; commits",

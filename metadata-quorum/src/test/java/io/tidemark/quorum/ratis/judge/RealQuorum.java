@@ -92,6 +92,7 @@ final class RealQuorum implements Run {
             case "in-change" -> crashInChange(isPower(step, 1), step.word(2));
             case "start" -> named(step.word(1)).forEach(this::start);
             case "lose" -> lose(step.word(1), FILES.get(step.word(2)));
+            case "move" -> move(named(step.word(1)).get(0));
             case "purge" -> named(step.word(1)).forEach(this::purge);
             case "transfer" -> transfer(named(step.word(1)).get(0).id());
             case "add" -> add();
@@ -196,7 +197,7 @@ final class RealQuorum implements Run {
         if (!one.runs() && one.life().refused && one.damaged) {
             judge.tell("the operator empties the directory of controller " + one.id());
             one.formatToJoin();
-            one.name(all().stream().map(other -> site.voter(other.id())).toList());
+            nameAll(one);
         }
         if (!one.dismissed || !one.life().refused) {
             one.start();
@@ -211,6 +212,22 @@ final class RealQuorum implements Run {
             one.lose(pattern);
             one.start();
         }
+    }
+
+    /** Only the controller's own file names its new port. */
+    private void move(Controller one) {
+        if (one.hasJoined() && !one.dismissed) {
+            one.crash(false, 0);
+            one.moved = true;
+            site.move(one.id());
+            judge.tell("controller " + one.id() + " gets another port");
+            nameAll(one);
+            one.start();
+        }
+    }
+
+    private void nameAll(Controller one) {
+        one.name(all().stream().map(other -> site.voter(other.id())).toList());
     }
 
     private void purge(Controller one) {
@@ -286,7 +303,7 @@ final class RealQuorum implements Run {
 
     private Set<Integer> healthy() {
         return all().stream()
-                .filter(one -> one.runs() && !one.damaged)
+                .filter(one -> one.runs() && !one.damaged && !one.moved)
                 .map(Controller::id)
                 .collect(Collectors.toSet());
     }
@@ -314,6 +331,7 @@ final class RealQuorum implements Run {
         expect("the quorum recovers", () -> all().stream().allMatch(one -> hasRecovered(one, reached)));
         for (Controller one : all()) {
             one.damaged = false;
+            one.moved = false;
             one.dismissed &= !members().present().contains(one.id());
         }
     }

@@ -59,6 +59,11 @@ final class Site {
         return voters.computeIfAbsent(id, absent -> new QuorumVoter(id, "127.0.0.1", FreePorts.next()));
     }
 
+    /** Gives a controller another port. The files that name it stay as they are. */
+    void move(int id) {
+        voters.remove(id);
+    }
+
     Map<Integer, Controller> controllers() {
         return controllers;
     }
