@@ -3,7 +3,7 @@ package io.tidemark.quorum.core;
 import io.tidemark.model.metadata.QuorumCommand.NoteDifference;
 import io.tidemark.model.metadata.QuorumReply;
 
-/** Records in the metadata log that a node's metadata differed, so that the cluster's history shows it (R7.115). */
+/** Records in the metadata log that a node's metadata differed, so that the cluster's history shows it (R7.125). */
 final class DifferenceNotes {
     private DifferenceNotes() {}
 

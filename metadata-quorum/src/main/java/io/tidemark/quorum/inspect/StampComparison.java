@@ -7,7 +7,7 @@ import io.tidemark.quorum.files.RawEntry;
 import java.util.function.Consumer;
 
 /**
- * Compares the stamps of a source's entries with the states that the entries lead to (R7.110). A difference that later
+ * Compares the stamps of a source's entries with the states that the entries lead to (R7.120). A difference that later
  * stamps end is only a note: the log keeps the stamps of a wrong active controller after its repair.
  */
 final class StampComparison {

@@ -1,7 +1,7 @@
 package io.tidemark.quorum.ratis;
 
 /**
- * Says that this controller held other metadata at {@code index} than another one (R7.111).
+ * Says that this controller held other metadata at {@code index} than another one (R7.121).
  *
  * @param outvoted true if a majority agrees on other metadata, false if no majority decides
  */

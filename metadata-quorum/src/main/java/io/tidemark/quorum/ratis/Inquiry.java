@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * CONFIRMED   the inquiry ends
  * OPEN        it asks a few more times, because the others may not have applied the entry yet
  * DISPUTED    it reports the difference and goes on asking; the controller works as before
- * OUTVOTED    final for this server: it resigns (R7.112), and goes on asking until it may leave (R7.113)
+ * OUTVOTED    final for this server: it resigns (R7.122), and goes on asking until it may leave (R7.123)
  * </pre>
  */
 final class Inquiry implements AutoCloseable {

@@ -121,7 +121,7 @@ final class QueryAnswers {
         return answer.thenApply(feed.large()::sent).thenApply(QueryAnswers::message);
     }
 
-    /** False if a majority has outvoted this controller (R7.112). */
+    /** False if a majority has outvoted this controller (R7.122). */
     boolean serves() {
         return stamps.refusal().isEmpty();
     }

@@ -7,6 +7,7 @@ import io.tidemark.node.OtherClusterException;
 import io.tidemark.quorum.files.NodeFiles;
 import io.tidemark.quorum.files.RecoveryFile;
 import io.tidemark.quorum.ratis.guard.AddressedCalls;
+import io.tidemark.quorum.ratis.guard.GuardSettings;
 import io.tidemark.quorum.ratis.guard.GuardedRpc;
 import io.tidemark.quorum.ratis.guard.LeaderGate;
 import io.tidemark.quorum.ratis.guard.PeerCalls;
@@ -116,7 +117,7 @@ public final class QuorumServer implements AutoCloseable {
                 .setProperties(properties)
                 .setParameters(parameters)
                 .setStateMachineRegistry(id -> {
-                    RatisProperties.beforeDivision(properties, settings);
+                    GuardSettings.beforeDivision(properties, settings.electionTimeoutMinMs());
                     return machine;
                 })
                 .setOption(RaftStorage.StartupOption.RECOVER)

@@ -3,6 +3,7 @@ package io.tidemark.quorum.ratis;
 import io.tidemark.config.QuorumRpc;
 import io.tidemark.config.QuorumVoter;
 import io.tidemark.node.Uuids;
+import io.tidemark.quorum.ratis.guard.GuardSettings;
 import io.tidemark.quorum.ratis.guard.GuardedRpc;
 import io.tidemark.tls.Certificates;
 import io.tidemark.tls.FullHandshakes;
@@ -114,6 +115,7 @@ public final class RatisProperties {
         NettyConfigKeys.Server.setPort(properties, self.port());
         RaftServerConfigKeys.setStorageDir(
                 properties, List.of(QuorumStorage.root(settings.directory()).toFile()));
+        GuardSettings.ofServer(properties);
         timing(properties, settings);
         firstElection(properties, settings, turn);
         log(properties, settings);
@@ -124,26 +126,10 @@ public final class RatisProperties {
         RaftServerConfigKeys.Rpc.setTimeoutMin(properties, millis(settings.electionTimeoutMinMs()));
         RaftServerConfigKeys.Rpc.setTimeoutMax(properties, millis(settings.electionTimeoutMaxMs()));
         RaftServerConfigKeys.Rpc.setRequestTimeout(properties, millis(1_000));
-        // A leader would resign after a pause of its process of this length, even the only controller, and so add an
-        // election to the load of a machine that has just stood still. One that has lost its majority resigns anyway.
-        RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(
-                properties, TimeDuration.valueOf(1, TimeUnit.HOURS));
-        // Ratis closes a server after a long pause of the process; the process would live on without a working server.
-        RaftServerConfigKeys.setCloseThreshold(properties, TimeDuration.valueOf(1, TimeUnit.HOURS));
         RaftServerConfigKeys.RetryCache.setExpiryTime(properties, TimeDuration.valueOf(5, TimeUnit.MINUTES));
         RaftServerConfigKeys.Read.setOption(properties, RaftServerConfigKeys.Read.Option.LINEARIZABLE);
         // By default Ratis waits up to 5 s before it retries a follower that was away.
         RaftServerConfigKeys.Log.Appender.setRetryPolicy(properties, "1ms,10, 100ms,50, 500ms,1000000");
-    }
-
-    /**
-     * Changes the properties of a server for its division, which Ratis creates after the server. The division reads the
-     * server's key for pauses with another meaning: how long a leader that lost its majority does not stand for election.
-     * If one of three controllers is down, the default of 10 s is an outage of 10 s.
-     */
-    static void beforeDivision(RaftProperties properties, QuorumSettings settings) {
-        RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(
-                properties, millis(Math.max(1_000, settings.electionTimeoutMinMs())));
     }
 
     /**
@@ -159,10 +145,6 @@ public final class RatisProperties {
     }
 
     private static void log(RaftProperties properties, QuorumSettings settings) {
-        // By default a follower queues appends, and treats their entries as if its log had them. A heartbeat then
-        // commits the stale entries that they are to replace, and a longer repeat of an append is confirmed but never
-        // stored.
-        RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false);
         // Twice the limit of a decision, so that Ratis never refuses an entry after it was decided.
         RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, MAX_APPEND);
         RaftServerConfigKeys.Log.setWriteBufferSize(properties, SizeInBytes.valueOf(MAX_APPEND.getSize() + 1024));

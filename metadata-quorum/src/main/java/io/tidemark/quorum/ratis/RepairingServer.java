@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Runs a {@link QuorumServer}, and replaces it within the process after a majority has outvoted it (R7.113). There is no
+ * Runs a {@link QuorumServer}, and replaces it within the process after a majority has outvoted it (R7.123). There is no
  * server during a repair. Thread-safe.
  */
 public final class RepairingServer implements AutoCloseable {

@@ -11,7 +11,7 @@ import org.apache.ratis.rpc.CallId;
 import org.apache.ratis.server.RaftServer;
 
 /**
- * Keeps an outvoted controller from being the active one (R7.112). It still votes and stores entries: its log is not in
+ * Keeps an outvoted controller from being the active one (R7.122). It still votes and stores entries: its log is not in
  * doubt, and the others may need it for their majority. Not thread-safe.
  */
 final class Resignation {

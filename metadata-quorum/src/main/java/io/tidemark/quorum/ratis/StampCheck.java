@@ -67,7 +67,7 @@ final class StampCheck {
         difference = found;
     }
 
-    /** Returns why this controller serves nobody (R7.112); empty unless it is outvoted. */
+    /** Returns why this controller serves nobody (R7.122); empty unless it is outvoted. */
     Optional<String> refusal() {
         return difference.filter(Difference::outvoted).map(Difference::problem);
     }

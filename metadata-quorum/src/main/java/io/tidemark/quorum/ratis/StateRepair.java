@@ -13,7 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes an outvoted controller out of the quorum and sets its files aside, so that it joins like a new one (R7.113). The
+ * Takes an outvoted controller out of the quorum and sets its files aside, so that it joins like a new one (R7.123). The
  * files stay in place until the others have committed the removal. So Raft itself ensures that they have every committed
  * entry, however many controllers leave at once. A marker file lets the next start finish an interrupted repair.
  */
@@ -82,7 +82,7 @@ final class StateRepair {
         throw new IOException("the controller was stopped during its repair, which the next start finishes");
     }
 
-    /** Makes one attempt to record the difference in the metadata log (R7.115). */
+    /** Makes one attempt to record the difference in the metadata log (R7.125). */
     static void note(QuorumSettings settings, NoteDifference.Kind kind, long index) {
         try (QuorumAdmin quorum = settings.admin(settings.voters(), PATIENCE_MS)) {
             quorum.submit(new NoteDifference(kind, settings.nodeId(), index));

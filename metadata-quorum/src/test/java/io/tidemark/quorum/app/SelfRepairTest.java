@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** An outvoted controller sets its files aside and joins again, without a restart of its process (R7.113). */
+/** An outvoted controller sets its files aside and joins again, without a restart of its process (R7.123). */
 @Tag("long")
 class SelfRepairTest {
     @TempDir

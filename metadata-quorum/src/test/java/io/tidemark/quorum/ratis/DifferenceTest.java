@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Controllers notice that their metadata differs, and only a majority outvotes one (R7.110 to R7.112). */
+/** Controllers notice that their metadata differs, and only a majority outvotes one (R7.120 to R7.122). */
 @Tag("long")
 class DifferenceTest {
     @TempDir

@@ -147,7 +147,7 @@ public final class MetadataLevel {
     /** The settings of {@link RackSettings}, waivers, and the racks of controllers. */
     public static final int RACKS = 6;
 
-    /** Entries with a {@link Stamp}, the comparison of digests between nodes, and the members in a status (R7.110). */
+    /** Entries with a {@link Stamp}, the comparison of digests between nodes, and the members in a status (R7.120). */
     public static final int STAMPS = 7;
 
     private MetadataLevel() {}

@@ -382,7 +382,7 @@ public sealed interface QuorumCommand {
     /** @param expectedNumber the number of the pointer that is replaced */
     record Adoption(PartitionId id, long expectedNumber, TierPointer pointer) {}
 
-    /** The moves of the balancer that have the same cause (R7.111). */
+    /** The moves of the balancer that have the same cause (R7.121). */
     record MoveReplicas(List<ReplicaMove> moves, String why) implements QuorumCommand, Duty {}
 
     /**
@@ -676,7 +676,7 @@ public sealed interface QuorumCommand {
         }
     }
 
-    /** Writes an entry without records, which says that a node's metadata differed at {@code index} (R7.115). */
+    /** Writes an entry without records, which says that a node's metadata differed at {@code index} (R7.125). */
     record NoteDifference(Kind kind, int nodeId, long index) implements QuorumCommand {
         public enum Kind {
             /** A majority has outvoted the controller, which joins again. */

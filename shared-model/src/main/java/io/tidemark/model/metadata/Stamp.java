@@ -1,6 +1,6 @@
 package io.tidemark.model.metadata;
 
-/** The digest that one node's image had after the entry at {@code index} (R7.110). */
+/** The digest that one node's image had after the entry at {@code index} (R7.120). */
 public record Stamp(long index, long digest) {
     /** Stands for an unknown digest, and for the stamp of an entry below {@link MetadataLevel#STAMPS}. */
     public static final Stamp NONE = new Stamp(-1, 0);

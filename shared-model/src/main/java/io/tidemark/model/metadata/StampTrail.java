@@ -5,7 +5,7 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
 /**
- * Remembers the latest digests of one node's image, and compares them with the stamps of the entries (R7.110). A stamp
+ * Remembers the latest digests of one node's image, and compares them with the stamps of the entries (R7.120). A stamp
  * describes an applied image, which depends on committed entries only. So the comparison also holds for void entries.
  * Thread-safe.
  */

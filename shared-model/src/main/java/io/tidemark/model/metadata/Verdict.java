@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Says whether a node's metadata is that of a majority of the controllers (R7.111). */
+/** Says whether a node's metadata is that of a majority of the controllers (R7.121). */
 public enum Verdict {
     /** A majority has this node's digest. */
     CONFIRMED,
@@ -39,7 +39,7 @@ public enum Verdict {
 
     /**
      * Returns the controllers whose answers are equal and form a majority by themselves; none if there is no such
-     * majority. Only these may replace the metadata of an outvoted node (R7.113, R7.114).
+     * majority. Only these may replace the metadata of an outvoted node (R7.123, R7.124).
      */
     public static Set<Integer> majority(Set<Integer> members, Map<Integer, Long> answers) {
         return members.stream()

@@ -8,7 +8,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** R7.110: one node applies the entries of an active controller. */
+/** R7.120: one node applies the entries of an active controller. */
 @Tag("core")
 class StampTrailTest {
     private static final MetadataRecord UNFIT = new MetadataRecord.BrokerFenced(9, 9);

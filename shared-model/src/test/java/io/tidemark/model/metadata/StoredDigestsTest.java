@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * The log stores digests (R7.110), so a release that computes another one for the same entries is outvoted during its
+ * The log stores digests (R7.120), so a release that computes another one for the same entries is outvoted during its
  * rolling upgrade. Never change a line of {@code digests.txt}: add new records at the end of the history.
  */
 @Tag("core")

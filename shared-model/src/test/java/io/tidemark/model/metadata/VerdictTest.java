@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** R7.111. A letter is the digest of one controller, and a dash a controller without an answer. */
+/** R7.121. A letter is the digest of one controller, and a dash a controller without an answer. */
 @Tag("core")
 class VerdictTest {
     /** Controller 0 has written the entry. The last column lists the controllers that may replace a node's metadata. */

@@ -21,7 +21,26 @@ final class Appends {
 
     static CompletableFuture<AppendEntriesReplyProto> store(
             RaftServer ratis, RaftServer.Division division, AppendEntriesRequestProto sent) throws IOException {
-        AppendEntriesRequestProto append = wakingOnlyAMember(division, sent);
+        return pass(ratis, division, wakingOnlyAMember(division, sent))
+                .thenApply(answer -> skippingAStaleTail(sent, answer));
+    }
+
+    /**
+     * Asks for all entries behind the commit index if the log differs from the leader's. Ratis goes back one entry at a
+     * time, with growing pauses, so a former leader would take minutes to get rid of its tail.
+     */
+    private static AppendEntriesReplyProto skippingAStaleTail(
+            AppendEntriesRequestProto append, AppendEntriesReplyProto answer) {
+        return answer.getResult() == AppendResult.INCONSISTENCY
+                        && answer.getNextIndex() == append.getPreviousLog().getIndex()
+                ? answer.toBuilder()
+                        .setNextIndex(Math.min(answer.getNextIndex(), answer.getFollowerCommit() + 1))
+                        .build()
+                : answer;
+    }
+
+    private static CompletableFuture<AppendEntriesReplyProto> pass(
+            RaftServer ratis, RaftServer.Division division, AppendEntriesRequestProto append) throws IOException {
         if (append.getEntriesCount() == 0) {
             return ratis.appendEntriesAsync(append);
         }
@@ -35,10 +54,10 @@ final class Appends {
             return ratis.appendEntriesAsync(append);
         }
         // The second pass replaces nothing. Ratis would refuse it if the first one had committed its entries.
-        AppendEntriesRequestProto pass = append.toBuilder().setLeaderCommit(-1).build();
-        CompletableFuture<AppendEntriesReplyProto> stored = ratis.appendEntriesAsync(pass);
+        AppendEntriesRequestProto twice = append.toBuilder().setLeaderCommit(-1).build();
+        CompletableFuture<AppendEntriesReplyProto> stored = ratis.appendEntriesAsync(twice);
         if (log.contains(last)) {
-            return stored.thenCombine(ratis.appendEntriesAsync(pass), (answer, second) -> answer);
+            return stored.thenCombine(ratis.appendEntriesAsync(twice), (answer, second) -> answer);
         }
         return stored;
     }

@@ -72,6 +72,7 @@ public final class PeerCalls {
     /**
      * An append that replaces entries has the log to itself. Ratis would confirm its entries without a sync if further
      * writes followed at once, and the sync of an earlier write would note a file that the truncation deletes (R7.103).
+     * The first append to an empty log has it to itself too, because Ratis counts its entries as synced beforehand.
      * A heartbeat writes and confirms nothing, so it never waits for the disk.
      */
     public CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request) throws IOException {
@@ -81,10 +82,10 @@ public final class PeerCalls {
                 if (request.getEntriesCount() == 0) {
                     return server.appendEntriesAsync(bounded(request));
                 }
-                boolean replaces = mayReplaceEntries(
-                        server.getDivision(ProtoUtils.toRaftGroupId(
-                                request.getServerRequest().getRaftGroupId())),
-                        request);
+                RaftServer.Division division = server.getDivision(
+                        ProtoUtils.toRaftGroupId(request.getServerRequest().getRaftGroupId()));
+                boolean replaces = mayReplaceEntries(division, request)
+                        || division.getRaftLog().getLastEntryTermIndex() == null;
                 obstacle = replaces ? earlierAppends() : replacement;
                 if (obstacle.isDone()) {
                     return store(request, replaces);

@@ -25,6 +25,7 @@ import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.util.ProtoUtils;
 import org.awaitility.Awaitility;
@@ -109,14 +110,15 @@ class PeerCallsTest {
         assertThat(passed).hasSize(1);
     }
 
-    /** Ratis has an empty log here, and answers appends when {@link #synced} completes. They make it a follower. */
+    /** Ratis has none of the entries here, and answers appends when {@link #synced} completes. They make it a follower. */
     private PeerCalls withSlowDisk(RaftPeerRole role) {
-        RaftLog empty = Reflection.newProxy(RaftLog.class, (proxy, method, arguments) -> null);
+        RaftLog log = Reflection.newProxy(
+                RaftLog.class, (proxy, method, arguments) -> arguments == null ? TermIndex.valueOf(1, 0) : null);
         DivisionInfo info = Reflection.newProxy(
                 DivisionInfo.class, (proxy, method, arguments) -> role == RaftPeerRole.FOLLOWER || !passed.isEmpty());
         RaftServer.Division division = Reflection.newProxy(
                 RaftServer.Division.class,
-                (proxy, method, arguments) -> method.getName().equals("getInfo") ? info : empty);
+                (proxy, method, arguments) -> method.getName().equals("getInfo") ? info : log);
         return new PeerCalls(Reflection.newProxy(RaftServer.class, (proxy, method, arguments) -> {
             if (method.getName().equals("getDivision")) {
                 return division;
