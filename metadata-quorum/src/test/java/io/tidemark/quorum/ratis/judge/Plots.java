@@ -61,6 +61,8 @@ final class Plots {
             "kill {0..3} 0; add; {|remove {0..3}}; kill leader 0; start {0..3}; start {0..3}; commits",
             "write 15; run 100; purge all; lose " + WHO
                     + " {members|members|vote|snapshot|digest|log|closed-log}; run 300",
+            "disk all {full|failing}; kill leader 0; idle {300..1200}; commits",
+            "add; settle; write 30; run 200; purge all; lose {0..3} {members|vote}; run 500",
             "heal",
             "commits",
             "settle");
