@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 
@@ -45,6 +46,7 @@ public final class SegmentReader implements Closeable {
     private boolean ended;
     private boolean intact = true;
     private long tear = -1;
+    private TermIndex committedBehindTear;
 
     public SegmentReader(SegmentFile segment, Consumer<Finding> findings) throws IOException {
         this.segment = segment;
@@ -88,6 +90,11 @@ public final class SegmentReader implements Closeable {
     /** Returns the position of the first finding if that looks like a torn tail, otherwise -1. */
     public long tear() {
         return tear;
+    }
+
+    /** Returns the last entry behind the {@link #tear} that the file names as committed, or null. */
+    public TermIndex committedBehindTear() {
+        return committedBehindTear;
     }
 
     /** Returns the next intact entry, or null at the end. */
@@ -175,8 +182,12 @@ public final class SegmentReader implements Closeable {
         long from = position;
         long next = nextSound(from + 1);
         boolean torn = isTorn(from);
-        tear = torn && intact ? from : tear;
-        if (torn && !namesNextAsCommitted(next)) {
+        TermIndex committed = torn ? lastCommittedFrom(next) : null;
+        if (torn && intact) {
+            tear = from;
+            committedBehindTear = committed;
+        }
+        if (torn && committed == null) {
             ended = true;
             findings.accept(Finding.note(segment.path(), from, "torn tail: the last write is incomplete"));
             return;
@@ -244,15 +255,20 @@ public final class SegmentReader implements Closeable {
         return onlyZeros(from + covered + Integer.numberOfLeadingZeros(wrongBits) / Byte.SIZE);
     }
 
-    /** True if an intact entry from that position on says that the entry behind {@link #lastIndex} is committed. */
-    private boolean namesNextAsCommitted(long from) throws IOException {
+    /**
+     * Returns the last entry behind {@link #lastIndex} that an intact entry from that position on names as committed, or
+     * null. All entries of a file have one term.
+     */
+    private TermIndex lastCommittedFrom(long from) throws IOException {
+        TermIndex committed = null;
         for (long at = from; at >= 0; at = nextSound(at + entryLength(at))) {
             LogEntryProto entry = soundEntry(at, entryLength(at));
             if (entry.hasMetadataEntry() && entry.getMetadataEntry().getCommitIndex() > lastIndex) {
-                return true;
+                committed = TermIndex.valueOf(
+                        entry.getTerm(), entry.getMetadataEntry().getCommitIndex());
             }
         }
-        return false;
+        return committed;
     }
 
     private long nextSound(long from) throws IOException {

@@ -4,11 +4,13 @@ import io.tidemark.config.QuorumVoter;
 import io.tidemark.model.metadata.QuorumQuery.MembersAnswer;
 import io.tidemark.node.ClusterCommand;
 import io.tidemark.node.DirectoryException;
-import io.tidemark.node.FileLookup;
 import io.tidemark.node.OtherClusterException;
 import io.tidemark.quorum.files.RecoveryFile;
+import io.tidemark.quorum.ratis.guard.KnownCommit;
+import io.tidemark.quorum.ratis.guard.TermNote;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
@@ -21,7 +23,8 @@ import org.slf4j.LoggerFactory;
  * server listens, without belonging to a group, the active controller sends it the log and adds it.
  *
  * <p>Both steps are retried until they succeed; the node is not ready meanwhile. After a crash at any moment the start
- * leads here again. A controller that has begun a log has left already, and may be needed for the majority by now. Only controllers of another cluster end the attempts, because they would never add it.
+ * leads here again. A controller that has noted a term has left already, and may be needed for the majority by now.
+ * Only controllers of another cluster end the attempts, because they would never add it.
  */
 final class QuorumJoin {
     private static final Logger LOG = LoggerFactory.getLogger(QuorumJoin.class);
@@ -50,7 +53,8 @@ final class QuorumJoin {
 
     /** Called before the server starts. */
     void leave() throws IOException {
-        if (FileLookup.exists(QuorumStorage.group(settings.directory(), settings.clusterId()))) {
+        Path group = QuorumStorage.group(settings.directory(), settings.clusterId());
+        if (TermNote.isIn(group)) {
             return;
         }
         untilDone("cannot leave the quorum before joining it with an empty log", () -> true, quorum -> {
@@ -61,7 +65,9 @@ final class QuorumJoin {
                 quorum.remove(self.id(), false);
                 // Nothing here tells a lost log from a first start after the others have founded the quorum.
                 LOG.info("controller {} has no log yet, so it gets the log from the others before it votes", self.id());
+                members = quorum.members();
             }
+            KnownCommit.beforeJoining(group, members.term(), members.commitIndex());
         });
     }
 

@@ -43,6 +43,9 @@ public final class QuorumServer implements AutoCloseable {
     private static final long TRANSFER_MS = 1_000;
     private static final long REMOVED_MS = 3_000;
 
+    /** Ratis can pause elections only once it runs, so a controller that may lack entries stands so many turns later. */
+    private static final int TURNS_BEFORE_PAUSE = 2;
+
     private final QuorumSettings settings;
     private final DecisionMaker decisions;
     private final NodeClock clock;
@@ -104,7 +107,8 @@ public final class QuorumServer implements AutoCloseable {
         Introductions introductions = new Introductions(settings.self());
         Hangups hangups = new Hangups();
         DirectAnswers direct = new DirectAnswers(machine.answers());
-        RaftProperties properties = RatisProperties.server(settings, forming ? votersBefore() : 0);
+        int turn = machine.knownCommit().load() ? TURNS_BEFORE_PAUSE : forming ? votersBefore() : 0;
+        RaftProperties properties = RatisProperties.server(settings, turn);
         Parameters parameters = PortGuard.parameters(settings.security().identity(), hangups, direct, gate);
         CompletableFuture<PeerCalls> calls = GuardedRpc.configure(
                 parameters,
@@ -125,6 +129,7 @@ public final class QuorumServer implements AutoCloseable {
         try {
             server.start();
             division = server.getDivision(group.getGroupId());
+            machine.knownCommit().update(machine);
             if (!joining) {
                 QuorumStorage.takesPart(settings.directory());
             }

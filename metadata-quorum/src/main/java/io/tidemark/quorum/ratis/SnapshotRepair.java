@@ -112,9 +112,6 @@ final class SnapshotRepair {
                 latest.map(KeyframeFile::index).orElse(-1L),
                 () -> !settings.others().isEmpty() && !othersDecideWithout(settings));
         String lost = log.run();
-        if (lost == null && QuorumStorage.joining(settings.directory()) && log.couldLeadAlone(settings.nodeId())) {
-            lost = group + " has only the beginning of the log, in which this controller was the only member";
-        }
         lost = lost == null ? TermNote.repair(group) : lost;
         return lost == null ? null : new Loss(lost);
     }

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.model.metadata.QuorumCommand;
+import io.tidemark.model.metadata.QuorumQuery.MembersAnswer;
 import io.tidemark.node.DirectoryException;
 import io.tidemark.node.NodeDirectory;
 import io.tidemark.quorum.files.Folders;
+import io.tidemark.quorum.ratis.guard.KnownCommit;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -92,6 +94,12 @@ class AddedVotersTest {
         quorum.wipe(FOUNDER);
         copy(beginning, quorum.directory(FOUNDER));
         Files.createFile(quorum.directory(FOUNDER).resolve(NodeDirectory.JOINING));
+        try (QuorumAdmin admin = quorum.admin()) {
+            admin.remove(FOUNDER, false);
+            MembersAnswer left = admin.members();
+            Path group = QuorumStorage.group(quorum.directory(FOUNDER), quorum.clusterId());
+            KnownCommit.beforeJoining(group, left.term(), left.commitIndex());
+        }
 
         quorum.startNode(FOUNDER);
 
@@ -99,7 +107,8 @@ class AddedVotersTest {
         Awaitility.await()
                 .atMost(QuorumHarness.PATIENCE)
                 .until(() -> quorum.server(FOUNDER).image().index() >= index);
-        assertThat(quorum.directory(FOUNDER).resolve(QuorumStorage.SET_ASIDE)).exists();
+        assertThat(quorum.converged().nextProducerId())
+                .isEqualTo(quorum.server(FOUNDER).image().nextProducerId());
         assertThat(quorum.failures()).isEmpty();
     }
 

@@ -48,7 +48,7 @@ class PortAttacksTest {
     @BeforeAll
     static void start(@TempDir Path folder) throws IOException {
         nodes = new TestNodes(folder);
-        quorum = QuorumHarness.secured(folder, 1, nodes, Map.of());
+        quorum = QuorumHarness.secured(folder, 2, nodes, Map.of());
     }
 
     @AfterEach

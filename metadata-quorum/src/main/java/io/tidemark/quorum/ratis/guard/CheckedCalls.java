@@ -38,11 +38,14 @@ final class CheckedCalls {
 
     CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request) throws IOException {
         RaftServer.Division division = division(request.getServerRequest());
-        joins |= request.getInitializing();
+        joins |= request.getInitializing() || machine.knownCommit().isAfter(machine.lastEntry());
         requireCompany(division);
-        return votes.outdates(request.getLeaderTerm())
-                ? CompletableFuture.completedFuture(votes.refuse(request))
-                : Appends.store(ratis, division, request);
+        if (votes.outdates(request.getLeaderTerm())) {
+            return CompletableFuture.completedFuture(votes.refuse(request));
+        }
+        CompletableFuture<AppendEntriesReplyProto> answer = Appends.store(ratis, division, request);
+        machine.syncs().orEnd(() -> machine.knownCommit().update(machine));
+        return answer;
     }
 
     InstallSnapshotReplyProto install(InstallSnapshotRequestProto request) throws IOException {

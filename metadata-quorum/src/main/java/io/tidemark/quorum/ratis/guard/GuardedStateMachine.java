@@ -9,7 +9,9 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
 
 /**
@@ -20,12 +22,25 @@ public abstract class GuardedStateMachine extends BaseStateMachine {
     private final RatisSyncs syncs;
     private final BiConsumer<String, Throwable> fatal;
     private final MembersFile membersFile;
+    private final KnownCommit knownCommit;
     private final ReceivedSnapshots receivedSnapshots = new ReceivedSnapshots(this);
 
     protected GuardedStateMachine(RatisSyncs syncs, BiConsumer<String, Throwable> fatal) {
         this.syncs = syncs;
         this.fatal = fatal;
         this.membersFile = new MembersFile(syncs.group());
+        this.knownCommit = new KnownCommit(syncs.group());
+    }
+
+    public final KnownCommit knownCommit() {
+        return knownCommit;
+    }
+
+    /** Returns the last entry of the log or else of the snapshot; null if there is neither. */
+    final TermIndex lastEntry() {
+        TermIndex inLog = division().getRaftLog().getLastEntryTermIndex();
+        SnapshotInfo snapshot = getLatestSnapshot();
+        return inLog != null || snapshot == null ? inLog : snapshot.getTermIndex();
     }
 
     public final MembersFile membersFile() {
@@ -90,6 +105,10 @@ public abstract class GuardedStateMachine extends BaseStateMachine {
 
     @Override
     public void notifyLeaderChanged(RaftGroupMemberId member, RaftPeerId leader) {
+        if (member.getPeerId().equals(leader) && knownCommit.isAfter(lastEntry())) {
+            // The start has taken so long that an election came before its pause.
+            fatal.accept("it was elected although it lacks committed entries; start this controller again", null);
+        }
         if (leader != null) {
             syncs.termBegins(division().getInfo().getCurrentTerm());
         }

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Brings the log files into a state that Ratis can continue from, before it reads them (R7.107). Ratis does not start
  * after a torn write or an unfinished purge, misreads an unfinished truncation, and keeps a log that does not lead to
- * its snapshot. Only entries that were never acknowledged, or that the snapshot holds, are removed. Every step can be
+ * its snapshot. Removed entries were never acknowledged, or are in the snapshot, or get a {@link KnownCommit}. Every step can be
  * repeated after a crash.
  */
 public final class LogRepair {
@@ -71,6 +71,10 @@ public final class LogRepair {
                 continue;
             }
             if (reader.tear() >= 0 && (!findings.get(0).isDamage() || cutsInDoubt.getAsBoolean())) {
+                if (reader.committedBehindTear() != null) {
+                    LOG.warn("{}. The others have the committed entries; check the disk", findings.get(0));
+                    KnownCommit.note(group, reader.committedBehindTear());
+                }
                 cut(file.path(), reader.tear());
             } else if (file.last() <= snapshotIndex) {
                 end = file.last();
@@ -88,16 +92,6 @@ public final class LogRepair {
             dropKept("it does not lead to the snapshot at index " + snapshotIndex);
         }
         return snapshotIndex < 0 ? null : MembersFile.repair(group, snapshotIndex, members);
-    }
-
-    /** True if the last members in these files could elect this controller without the vote of another one. */
-    public boolean couldLeadAlone(int nodeId) throws IOException {
-        LogEntryProto last = members.isEmpty() ? new MembersFile(group).stored() : members.get(members.size() - 1);
-        RaftConfigurationProto named =
-                last == null ? RaftConfigurationProto.getDefaultInstance() : last.getConfigurationEntry();
-        return List.of(named.getPeersList(), named.getOldPeersList()).stream()
-                .anyMatch(peers ->
-                        peers.size() == 1 && peers.get(0).getId().toStringUtf8().equals(Integer.toString(nodeId)));
     }
 
     private List<SegmentFile> files() throws IOException {

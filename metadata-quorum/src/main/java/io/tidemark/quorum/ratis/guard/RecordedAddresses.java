@@ -50,15 +50,18 @@ public final class RecordedAddresses {
     static SetConfigurationRequest kept(RaftServer server, SetConfigurationRequest request) throws IOException {
         RaftServer.Division division = server.getDivision(request.getRaftGroupId());
         SetConfigurationRequest.Arguments asked = request.getArguments();
+        // A member that outranks the others could veto their elections during the change.
+        int priority = division.getPeer().getPriority();
         List<RaftPeer> coming = asked.getServersInNewConf().stream()
                 .map(peer -> {
                     RaftPeer member = division.getRaftConf().getPeer(peer.getId());
                     if (member == null) {
                         new PeerRoutes(server).use(peer);
-                        return peer;
+                        return RaftPeer.newBuilder(peer).setPriority(priority).build();
                     }
                     return RaftPeer.newBuilder(peer)
                             .setAddress(member.getAddress())
+                            .setPriority(priority)
                             .build();
                 })
                 .toList();

@@ -27,7 +27,16 @@ public final class TermNote {
 
     TermNote(Path group) {
         this.current = group.resolve(NodeFiles.CURRENT);
-        this.note = new NumberNote(group, "term-reaches-");
+        this.note = noteIn(group);
+    }
+
+    static NumberNote noteIn(Path group) {
+        return new NumberNote(group, "term-reaches-");
+    }
+
+    /** True if a controller has begun to use that folder. */
+    public static boolean isIn(Path group) throws IOException {
+        return noteIn(group).read() >= 0;
     }
 
     /** Called before Ratis starts. Returns what is lost, or null if Ratis' file has at least the noted term. */

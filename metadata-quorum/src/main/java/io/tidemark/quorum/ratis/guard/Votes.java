@@ -13,7 +13,6 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
-import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.util.LifeCycle;
 
 /**
@@ -37,7 +36,8 @@ final class Votes {
         boolean binds = !request.getPreVote();
         long term = request.getCandidateTerm();
         long ownTerm = Math.max(spentTerm, division.getInfo().getCurrentTerm());
-        if (binds && term <= spentTerm) {
+        if (binds && term <= spentTerm
+                || machine.knownCommit().isAfter(TermIndex.valueOf(request.getCandidateLastEntry()))) {
             return answer(request, false, ownTerm);
         }
         // A candidate that counts on a controller which has missed a change has the longer log.
@@ -114,8 +114,7 @@ final class Votes {
     }
 
     private Optional<TermIndex> lastEntry() {
-        return Optional.ofNullable(machine.division().getRaftLog().getLastEntryTermIndex())
-                .or(() -> Optional.ofNullable(machine.getLatestSnapshot()).map(SnapshotInfo::getTermIndex));
+        return Optional.ofNullable(machine.lastEntry());
     }
 
     private RequestVoteReplyProto answer(RequestVoteRequestProto request, boolean granted, long term) {

@@ -63,6 +63,8 @@ final class Plots {
                     + " {members|members|vote|snapshot|digest|log|closed-log}; run 300",
             "disk all {full|failing}; kill leader 0; idle {300..1200}; commits",
             "add; settle; write 30; run 200; purge all; lose {0..3} {members|vote}; run 500",
+            "lose " + WHO + " log; in-change " + CRASH
+                    + " {leader|all}; run 1500; {net {0..3} both cut|}; start all; run 500",
             "heal",
             "commits",
             "settle");
