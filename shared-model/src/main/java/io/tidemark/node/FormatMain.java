@@ -27,7 +27,7 @@ public final class FormatMain {
             "usage: tidemark format -c FILE [-c FILE ...] -t CLUSTER_ID [-g] [FIRST MEMBERS] [FIRST USERS]",
             "         writes meta.properties into the data directories that each FILE names; takes the options of Kafka's",
             "         kafka-storage.sh, in their long forms too (--config, --cluster-id, --ignore-formatted)",
-            "       FIRST MEMBERS, for controllers whose FILE has no controller.quorum.voters:",
+            "       FIRST MEMBERS, for controllers whose FILE has no controller.quorum.voters (-N also with it):",
             "         -s, --standalone                    this controller alone",
             "         -I, --initial-controllers LIST      several, as id@host:port,id@host:port; the same list on each",
             "         -N, --no-initial-controllers        none: this controller joins a running quorum when it starts",

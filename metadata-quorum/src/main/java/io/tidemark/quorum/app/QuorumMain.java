@@ -149,10 +149,12 @@ public final class QuorumMain {
     /** Says how many more controllers may fail. */
     private static String tolerance(MembersAnswer members) {
         int spare = QuorumAdmin.spare(members);
+        boolean allThere = members.voters().stream().allMatch(member -> QuorumAdmin.isThere(members, member));
         return spare > 0
                 ? "the quorum tolerates the loss of " + spare + (spare == 1 ? " more controller" : " more controllers")
                 : "the quorum tolerates NO further loss: if one more controller fails, no leader can be elected and no"
-                        + " topic changed. To add a controller: " + ClusterCommand.of("quorum add N");
+                        + " topic changed. " + (allThere ? "To" : "Start the members that are down. To")
+                        + " add a controller: " + ClusterCommand.of("quorum add N");
     }
 
     private static String state(MembersAnswer members, Member member) {

@@ -264,7 +264,7 @@ public final class DirectorySource implements MetadataSource {
                 if (entry.index() < next) {
                     continue;
                 }
-                if (entry.index() > next) {
+                if (entry.index() > next && next <= to) {
                     visitor.gap(next, entry.index() - 1, false);
                 }
                 if (entry.index() > to || !visitor.entry(entry)) {

@@ -132,6 +132,9 @@ class DamageTest {
                         + entry(second, 1).position());
         assertThat(tool.out()).contains("1 damage");
         assertThat(dumped()).isEqualTo(allBut(entry.index(), entry.index()));
+        assertThat(Tool.run("show", "--dir", folder, "--at", entry.index() - 1).out())
+                .as("the state just before the damage")
+                .contains("index " + (entry.index() - 1));
     }
 
     @Test

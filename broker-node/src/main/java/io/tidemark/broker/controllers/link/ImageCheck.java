@@ -23,7 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds out whether this broker's image differs from that of a majority of the controllers (R7.124). A stamp that
+ * Finds out whether this broker's image differs from that of a majority of the controllers. A stamp that
  * differs does not prove it, because the active controller may be the wrong one. Thread-safe.
  */
 public final class ImageCheck {

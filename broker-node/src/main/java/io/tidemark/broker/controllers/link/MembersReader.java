@@ -19,6 +19,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
 import org.apache.ratis.protocol.RaftClientReply;
@@ -46,6 +47,9 @@ final class MembersReader implements AutoCloseable {
     private final ScheduledThreadPoolExecutor thread;
     /** Controllers whose last answer was that they belong to another cluster. */
     private final Set<QuorumVoter> ofOtherClusters = ConcurrentHashMap.newKeySet();
+
+    /** Questions that have failed since the last answer. */
+    private final AtomicInteger failures = new AtomicInteger();
 
     /** @param announced the controllers as the metadata log names them; a new list after each change */
     MembersReader(LinkSettings settings, Supplier<List<QuorumVoter>> announced) {
@@ -156,18 +160,26 @@ final class MembersReader implements AutoCloseable {
     }
 
     private void ask(CompletableFuture<MembersAnswer> result, long deadlineNanos) {
-        QuorumVoter to = leader.current();
+        List<QuorumVoter> contacts = leader.contacts();
+        // The members' addresses may all be outdated: a controller names its old one until the new one is in the log.
+        int failed = failures.get();
+        QuorumVoter to = failed < leader.voters().size() ? leader.current() : contacts.get(failed % contacts.size());
         caller.readFromLeader(to, QUESTION).whenComplete((reply, failure) -> {
             try {
                 MembersAnswer members = decode(reply, failure);
-                leader.confirm(to);
+                failures.set(0);
                 ofOtherClusters.clear();
-                leader.update(members.voters().stream()
-                        .map(voter -> QuorumVoter.parseList(voter.id() + "@" + voter.address())
-                                .get(0))
-                        .toList());
+                List<QuorumVoter> voters = members.voters().stream()
+                        .map(voter -> voter.id() == to.id()
+                                ? to
+                                : QuorumVoter.parseList(voter.id() + "@" + voter.address())
+                                        .get(0))
+                        .toList();
+                leader.update(voters);
+                leader.confirm(to);
                 result.complete(members);
             } catch (Exception e) {
+                failures.incrementAndGet();
                 leader.failed(to, e);
                 if (e instanceof GroupMismatchException) {
                     ofOtherClusters.add(to);

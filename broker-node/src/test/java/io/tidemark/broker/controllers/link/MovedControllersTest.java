@@ -69,6 +69,28 @@ class MovedControllersTest implements MetadataListener {
         readsTheMembers();
     }
 
+    /** A starting broker asks for the members and then for an entry, before it follows the log. */
+    @Test
+    void startingBrokerIsNotLedToTheOldAddress() throws Exception {
+        start(1, QuorumRpc.GRPC);
+        int oldPort = quorum.voters().get(0).port();
+        quorum.stop(101);
+        quorum.changePort(101);
+        try (ServerSocket silent = new ServerSocket(oldPort, 50, InetAddress.getLoopbackAddress())) {
+            quorum.startNode(101);
+            quorum.leader();
+            link = new QuorumLink(new LinkSettings("broker-7", quorum.voters(), quorum.clusterId(), quorum.rpc(), 100));
+            assertThat(link.members()
+                            .toCompletableFuture()
+                            .get()
+                            .voters()
+                            .get(0)
+                            .address())
+                    .endsWith(":" + silent.getLocalPort());
+        }
+        readsTheMembers();
+    }
+
     @ParameterizedTest
     @EnumSource(QuorumRpc.class)
     void runningBrokerFollowsAllControllersOneByOne(QuorumRpc rpc) {

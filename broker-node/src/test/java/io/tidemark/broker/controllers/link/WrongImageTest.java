@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A broker loads a new image if a majority of the controllers differs from its own, and only then (R7.124). */
+/** A broker loads a new image if a majority of the controllers differs from its own, and only then. */
 @Tag("cluster")
 class WrongImageTest {
     @TempDir
