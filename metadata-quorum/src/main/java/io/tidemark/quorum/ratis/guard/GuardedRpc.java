@@ -76,7 +76,7 @@ public final class GuardedRpc implements RpcType {
 
                 @Override
                 public LogAppender newLogAppender(RaftServer.Division division, LeaderState leader, FollowerInfo to) {
-                    return StalledJoin.watch(leader, super.newLogAppender(division, leader, to));
+                    return watched(division, leader, super.newLogAppender(division, leader, to));
                 }
             };
         }
@@ -88,9 +88,13 @@ public final class GuardedRpc implements RpcType {
 
             @Override
             public LogAppender newLogAppender(RaftServer.Division division, LeaderState leader, FollowerInfo to) {
-                return StalledJoin.watch(leader, super.newLogAppender(division, leader, to));
+                return watched(division, leader, super.newLogAppender(division, leader, to));
             }
         };
+    }
+
+    private static LogAppender watched(RaftServer.Division division, LeaderState leader, LogAppender appender) {
+        return StalledJoin.watch(leader, LeftoverAppender.watch(division, leader, appender));
     }
 
     private static RaftServer inOrder(RaftServer server, PeerCalls calls) {

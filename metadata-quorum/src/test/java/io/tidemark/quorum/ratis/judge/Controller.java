@@ -90,6 +90,10 @@ final class Controller {
         }
     }
 
+    List<QuorumVoter> named() {
+        return voters;
+    }
+
     /** Sets {@code controller.quorum.voters} for the next starts. */
     void name(List<QuorumVoter> named) {
         voters = named;

@@ -210,13 +210,14 @@ final class RealQuorum implements Run {
         Controller one = named(name).get(0);
         if (members().present().size() >= 3) {
             one.lose(pattern);
+            one.name(one.named().stream().map(voter -> site.voter(voter.id())).toList());
             one.start();
         }
     }
 
-    /** Only the controller's own file names its new port. */
+    /** Only the controller's own file names its new port, so a controller that has to join might not find the quorum. */
     private void move(Controller one) {
-        if (one.hasJoined() && !one.dismissed) {
+        if (!one.dismissed && all().stream().allMatch(other -> other.hasJoined() && !other.damaged)) {
             one.crash(false, 0);
             one.moved = true;
             site.move(one.id());
