@@ -14,6 +14,7 @@ import io.tidemark.node.TestWaits;
 import io.tidemark.node.Uuids;
 import io.tidemark.quorum.FreePorts;
 import io.tidemark.quorum.inspect.MetadataLogMain;
+import io.tidemark.quorum.ratis.QuorumHarness;
 import io.tidemark.quorum.ratis.QuorumServer;
 import io.tidemark.quorum.ratis.WrongRecords;
 import java.io.ByteArrayOutputStream;
@@ -23,10 +24,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
@@ -46,6 +50,7 @@ class SelfRepairTest {
     private final Map<Integer, ControllerNode> nodes = new TreeMap<>();
     private final Map<Integer, NodeDirectory> directories = new TreeMap<>();
     private final List<String> failures = new CopyOnWriteArrayList<>();
+    private final String cluster = Uuids.random();
     private String voters;
     private int size;
 
@@ -54,7 +59,6 @@ class SelfRepairTest {
         voters = IntStream.range(101, 101 + size)
                 .mapToObj(id -> id + "@127.0.0.1:" + FreePorts.next())
                 .collect(Collectors.joining(","));
-        String cluster = Uuids.random();
         for (int id = 100 + size; id > 100; id--) {
             NodeDirectory.format(folder(id), cluster, id, false);
             directories.put(id, NodeDirectory.open(folder(id), id));
@@ -79,6 +83,8 @@ class SelfRepairTest {
                         voters,
                         "metadata.log.dir",
                         folder(id).toString(),
+                        "quorum.rpc",
+                        QuorumHarness.RPC.name().toLowerCase(Locale.ROOT),
                         "health.port",
                         "0")));
         nodes.put(id, ControllerNode.start(config, directories.get(id), (what, cause) -> failures.add(what + cause)));
@@ -220,5 +226,45 @@ class SelfRepairTest {
         awaitWholeQuorum();
         assertThat(folder(id).resolve("quorum.differs")).doesNotExist();
         assertThat(folder(id).resolve("quorum.damaged/history")).exists();
+    }
+
+    @Test
+    void controllerThatHasNotLeftYetStillVotes() throws Exception {
+        start(3);
+        int active = inRole(true).get(0).nodeId();
+        int id = inRole(false).get(0).nodeId();
+        ControllerNode third = nodes.get(inRole(false).get(1).nodeId());
+        nodes.remove(id).close();
+        Files.createFile(folder(id).resolve("quorum.differs"));
+        nodes.remove(active).close();
+
+        ExecutorService background = Executors.newSingleThreadExecutor();
+        try {
+            background.submit(() -> {
+                startNode(id);
+                return null;
+            });
+            Awaitility.await("an active controller").atMost(TestWaits.PATIENCE).until(third::leads);
+        } finally {
+            background.shutdownNow();
+        }
+    }
+
+    @Test
+    void founderWhoseFileNamesOnlyItselfJoinsAgain() throws Exception {
+        start(1);
+        for (size = 1; size < 3; size++) {
+            int id = 101 + size;
+            voters += "," + id + "@127.0.0.1:" + FreePorts.next();
+            NodeDirectory.format(folder(id), cluster, id, false);
+            Files.createFile(folder(id).resolve(NodeDirectory.JOINING));
+            directories.put(id, NodeDirectory.open(folder(id), id));
+            startNode(id);
+        }
+        awaitWholeQuorum();
+
+        repair(
+                WrongRecords.EXTRA_RECORD,
+                List.of(nodes.get(101).server().current().orElseThrow()));
     }
 }
