@@ -102,6 +102,18 @@ class StampTrailTest {
     }
 
     @Test
+    void unfitEntryIsVoidAlsoAfterAStartFromASnapshot() {
+        begin();
+        commit();
+        MetadataEntry wrong = entry(1, UNFIT).with(new Stamp(0, 1));
+        ClusterImage running = trail.apply(own, 2, wrong);
+
+        trail.restart(own);
+
+        assertThat(trail.apply(own, 2, wrong).digest()).isEqualTo(running.digest());
+    }
+
+    @Test
     void trailForgetsItsOldestDigests() {
         begin();
         for (int i = 0; i < 10_000; i++) {
