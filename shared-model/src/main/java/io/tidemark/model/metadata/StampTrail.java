@@ -40,15 +40,17 @@ public final class StampTrail {
 
     /**
      * Compares the entry's stamp, and returns the image after the entry. An entry that was decided on other metadata may
-     * not fit this image. It is then void here: a wrong active controller must not stop the nodes that are right.
+     * not fit this image. It is then void here: a wrong active controller must not stop the nodes that are right. The same
+     * holds if the stamp is older than the trail. If that entry was valid, the tips differ, and so do all later stamps.
      */
     public ClusterImage apply(ClusterImage image, long index, MetadataEntry entry) {
-        boolean differs = compare(entry).differs();
+        Comparison compared = compare(entry);
         ClusterImage after;
         try {
             after = image.apply(index, read(entry));
         } catch (RuntimeException e) {
-            if (!differs) {
+            boolean stamped = entry.stamp().isKnown() && Stamp.of(image).isKnown();
+            if (!stamped || compared.own().equals(entry.stamp())) {
                 throw e;
             }
             after = image.apply(index, new MetadataEntry(index, 0, entry.cause(), List.of(), entry.reply()));

@@ -114,6 +114,27 @@ class StampTrailTest {
     }
 
     @Test
+    void nextStampRevealsAValidEntryThatWasVoidAfterAStart() {
+        begin();
+        MetadataEntry late = entry(1);
+        commit();
+        trail.restart(own);
+        trail.misreadNext(entry -> entry(entry.basedOn(), UNFIT));
+        commit(late);
+        assertThat(own.tip()).isOne();
+
+        commit();
+        assertThat(trail.latest().differs()).isTrue();
+    }
+
+    @Test
+    void unfitEntryWithoutAStampIsNeverVoid() {
+        begin();
+        assertThatThrownBy(() -> trail.apply(own, 1, entry(0, UNFIT).with(Stamp.NONE)))
+                .isInstanceOf(Check.Violation.class);
+    }
+
+    @Test
     void trailForgetsItsOldestDigests() {
         begin();
         for (int i = 0; i < 10_000; i++) {
