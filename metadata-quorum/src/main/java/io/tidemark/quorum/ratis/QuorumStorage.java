@@ -32,7 +32,7 @@ final class QuorumStorage {
     /** scripts/cluster.sh writes this file too. */
     private static final String REMOVED = "quorum.removed";
 
-    /** The last folder of a group whose snapshot could not be repaired. Nothing reads it. */
+    /** The last folder of a group whose snapshot could not be repaired, or whose metadata differed. Nothing reads it. */
     static final String SET_ASIDE = "quorum.damaged";
 
     private QuorumStorage() {}
@@ -93,7 +93,7 @@ final class QuorumStorage {
         return isMarked(directory, MARK);
     }
 
-    private static boolean isMarked(Path directory, String marker) {
+    static boolean isMarked(Path directory, String marker) {
         try {
             return FileLookup.exists(directory.resolve(marker));
         } catch (IOException e) {
@@ -110,12 +110,19 @@ final class QuorumStorage {
         return root(directory).resolve(Uuids.quorumGroup(clusterId).toString());
     }
 
-    /** Moves the log, the vote and the snapshots aside, so that the controller joins the quorum like a new one. */
+    /**
+     * Moves the log, the vote and the snapshots aside, so that the controller joins the quorum like a new one. One that
+     * is joining already keeps the files that it has set aside as a member.
+     */
     static void joinAgain(Path directory, String clusterId) throws IOException {
+        Path aside = directory.resolve(SET_ASIDE);
+        if (joining(directory) && FileLookup.exists(aside)) {
+            aside = aside.resolve("last-join");
+        }
+        FileUtils.deleteFully(aside);
+        Folders.sync(directory);
         Files.write(directory.resolve(NodeDirectory.JOINING), new byte[0]);
         Folders.sync(directory);
-        Path aside = directory.resolve(SET_ASIDE);
-        FileUtils.deleteFully(aside);
         Files.move(group(directory, clusterId), aside);
         Folders.sync(root(directory));
     }
