@@ -136,6 +136,15 @@ final class LeaderDuties implements AutoCloseable {
             announcedTerm = term;
             commands.submit(new QuorumCommand.NoOp());
         }
+        if (machine.stamps().difference().isEmpty()) {
+            submitDue(term, image);
+        }
+        if (clock.mono().ms() - machine.lastEntryMs() >= noOpIntervalMs) {
+            commands.submit(new QuorumCommand.NoOp());
+        }
+    }
+
+    private void submitDue(long term, ClusterImage image) {
         List<BrokerRef> expired = decisions.expired(term, image, clock.mono());
         if (!expired.isEmpty()) {
             commands.submit(new QuorumCommand.FenceBrokers(expired, FenceReasons.SESSION_RAN_OUT));
@@ -146,9 +155,6 @@ final class LeaderDuties implements AutoCloseable {
             // More commands may be due once these are done.
             againScheduled = true;
             thread.schedule(this::again, BalanceSchedule.AGAIN_MS, TimeUnit.MILLISECONDS);
-        }
-        if (clock.mono().ms() - machine.lastEntryMs() >= noOpIntervalMs) {
-            commands.submit(new QuorumCommand.NoOp());
         }
     }
 

@@ -71,7 +71,7 @@ final class Proposals {
             QuorumCommand command = CommandCodec.decodeCommand(request);
             refusal = own || !(command instanceof QuorumCommand.Duty) ? decisions.refuse(command) : notTheirs(command);
             if (refusal == null) {
-                refusal = stamps.refusal()
+                refusal = stamps.refusal(command)
                         .map(why ->
                                 new QuorumReply.Refused(ErrorCode.NOT_CONTROLLER, "controller " + nodeId + ": " + why))
                         .orElse(null);

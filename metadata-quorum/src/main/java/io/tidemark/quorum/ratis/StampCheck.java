@@ -2,6 +2,7 @@ package io.tidemark.quorum.ratis;
 
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.MetadataEntry;
+import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.Stamp;
 import io.tidemark.model.metadata.StampTrail;
 import java.util.Optional;
@@ -70,6 +71,13 @@ final class StampCheck {
     /** Returns why this controller serves nobody (R7.122); empty unless it is outvoted. */
     Optional<String> refusal() {
         return difference.filter(Difference::outvoted).map(Difference::problem);
+    }
+
+    /** Returns why this controller refuses that command. In a dispute its entries may be void on the others (R7.121). */
+    Optional<String> refusal(QuorumCommand command) {
+        boolean changesNothing =
+                command instanceof QuorumCommand.NoOp || command instanceof QuorumCommand.NoteDifference;
+        return difference.filter(found -> found.outvoted() || !changesNothing).map(Difference::problem);
     }
 
     /** True if this controller's metadata may be wrong. A snapshot would make that permanent, and pass it on. */
