@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * <pre>
  * CONFIRMED   the inquiry ends
  * OPEN        it asks a few more times, because the others may not have applied the entry yet
- * DISPUTED    it reports the difference and goes on asking; the controller works as before
+ * DISPUTED    it reports the difference and goes on asking; the controller refuses commands until a majority decides
  * OUTVOTED    final for this server: it resigns (R7.122), and goes on asking until it may leave (R7.123)
  * </pre>
  */
@@ -71,6 +71,9 @@ final class Inquiry implements AutoCloseable {
                 Threads.daemon("controller-" + settings.nodeId() + "-inquiry"),
                 new ThreadPoolExecutor.DiscardPolicy());
         stamps.onContradiction(this::suspect);
+        if (stamps.refusal().isPresent()) {
+            suspect();
+        }
     }
 
     /** Sets the task that runs in each round in which this controller is outvoted, and the others do not need it. */
@@ -109,9 +112,14 @@ final class Inquiry implements AutoCloseable {
         return stamps.difference().isEmpty() && (last == Verdict.CONFIRMED || rounds >= LASTING_ROUNDS);
     }
 
-    private void judge(StampTrail.Comparison compared) throws IOException {
-        List<QuorumVoter> voters = QuorumVoter.parseList(
+    /** The members of the quorum with their recorded addresses, as far as this controller knows. */
+    List<QuorumVoter> members() {
+        return QuorumVoter.parseList(
                 String.join(",", machine.members().identity().members()));
+    }
+
+    private void judge(StampTrail.Comparison compared) throws IOException {
+        List<QuorumVoter> voters = members();
         Set<Integer> members = voters.stream().map(QuorumVoter::id).collect(Collectors.toSet());
         Stamp own = compared.own();
         // A controller that joins replays the members of former times, which may not judge it.
@@ -169,7 +177,7 @@ final class Inquiry implements AutoCloseable {
                 LOG.error("this controller differs: {}", new Difference(index, false).problem());
                 StateRepair.note(settings, NoteDifference.Kind.DISPUTE, index);
             }
-        } else if (verdict == Verdict.CONFIRMED || !compared.differs()) {
+        } else if (verdict == Verdict.CONFIRMED) {
             stamps.found(Optional.empty());
         }
     }

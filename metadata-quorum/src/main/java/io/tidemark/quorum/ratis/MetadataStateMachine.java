@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.random.RandomGenerator;
@@ -106,6 +107,11 @@ final class MetadataStateMachine extends GuardedStateMachine {
         this.counts = new ControllerCounts(clock.wall().ms());
         this.historyKeeper = historyKeeper;
         this.membership = new Membership(this::division, fatal);
+        if (StateRepair.isBegun(directory)) {
+            // This server only votes and stores entries until its removal, which may already be committed (R7.123).
+            stamps.found(Optional.of(new Difference(-1, true)));
+            membership.expectShutdown();
+        }
         this.members = new QuorumMembers(this::division, clock, () -> recovery);
         LogHistory history = new LogHistory(this::raftLog, this::applied, this::leaderId);
         String name = "controller-" + nodeId;

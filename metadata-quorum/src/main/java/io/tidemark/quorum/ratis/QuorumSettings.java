@@ -111,6 +111,27 @@ public record QuorumSettings(
         return voters.stream().filter(voter -> voter.id() == nodeId).findFirst().orElseThrow();
     }
 
+    QuorumSettings withVoters(List<QuorumVoter> controllers) {
+        return new QuorumSettings(
+                nodeId,
+                controllers,
+                bindHost,
+                clusterId,
+                directory,
+                rpc,
+                electionTimeoutMinMs,
+                electionTimeoutMaxMs,
+                snapshotIntervalMs,
+                snapshotBytes,
+                segmentBytes,
+                keptEntries,
+                noOpIntervalMs,
+                history,
+                bootstrapConfigs,
+                security,
+                rack);
+    }
+
     /** Returns a client that asks these controllers under this controller's identity. */
     QuorumAdmin admin(List<QuorumVoter> known, long patienceMs) {
         return new QuorumAdmin(known, clusterId, rpc, security.identity(), patienceMs, false);

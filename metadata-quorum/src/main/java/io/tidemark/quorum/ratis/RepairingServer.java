@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Runs a {@link QuorumServer}, and replaces it within the process after a majority has outvoted it (R7.123). There is no
- * server during a repair. Thread-safe.
+ * Runs a {@link QuorumServer}, and replaces it within the process after a majority has outvoted it (R7.123). The
+ * outvoted server runs until the others have removed it. Thread-safe.
  */
 public final class RepairingServer implements AutoCloseable {
     /** A machine that keeps computing wrong metadata must not keep changing the members of the quorum. */
@@ -29,7 +29,11 @@ public final class RepairingServer implements AutoCloseable {
     /** The beginnings of the repairs of the last hour, on the monotonic clock. */
     private final Deque<Long> recent = new ArrayDeque<>();
 
+    /** Held while a server stops and its files move, so that {@link #close} waits for that. Taken before this. */
+    private final Object stopping = new Object();
+
     private QuorumServer server;
+    private boolean stopped;
     private boolean repairing;
     private long repairs;
     /** The reason why this controller does not repair itself now; null if there is none. */
@@ -44,25 +48,33 @@ public final class RepairingServer implements AutoCloseable {
     }
 
     /**
-     * Finishes an interrupted repair, and then does the same as {@link QuorumServer#start}.
+     * Does the same as {@link QuorumServer#start}. An interrupted repair goes on, in the background if this controller
+     * may still be a member.
      *
      * @param decisions creates the decision maker of each server
      */
     public static RepairingServer start(QuorumSettings settings, Supplier<DecisionMaker> decisions, FatalHandler fatal)
             throws IOException {
         RepairingServer started = new RepairingServer(settings, decisions, fatal);
+        StateRepair.resume(settings);
         started.serve();
         return started;
     }
 
     private void serve() throws IOException {
-        StateRepair.finish(settings, () -> closed);
-        QuorumServer started = QuorumServer.start(settings, decisions.get(), fatal);
+        boolean interrupted = StateRepair.isBegun(settings.directory());
+        QuorumServer started = QuorumServer.start(StateRepair.withMembers(settings), decisions.get(), fatal);
         synchronized (this) {
             if (!closed) {
                 server = started;
+                stopped = false;
                 repairing = false;
-                started.inquiry().whenItMayLeave(difference -> begin(started, difference));
+                if (interrupted) {
+                    inBackground(this::replace);
+                } else {
+                    StateRepair.end(settings.directory());
+                    started.inquiry().whenItMayLeave(difference -> begin(started, difference));
+                }
                 return;
             }
         }
@@ -75,30 +87,63 @@ public final class RepairingServer implements AutoCloseable {
         }
         long now = NodeClock.SYSTEM.mono().ms();
         recent.removeIf(began -> now - began >= HOUR_MS);
-        if (settings.others().isEmpty()) {
-            obstacle = "its configuration names no other controller";
-        } else if (recent.size() >= REPAIRS_AN_HOUR) {
+        if (recent.size() >= REPAIRS_AN_HOUR) {
             obstacle = "it has done so " + REPAIRS_AN_HOUR + " times within an hour";
         } else {
             obstacle = null;
             recent.add(now);
-            repairing = true;
-            repairs++;
-            Threads.daemon("controller-" + settings.nodeId() + "-repair")
-                    .newThread(() -> repair(outvoted, difference))
-                    .start();
+            inBackground(() -> {
+                StateRepair.begin(settings, outvoted.inquiry().members());
+                outvoted.machine().membership().expectShutdown();
+                StateRepair.note(StateRepair.withMembers(settings), NoteDifference.Kind.CONTROLLER, difference.index());
+                replace();
+            });
         }
     }
 
-    private void repair(QuorumServer outvoted, Difference difference) {
-        try {
-            outvoted.close();
-            StateRepair.begin(settings.directory());
-            StateRepair.note(settings, NoteDifference.Kind.CONTROLLER, difference.index());
-            serve();
-        } catch (IOException | RuntimeException | Error e) {
-            if (!closed) {
-                fatal.fatal("its metadata differed from the majority's, and its repair failed; start it again", e);
+    private interface Repair {
+        void run() throws IOException;
+    }
+
+    private synchronized void inBackground(Repair repair) {
+        repairing = true;
+        repairs++;
+        Threads.daemon("controller-" + settings.nodeId() + "-repair")
+                .newThread(() -> {
+                    try {
+                        repair.run();
+                    } catch (IOException | RuntimeException | Error e) {
+                        if (!closed) {
+                            fatal.fatal(
+                                    "its metadata differed from the majority's, and its repair failed; start it again",
+                                    e);
+                        }
+                    }
+                })
+                .start();
+    }
+
+    private void replace() throws IOException {
+        StateRepair.leave(StateRepair.withMembers(settings), () -> closed);
+        synchronized (stopping) {
+            if (closed) {
+                return;
+            }
+            stop();
+            StateRepair.setAside(settings);
+        }
+        serve();
+    }
+
+    private void stop() throws IOException {
+        synchronized (stopping) {
+            QuorumServer running;
+            synchronized (this) {
+                running = stopped ? null : server;
+                stopped = true;
+            }
+            if (running != null) {
+                running.close();
             }
         }
     }
@@ -143,13 +188,7 @@ public final class RepairingServer implements AutoCloseable {
     /** Does not wait for a repair, which the next start finishes. */
     @Override
     public void close() throws IOException {
-        Optional<QuorumServer> running;
-        synchronized (this) {
-            closed = true;
-            running = current();
-        }
-        if (running.isPresent()) {
-            running.get().close();
-        }
+        closed = true;
+        stop();
     }
 }

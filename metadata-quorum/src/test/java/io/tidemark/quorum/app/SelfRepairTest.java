@@ -13,6 +13,7 @@ import io.tidemark.node.NodeDirectory;
 import io.tidemark.node.TestWaits;
 import io.tidemark.node.Uuids;
 import io.tidemark.quorum.FreePorts;
+import io.tidemark.quorum.TestNodes;
 import io.tidemark.quorum.inspect.MetadataLogMain;
 import io.tidemark.quorum.ratis.QuorumHarness;
 import io.tidemark.quorum.ratis.QuorumServer;
@@ -23,14 +24,13 @@ import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
@@ -40,6 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** An outvoted controller sets its files aside and joins again, without a restart of its process (R7.123). */
 @Tag("long")
@@ -53,6 +54,8 @@ class SelfRepairTest {
     private final String cluster = Uuids.random();
     private String voters;
     private int size;
+    /** Null for plain ports. */
+    private TestNodes certificates;
 
     private void start(int controllers) throws IOException {
         size = controllers;
@@ -72,21 +75,25 @@ class SelfRepairTest {
     }
 
     private void startNode(int id) throws IOException {
-        ControllerConfig config = ControllerConfig.from(new ConfigReader(
-                "test",
-                Map.of(
-                        "process.roles",
-                        "controller",
-                        "node.id",
-                        String.valueOf(id),
-                        "controller.quorum.voters",
-                        voters,
-                        "metadata.log.dir",
-                        folder(id).toString(),
-                        "quorum.rpc",
-                        QuorumHarness.RPC.name().toLowerCase(Locale.ROOT),
-                        "health.port",
-                        "0")));
+        Map<String, String> file = new HashMap<>(Map.of(
+                "process.roles",
+                "controller",
+                "node.id",
+                String.valueOf(id),
+                "controller.quorum.voters",
+                voters,
+                "metadata.log.dir",
+                folder(id).toString(),
+                "quorum.rpc",
+                QuorumHarness.RPC.name().toLowerCase(Locale.ROOT),
+                "health.port",
+                "0"));
+        if (certificates != null) {
+            file.putAll(certificates.keys("controller-" + id));
+            file.putAll(Map.of(
+                    "controller.listener.names", "C", "listener.security.protocol.map", "C:SSL", "quorum.rpc", "grpc"));
+        }
+        ControllerConfig config = ControllerConfig.from(new ConfigReader("test", file));
         nodes.put(id, ControllerNode.start(config, directories.get(id), (what, cause) -> failures.add(what + cause)));
     }
 
@@ -190,6 +197,13 @@ class SelfRepairTest {
     }
 
     @Test
+    void wrongControllerJoinsAgainWithTls() throws Exception {
+        certificates = new TestNodes(root);
+        start(3);
+        repair(WrongRecords.EXTRA_RECORD, inRole(true));
+    }
+
+    @Test
     void twoOfFiveJoinAgainAtOnce() throws Exception {
         start(5);
         List<QuorumServer> wrong = new ArrayList<>(inRole(true));
@@ -238,21 +252,25 @@ class SelfRepairTest {
         Files.createFile(folder(id).resolve("quorum.differs"));
         nodes.remove(active).close();
 
-        ExecutorService background = Executors.newSingleThreadExecutor();
-        try {
-            background.submit(() -> {
-                startNode(id);
-                return null;
-            });
-            Awaitility.await("an active controller").atMost(TestWaits.PATIENCE).until(third::leads);
-        } finally {
-            background.shutdownNow();
-        }
+        startNode(id);
+        Awaitility.await("an active controller")
+                .atMost(TestWaits.PATIENCE)
+                .until(() -> third.server()
+                        .current()
+                        .map(server -> WrongRecords.order(server, new QuorumCommand.NoOp()))
+                        .isPresent());
+        assertThat(page(id, "/problems")).contains("is joining the quorum again");
+        assertThat(folder(id).resolve("quorum.damaged")).doesNotExist();
+
+        startNode(active);
+        awaitWholeQuorum();
+        assertThat(folder(id).resolve("quorum.damaged/current")).exists();
     }
 
-    @Test
-    void founderWhoseFileNamesOnlyItselfJoinsAgain() throws Exception {
+    /** Returns the voters in the file of the founder, 101. */
+    private String growFromOneFounder() throws IOException {
         start(1);
+        String founder = voters;
         for (size = 1; size < 3; size++) {
             int id = 101 + size;
             voters += "," + id + "@127.0.0.1:" + FreePorts.next();
@@ -262,9 +280,32 @@ class SelfRepairTest {
             startNode(id);
         }
         awaitWholeQuorum();
+        return founder;
+    }
 
+    @Test
+    void founderWhoseFileNamesOnlyItselfJoinsAgain() throws Exception {
+        growFromOneFounder();
         repair(
                 WrongRecords.EXTRA_RECORD,
                 List.of(nodes.get(101).server().current().orElseThrow()));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void founderFindsTheMembersAfterARestartInItsRepair(boolean settingAside) throws Exception {
+        String founder = growFromOneFounder();
+        nodes.remove(101).close();
+        Files.write(folder(101).resolve("quorum.members"), List.of(founder, voters));
+        Files.createFile(folder(101).resolve("quorum.differs"));
+        if (settingAside) {
+            Files.createFile(folder(101).resolve(NodeDirectory.JOINING));
+        }
+
+        voters = founder;
+        startNode(101);
+        awaitWholeQuorum();
+        assertThat(folder(101).resolve("quorum.damaged/current")).exists();
+        assertThat(folder(101).resolve("quorum.members")).doesNotExist();
     }
 }
