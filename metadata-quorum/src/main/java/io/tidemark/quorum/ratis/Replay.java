@@ -2,6 +2,7 @@ package io.tidemark.quorum.ratis;
 
 import io.tidemark.model.codec.RecordCodec;
 import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.StampTrail;
 import io.tidemark.quorum.files.MetadataSource;
 import io.tidemark.quorum.files.MetadataSource.Keyframe;
 import io.tidemark.quorum.files.RawEntry;
@@ -16,10 +17,14 @@ final class Replay implements MetadataSource.Visitor {
     /** The term of the wanted entry is unknown; the source must then hold only committed entries up to it. */
     static final long ANY_TERM = -1;
 
+    /** Folds as a running controller does, to which an unfit entry of a wrong leader is void. */
+    private final StampTrail trail = new StampTrail();
+
     private AppliedState state;
 
     private Replay(AppliedState start) {
         this.state = start;
+        trail.restart(start.image());
     }
 
     /**
@@ -60,7 +65,7 @@ final class Replay implements MetadataSource.Visitor {
             return false;
         }
         ClusterImage image = entry.isMetadata()
-                ? state.image().apply(entry.index(), RecordCodec.decode(entry.data()))
+                ? trail.apply(state.image(), entry.index(), RecordCodec.decode(entry.data()))
                 : state.image();
         state = new AppliedState(image, entry.term(), entry.index());
         return true;
