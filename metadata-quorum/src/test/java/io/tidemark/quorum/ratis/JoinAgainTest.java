@@ -6,10 +6,12 @@ import io.tidemark.node.Uuids;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The files that a controller last had as a member stay aside, however often it begins to join. */
+@Tag("core")
 class JoinAgainTest {
     private final String cluster = Uuids.random();
 
