@@ -129,7 +129,7 @@ public final class QuorumServer implements AutoCloseable {
         try {
             server.start();
             division = server.getDivision(group.getGroupId());
-            machine.knownCommit().update(machine);
+            machine.electionPause().update();
             if (!joining) {
                 QuorumStorage.takesPart(settings.directory());
             }

@@ -164,7 +164,7 @@ public final class StatusMain implements Callable<Integer> {
             return racks();
         }
         if (toRoll != null) {
-            return rollOrder(ClusterStatus.of(StatusProbe.ask(voters(), clusterId, transport())));
+            return rollOrder(askTwiceIfLate());
         }
         if (topic != null) {
             return partitions(ClusterStatus.of(StatusProbe.ask(voters(), clusterId, transport())));
@@ -339,13 +339,17 @@ public final class StatusMain implements Callable<Integer> {
                 + Quantities.count(status.partitions().size(), "partition"));
     }
 
-    private int racks() throws InterruptedException {
+    private ClusterStatus askTwiceIfLate() throws InterruptedException {
         List<StatusProbe.Result> answers = ask(StatusProbe.TIMEOUT_MS);
         if (answers.stream().anyMatch(result -> result.answer() == null)) {
             // On a busy machine, the first call of a new process can be late. That controller would count as down.
             answers = ask(StatusProbe.TIMEOUT_MS);
         }
-        ClusterStatus status = ClusterStatus.of(answers);
+        return ClusterStatus.of(answers);
+    }
+
+    private int racks() throws InterruptedException {
+        ClusterStatus status = askTwiceIfLate();
         RackForecast forecast = status.image() == null
                 ? new RackForecast(
                         List.of(),

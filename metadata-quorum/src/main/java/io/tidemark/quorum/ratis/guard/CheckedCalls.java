@@ -44,7 +44,10 @@ final class CheckedCalls {
             return CompletableFuture.completedFuture(votes.refuse(request));
         }
         CompletableFuture<AppendEntriesReplyProto> answer = Appends.store(ratis, division, request);
-        machine.syncs().orEnd(() -> machine.knownCommit().update(machine));
+        machine.electionPause().update();
+        machine.syncs()
+                .orEnd(() -> machine.knownCommit()
+                        .forgetIfCommitted(division.getRaftLog().getLastCommittedIndex()));
         return answer;
     }
 

@@ -23,6 +23,7 @@ public abstract class GuardedStateMachine extends BaseStateMachine {
     private final BiConsumer<String, Throwable> fatal;
     private final MembersFile membersFile;
     private final KnownCommit knownCommit;
+    private final ElectionPause electionPause = new ElectionPause(this);
     private final ReceivedSnapshots receivedSnapshots = new ReceivedSnapshots(this);
 
     protected GuardedStateMachine(RatisSyncs syncs, BiConsumer<String, Throwable> fatal) {
@@ -34,6 +35,10 @@ public abstract class GuardedStateMachine extends BaseStateMachine {
 
     public final KnownCommit knownCommit() {
         return knownCommit;
+    }
+
+    public final ElectionPause electionPause() {
+        return electionPause;
     }
 
     /** Returns the last entry of the log or else of the snapshot; null if there is neither. */

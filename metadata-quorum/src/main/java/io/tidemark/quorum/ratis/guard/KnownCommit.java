@@ -6,13 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.apache.ratis.proto.RaftProtos.TermIndexProto;
-import org.apache.ratis.protocol.ClientId;
-import org.apache.ratis.protocol.LeaderElectionManagementRequest;
-import org.apache.ratis.protocol.RaftGroupId;
-import org.apache.ratis.rpc.CallId;
-import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
-import org.apache.ratis.util.LifeCycle;
 
 /**
  * Remembers a committed entry that this controller's log lacks, although it may once have acknowledged it (R7.109).
@@ -26,8 +20,6 @@ public final class KnownCommit {
 
     /** Null if there is none, or the log has it durably. */
     private volatile TermIndex entry;
-
-    private boolean paused;
 
     KnownCommit(Path group) {
         this.file = group.resolve(NAME);
@@ -65,25 +57,10 @@ public final class KnownCommit {
         return known != null && (last == null || last.compareTo(known) < 0);
     }
 
-    /** Called after the start and after each append: pauses this controller's elections, or resumes them. */
-    public synchronized void update(GuardedStateMachine machine) throws IOException {
-        if (entry == null) {
-            return;
-        }
-        RaftServer.Division division = machine.division();
-        boolean lacks = isAfter(machine.lastEntry());
-        if (lacks != paused && division.getInfo().getLifeCycleState() == LifeCycle.State.RUNNING) {
-            ClientId client = ClientId.randomId();
-            RaftGroupId group = division.getMemberId().getGroupId();
-            long call = CallId.getAndIncrement();
-            division.getRaftServer()
-                    .leaderElectionManagement(
-                            lacks
-                                    ? LeaderElectionManagementRequest.newPause(client, division.getId(), group, call)
-                                    : LeaderElectionManagementRequest.newResume(client, division.getId(), group, call));
-            paused = lacks;
-        }
-        if (!lacks && !paused && division.getRaftLog().getLastCommittedIndex() >= entry.getIndex()) {
+    /** Deletes the note once the log has the entry as committed, and so on disk. */
+    void forgetIfCommitted(long commitIndex) throws IOException {
+        TermIndex known = entry;
+        if (known != null && commitIndex >= known.getIndex()) {
             Files.deleteIfExists(file);
             entry = null;
         }
