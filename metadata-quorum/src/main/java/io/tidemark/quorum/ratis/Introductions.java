@@ -42,7 +42,7 @@ final class Introductions implements AddressedCalls.Questions {
     /** A busy machine may need more than one timeout for a TLS handshake. */
     private static final int TIMEOUTS_PER_CONNECTION = 4;
 
-    /** Who listens at an address. */
+    /** Names the kind of listener at an address. */
     enum Kind {
         THIS_PROCESS,
         /** Another process of this cluster. */

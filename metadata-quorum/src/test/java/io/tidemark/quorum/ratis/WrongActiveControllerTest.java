@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What an active controller with other metadata acknowledges must survive its repair. */
+/** A command must survive the repair of the active controller that has acknowledged it. */
 @Tag("long")
 class WrongActiveControllerTest {
     @Test

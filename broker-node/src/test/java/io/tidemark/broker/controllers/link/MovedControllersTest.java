@@ -54,12 +54,7 @@ class MovedControllersTest implements MetadataListener {
     /** The controller still names its old address, so the link must come back to the address in the file. */
     @Test
     void brokerFindsTheOnlyControllerThatNamesItsOldAddress() throws IOException {
-        start(1, QuorumRpc.GRPC);
-        int oldPort = quorum.voters().get(0).port();
-        quorum.stop(101);
-        quorum.changePort(101);
-        // While something at the old address stays silent, the controller does not record the new one.
-        try (ServerSocket silent = new ServerSocket(oldPort, 50, InetAddress.getLoopbackAddress())) {
+        try (ServerSocket silent = moveTheOnlyController()) {
             quorum.startNode(101);
             connect();
             Awaitility.await("the first image").atMost(QuorumHarness.PATIENCE).until(() -> followed >= 0);
@@ -72,11 +67,7 @@ class MovedControllersTest implements MetadataListener {
     /** A starting broker asks for the members and then for an entry, before it follows the log. */
     @Test
     void startingBrokerIsNotLedToTheOldAddress() throws Exception {
-        start(1, QuorumRpc.GRPC);
-        int oldPort = quorum.voters().get(0).port();
-        quorum.stop(101);
-        quorum.changePort(101);
-        try (ServerSocket silent = new ServerSocket(oldPort, 50, InetAddress.getLoopbackAddress())) {
+        try (ServerSocket silent = moveTheOnlyController()) {
             quorum.startNode(101);
             quorum.leader();
             link = new QuorumLink(new LinkSettings("broker-7", quorum.voters(), quorum.clusterId(), quorum.rpc(), 100));
@@ -106,6 +97,18 @@ class MovedControllersTest implements MetadataListener {
             commitsAndFollows();
         }
         readsTheMembers();
+    }
+
+    /**
+     * Leaves the controller stopped, and returns a silent socket at its old address. While that is open, the controller
+     * does not record the new address.
+     */
+    private ServerSocket moveTheOnlyController() throws IOException {
+        start(1, QuorumRpc.GRPC);
+        int oldPort = quorum.voters().get(0).port();
+        quorum.stop(101);
+        quorum.changePort(101);
+        return new ServerSocket(oldPort, 50, InetAddress.getLoopbackAddress());
     }
 
     private void commitsAndFollows() {

@@ -166,7 +166,7 @@ final class Controller {
         private final CompletableFuture<Void> closed = new CompletableFuture<>();
         private volatile boolean losesPower;
 
-        /** What the transport calls; null before Ratis is built. */
+        /** The transport calls this server. It is null before Ratis is built. */
         volatile RaftServer calls;
 
         /** Null until the controller has started and is a member. */
