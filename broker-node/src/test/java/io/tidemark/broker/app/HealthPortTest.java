@@ -27,7 +27,6 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("cluster")
 class HealthPortTest {
-    /** Longer than any delay on a busy machine. A killed broker is detected without waiting for its session. */
     private static final String TOPIC = "orders";
 
     private static final String UNDER_REPLICATED = "kafka_server_replicamanager_underreplicatedpartitions";
@@ -156,12 +155,14 @@ class HealthPortTest {
             write(cluster, "1", 3);
             Answer frozen = why(addresses, TOPIC, "0");
             assertThat(frozen.status).isZero();
+            // A reset from a listener that is closing leaves the fence to the session timer (B5).
+            String left =
+                    "(was killed or crashed at [-0-9 :]+|was fenced at [-0-9 :]+\\(no heartbeat within the session)";
             assertThat(frozen.out)
                     .contains("(3 records above it) has not moved for ")
                     .contains("the ISR [" + leader + "] is smaller than the min ISR of 2")
-                    .containsPattern("replica " + gone.get(0) + ": not in the ISR, its broker was killed or crashed at")
-                    .containsPattern(
-                            "acks=all refused: 1 in sync, min ISR 2; broker [123] was killed or crashed at ..:")
+                    .containsPattern("replica " + gone.get(0) + ": not in the ISR, its broker " + left)
+                    .containsPattern("acks=all refused: 1 in sync, min ISR 2; broker [123] " + left)
                     .contains("broker " + gone.get(1) + " does not answer: nothing listens on ");
             assertThat(Scrape.metrics(cluster.healthPort(leader)))
                     .containsEntry("tidemark_server_replication_heldhighwatermarks{by=\"below-min-isr\"}", 1.0)
