@@ -488,7 +488,12 @@ class UncleanReturnTest {
     void replicaThatWasStoppedInOrderLeadsIfTheWholeIsrHasLostRecords(@TempDir Path root) throws Exception {
         try (BrokerCluster cluster = new BrokerCluster(root, 1, 3, Map.of())) {
             stopThirdAndShortenTheOthers(cluster);
-            List.of(3, 1, 2).forEach(cluster::start);
+            List.of(1, 2).forEach(cluster::start);
+            Awaitility.await("that the election waits for broker 3")
+                    .atMost(BrokerCluster.PATIENCE)
+                    .during(Duration.ofSeconds(1))
+                    .until(() -> cluster.partition(TOPIC, 0).wantsReportOf(3));
+            cluster.start(3);
             assertThat(awaitLeader(cluster).leader()).isEqualTo(3);
             cluster.awaitIsr(TOPIC, 0, 3);
             write(cluster, 5);
@@ -503,6 +508,11 @@ class UncleanReturnTest {
         try (BrokerCluster cluster = new BrokerCluster(root, 1, 3, Map.of())) {
             stopThirdAndShortenTheOthers(cluster);
             List.of(1, 2).forEach(cluster::start);
+            try (Admin admin = GroupClients.admin(cluster)) {
+                admin.electLeaders(ElectionType.UNCLEAN, Set.of(new TopicPartition(TOPIC, 0)))
+                        .all()
+                        .get();
+            }
             cluster.awaitIsr(TOPIC, 0, 2);
             write(cluster, 5);
             cluster.start(3);

@@ -6,7 +6,6 @@ import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.PartitionState;
-import io.tidemark.quorum.core.ReportWaits;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -18,8 +17,8 @@ import java.util.Set;
  * on the machines, and none of the reports by which the controllers have decided.
  */
 final class ElectionChecks {
-    /** The ISR and the ELR under the last leader, and when the partition lost that leader. */
-    private record Vacancy(Set<Integer> members, long sinceMicros) {}
+    /** The ISR and the ELR under the last leader. */
+    private record Vacancy(Set<Integer> members) {}
 
     private final Simulation sim;
     private final Map<PartitionId, Vacancy> vacancies = new HashMap<>();
@@ -41,7 +40,7 @@ final class ElectionChecks {
         if (before.hasLeader()) {
             Set<Integer> members = new HashSet<>(before.isr());
             members.addAll(before.elr());
-            vacancies.put(before.id(), new Vacancy(members, sim.queue().now()));
+            vacancies.put(before.id(), new Vacancy(members));
         }
         PartitionState state = image.partition(before.id());
         Vacancy vacancy = vacancies.get(state.id());
@@ -117,7 +116,7 @@ final class ElectionChecks {
                                 .took(own.get(0).next() - 1, own.get(0).epoch()));
     }
 
-    /** The election waits for each member. It waits for another replica only while that is live, and not for ever. */
+    /** The election waits for each member. From level 6 on it also waits for every other replica. */
     private boolean isReachable(Machine machine, PartitionId id, Vacancy vacancy, ClusterImage image) {
         BrokerState registered = image.broker(machine.id());
         PartitionHost host = machine.serving(id);
@@ -126,12 +125,7 @@ final class ElectionChecks {
         } else if (host == null ? mayBeCompacted(id, image) : isIncomplete(host)) {
             return false;
         }
-        return vacancy.members.contains(machine.id())
-                || (host != null
-                        && registered.active()
-                        && machine.isRegistered(image)
-                        && image.level() >= MetadataLevel.REPORTS_OF_ALL_REPLICAS
-                        && sim.queue().now() - vacancy.sinceMicros < ReportWaits.LIMIT_MS * 1_000);
+        return vacancy.members.contains(machine.id()) || image.level() >= MetadataLevel.REPORTS_OF_ALL_REPLICAS;
     }
 
     /** Of several disks, only the broker knows which one has the replica, and which one a copy that it has given up. */

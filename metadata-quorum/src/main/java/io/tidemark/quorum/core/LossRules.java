@@ -57,6 +57,11 @@ final class LossRules {
         return decision.with(records);
     }
 
+    /** True if that election would get a notice. */
+    static boolean mayLose(ClusterImage image, UncleanElectionFacts election) {
+        return notice(image, election).isPresent();
+    }
+
     private static Optional<LossNoted> notice(ClusterImage image, UncleanElectionFacts election) {
         PartitionState before = election.before();
         SeatReport winner = election.currentReportOfWinner();

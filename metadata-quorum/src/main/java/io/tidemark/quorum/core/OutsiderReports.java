@@ -83,8 +83,7 @@ final class OutsiderReports {
         for (PartitionId id : new LinkedHashSet<>(command.partitions())) {
             election(image, outOfService, id).ifPresent(changes::add);
         }
-        Cause cause =
-                Causes.controller("ElectFromReports", "the other replicas are not live, or did not report in time");
+        Cause cause = Causes.controller("ElectFromReports", "the committed records need no further report");
         return Decision.of(EntryBound.USUAL.first(changes), new QuorumReply.Done(), cause);
     }
 
@@ -94,9 +93,18 @@ final class OutsiderReports {
         if (state == null || !state.dependsOnReports()) {
             return Optional.empty();
         }
+        LeaderElection.Mode mode = RecoveryStrategy.configured(image, id);
         return new PartitionChange(state, image.level(), PartitionMoves.acceptable(image, outOfService, state))
-                .mode(RecoveryStrategy.configured(image, id))
+                .mode(mode)
                 .build()
-                .filter(change -> change.leader() != null && change.leader() != PartitionState.NO_LEADER);
+                .filter(change -> change.leader() != null && change.leader() != PartitionState.NO_LEADER)
+                .filter(change -> mode != LeaderElection.Mode.BALANCED || !needsReport(image, state, change.leader()));
+    }
+
+    /** True if that winner may lack committed records, and a registered broker that has not reported may have them. */
+    private static boolean needsReport(ClusterImage image, PartitionState state, int winner) {
+        return state.replicas().stream()
+                        .anyMatch(replica -> image.broker(replica) != null && state.wantsReportOf(replica))
+                && LossRules.mayLose(image, new UncleanElectionFacts(state, winner, state.unproven()));
     }
 }

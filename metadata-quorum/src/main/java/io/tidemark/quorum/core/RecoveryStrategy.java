@@ -14,7 +14,7 @@ import java.util.function.Predicate;
  *
  * <pre>
  *   none         wait for an operator
- *   balanced     the best log, once the last ISR and ELR and all other live replicas have reported (R7.73)
+ *   balanced     the best log, once every replica that may have committed records has reported (R7.73)
  *   aggressive   the best replica that is live now
  * </pre>
  *

@@ -16,14 +16,14 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Decides when a balanced election goes ahead without the reports of some outsiders (R7.73): when none of them is live,
- * or after {@link #LIMIT_MS}. The image alone cannot tell that, because a broker that is starting is fenced like one
- * that has died. A new active controller begins every wait anew.
+ * Decides when a balanced election goes ahead without the reports of outsiders that it does not need for the committed
+ * records (R7.73): when none of them is live, or after {@link #LIMIT_MS}. The image alone cannot tell that, because a
+ * broker that is starting is fenced like one that has died. A new active controller begins every wait anew.
  *
  * <p>Not thread-safe; its owner serializes the calls. Times are monotonic.
  */
 public final class ReportWaits {
-    /** The longest time for which live outsiders hold up an election, milliseconds. */
+    /** The longest time for which such outsiders hold up an election, milliseconds. */
     public static final long LIMIT_MS = 10_000;
 
     /** Time between two searches through the partitions without a leader, milliseconds. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.model.EpochHistory;
 import io.tidemark.model.codec.CommandCodec;
 import io.tidemark.model.metadata.BrokerState;
+import io.tidemark.model.metadata.Floor;
 import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.QuorumCommand;
@@ -118,44 +119,85 @@ class OutsiderReportsTest {
         assertThat(c.state().isr()).containsExactly(longer);
     }
 
-    @Test
-    void liveReplicaThatNeverReportsHoldsTheElectionUpForTheLimit() {
+    /** Of the outsiders, broker 3 has reported all 120 committed records, and broker 4 nothing yet. */
+    private void outsiderHasAllCommittedRecords() {
+        isrOfTwo(MetadataLevel.LATEST, 4, 1, 2, 3, 4);
+        c.fence(2);
+        c.report(Floor.known(120, 0, true));
+        c.fence(1);
+        c.comeBack(1, Return.UNCLEAN, 100, 0, 0);
+        c.comeBack(2, Return.UNCLEAN, 90, 0, 0);
+        c.run(reportOf(3, 120, 120, 0, 0));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 120, 3", "true, 60, 1", "false, 120, 3"})
+    void replicaThatMayHaveCommittedRecordsIsWaitedForWithoutALimit(boolean stopped, long end, int winner) {
         lostIsrOfThree();
+        if (stopped) {
+            c.fence(3);
+        }
         assertThat(leaderAfter(0)).isEqualTo(PartitionState.NO_LEADER);
-        assertThat(leaderAfter(ReportWaits.LIMIT_MS - 1)).isEqualTo(PartitionState.NO_LEADER);
-        assertThat(leaderAfter(ReportWaits.SEARCH_MS)).isEqualTo(1);
-        assertThat(c.lastCause.reason()).contains("did not report in time", "unclean election of broker 1");
+        assertThat(leaderAfter(100 * ReportWaits.LIMIT_MS)).isEqualTo(PartitionState.NO_LEADER);
+        c.stopWaiting();
+        c.comeBack(3, Return.CLEAN);
+        c.run(reportOf(3, end, end, 0, 0));
+        assertThat(c.state().leader()).isEqualTo(winner);
     }
 
     @Test
-    void nobodyWaitsForAReplicaThatIsFenced() {
+    void operatorEndsTheWaitForAStoppedReplicaWithAnElection() {
         lostIsrOfThree();
         c.fence(3);
+        c.run(new QuorumCommand.ElectLeaders(List.of(c.partition()), true, "operator"));
+        assertThat(c.state().leader()).isEqualTo(1);
+    }
+
+    @Test
+    void nobodyWaitsForABrokerThatWasUnregistered() {
+        lostIsrOfThree();
+        c.fence(3);
+        c.run(new QuorumCommand.UnregisterBroker(3, "operator"));
         assertThat(leaderAfter(0)).isEqualTo(1);
     }
 
     @Test
-    void nobodyWaitsForAReplicaThatIsOutOfService() {
-        lostIsrOfThree();
+    void liveReplicaThatIsNotNeededHoldsTheElectionUpForTheLimit() {
+        outsiderHasAllCommittedRecords();
+        assertThat(leaderAfter(0)).isEqualTo(PartitionState.NO_LEADER);
+        assertThat(leaderAfter(ReportWaits.LIMIT_MS - 1)).isEqualTo(PartitionState.NO_LEADER);
+        assertThat(leaderAfter(ReportWaits.SEARCH_MS)).isEqualTo(3);
+        assertThat(c.lastCause.reason()).contains("need no further report", "unclean election of broker 3");
+    }
+
+    @Test
+    void fencedReplicaThatIsNotNeededHoldsNothingUp() {
+        outsiderHasAllCommittedRecords();
+        c.fence(4);
+        assertThat(leaderAfter(0)).isEqualTo(3);
+    }
+
+    @Test
+    void replicaOutOfServiceThatIsNotNeededHoldsNothingUp() {
+        outsiderHasAllCommittedRecords();
         c.run(new QuorumCommand.ReportOutOfService(
-                3,
-                c.epoch(3),
+                4,
+                c.epoch(4),
                 1,
                 List.of(new QuorumCommand.FailedReplica(c.partition(), 5, false, 0, false, "a fault"))));
-        assertThat(leaderAfter(0)).isEqualTo(1);
+        assertThat(leaderAfter(0)).isEqualTo(3);
     }
 
     @Test
     void brokerThatHasRegisteredIsWaitedForAlthoughItIsStillFenced() {
-        isrOfTwo(MetadataLevel.LATEST, 3, 1, 2, 3);
-        QuorumCommand registration = c.returning(3, Return.CLEAN);
+        outsiderHasAllCommittedRecords();
+        QuorumCommand registration = c.returning(4, Return.CLEAN);
         c.run(registration);
         waits.decided(registration, c.now);
-        loseIsr();
         assertThat(leaderAfter(0)).isEqualTo(PartitionState.NO_LEADER);
-        c.run(reportOf(3, 120, 120, 0, 0));
-        c.unfence(3);
-        assertThat(c.state().leader()).isEqualTo(3);
+        c.run(reportOf(4, 130, 120, 0, 0));
+        c.unfence(4);
+        assertThat(c.state().leader()).isEqualTo(4);
     }
 
     @ParameterizedTest

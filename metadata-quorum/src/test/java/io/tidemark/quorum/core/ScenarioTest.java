@@ -57,17 +57,17 @@ class ScenarioTest {
     }
 
     @Test
-    void s2OnlyMemberOfTheLastIsrIsElected() {
+    void s2OnlyMemberOfTheLastIsrIsElectedOnceTheOtherHasReported() {
         TestCluster c = TestCluster.baseline(2, 1, false);
         c.fence(1);
         c.fence(2);
-        c.comeBack(1, Return.UNCLEAN, 9, 0, 0);
+        c.comeBack(1, Return.UNCLEAN, 4, 0, 0);
         assertThat(c.m()).isEqualTo("M{L=-1 LE=2 PE=2 ISR=[] ELR=[2] LKE=[2]}");
         c.comeBack(2, Return.UNCLEAN, 5, 0, 0);
-        c.stopWaiting();
+        c.reportAsOutsider(1, 4);
         assertThat(c.m()).isEqualTo("M{L=2 LE=3 PE=4 ISR=[2] ELR=[] LKE=[] RECOVERING}");
         assertThat(c.lastCause.reason())
-                .contains("t-0: unclean election of broker 2 from broker 2 0..5 epoch 0")
+                .contains("t-0: unclean election of broker 2 from broker 1 0..4 epoch 0, broker 2 0..5 epoch 0")
                 .contains("above its end 5 may be lost");
     }
 
@@ -179,11 +179,12 @@ class ScenarioTest {
         c.comeBack(2, Return.UNCLEAN, 100, 0, 0);
         assertThat(c.m()).isEqualTo("M{L=-1 LE=1 PE=4 ISR=[] ELR=[1, 2] LKE=[1] UNPROVEN=[2]}");
         c.register(1, Return.UNCLEAN, 90, 0, 0);
-        c.stopWaiting();
+        c.reportAsOutsider(3, 50);
         assertThat(c.m()).isEqualTo("M{L=2 LE=2 PE=6 ISR=[2] ELR=[] LKE=[] RECOVERING}");
         assertThat(c.lastCause.reason())
-                .endsWith("t-0: unclean election of broker 2 from broker 1 0..90 epoch 0, broker 2 0..100 epoch 0;"
-                        + " what was acknowledged above its end 100 may be lost (how far is not known)");
+                .endsWith(
+                        "t-0: unclean election of broker 2 from broker 1 0..90 epoch 0, broker 2 0..100 epoch 0,"
+                                + " broker 3 0..50 epoch 0; what was acknowledged above its end 100 may be lost (how far is not known)");
     }
 
     @Test
@@ -201,7 +202,7 @@ class ScenarioTest {
         c.comeBack(1, Return.UNCLEAN, 110, 0, 0);
         assertThat(c.m()).isEqualTo("M{L=-1 LE=1 PE=4 ISR=[] ELR=[1, 2] LKE=[1] UNPROVEN=[1]}");
         c.comeBack(2, Return.UNCLEAN, 100, 0, 0);
-        c.stopWaiting();
+        c.reportAsOutsider(3, 50);
         assertThat(c.m()).isEqualTo("M{L=1 LE=2 PE=6 ISR=[1] ELR=[] LKE=[] RECOVERING}");
     }
 

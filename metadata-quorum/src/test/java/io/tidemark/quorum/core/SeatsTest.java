@@ -74,19 +74,24 @@ class SeatsTest {
                 .as("it would cut the others to nothing")
                 .isFalse();
         c.comeBack(3, Return.CLEAN);
+        c.reportAsOutsider(3, 5);
+        c.run(new QuorumCommand.UnregisterBroker(2, ""));
         c.stopWaiting();
         assertThat(c.state().leader()).isEqualTo(3);
         assertThat(c.state().recovering()).as("3 was not in sync").isTrue();
     }
 
     @Test
-    void emptyLogOfAnUnusedPartitionLeads() {
+    void emptyLogLeadsOnlyIfNoOtherHasMore() {
         TestCluster c = TestCluster.baseline(3, 1, false);
         c.fence(3);
         c.fence(2);
         c.fence(1);
         c.comeBack(1, Return.UNCLEAN, 0, 0, 0);
         c.stopWaiting();
+        assertThat(c.state().hasLeader()).isFalse();
+        c.reportAsOutsider(2, 0);
+        c.reportAsOutsider(3, 0);
         assertThat(c.state().leader()).isEqualTo(1);
     }
 
@@ -223,6 +228,7 @@ class SeatsTest {
         c.comeBack(2, Return.UNCLEAN, 3, 0, 0);
         assertThat(c.state().leader()).isEqualTo(-1);
         c.run(new QuorumCommand.UnregisterBroker(1, ""));
+        c.reportAsOutsider(3, 1);
         c.stopWaiting();
         assertThat(c.m()).as("2 is all there can be").contains("L=2").contains("RECOVERING");
     }
@@ -258,12 +264,12 @@ class SeatsTest {
     @Test
     void balancedTakesTheBestOnceAllHaveReported() {
         TestCluster c = allDown("balanced");
-        c.comeBack(3, Return.CLEAN, 5, 0, 0);
+        c.comeBack(3, Return.CLEAN, 2, 0, 0);
         c.comeBack(2, Return.UNCLEAN, 4, 0, 0);
         c.stopWaiting();
         assertThat(c.m()).as("1 may come back with all of it").contains("L=-1").contains("ELR=[1] LKE=[1, 2]");
         c.comeBack(1, Return.UNCLEAN, 3, 0, 0);
-        c.stopWaiting();
+        c.reportAsOutsider(3, 2);
         assertThat(c.m()).isEqualTo("M{L=2 LE=2 PE=7 ISR=[2] ELR=[] LKE=[] RECOVERING}");
         assertThat(c.state().floor()).as("2 exposes what it has from here").isEqualTo(Floor.UNKNOWN);
     }
@@ -274,10 +280,9 @@ class SeatsTest {
         c.comeBack(2, Return.UNCLEAN, 4, 0, 0);
         c.fence(2);
         c.comeBack(1, Return.UNCLEAN, 3, 0, 0);
-        c.stopWaiting();
+        c.reportAsOutsider(3, 2);
         assertThat(c.state().leader()).isEqualTo(-1);
         c.unfence(2);
-        c.stopWaiting();
         assertThat(c.state().leader()).isEqualTo(2);
     }
 
@@ -286,7 +291,7 @@ class SeatsTest {
         TestCluster c = allDown("balanced");
         c.comeBack(2, Return.UNCLEAN, 9, 1, 0);
         c.comeBack(1, Return.UNCLEAN, 3, 2, 0);
-        c.stopWaiting();
+        c.reportAsOutsider(3, 0);
         assertThat(c.state().leader()).isEqualTo(1);
     }
 

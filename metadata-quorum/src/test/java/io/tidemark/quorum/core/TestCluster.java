@@ -317,6 +317,13 @@ final class TestCluster {
         run(new QuorumCommand.ElectFromReports(List.of(partition())));
     }
 
+    /** That broker, which is outside the last ISR and ELR of "t", reports a log with that many records of epoch 0. */
+    void reportAsOutsider(int id, long logEnd) {
+        SeatReport log = new SeatReport(id, partition(), 0, logEnd, EpochHistory.of(0, 0), logEnd);
+        run(new QuorumCommand.ReportLogs(
+                id, epoch(id), List.of(new QuorumCommand.ReportedLog(state().leaderEpoch(), log))));
+    }
+
     void fence(Integer... ids) {
         List<BrokerRef> refs = Arrays.stream(ids).map(this::ref).toList();
         assertThat(run(new QuorumCommand.FenceBrokers(refs, "session ran out"))).isEqualTo(new QuorumReply.Done());

@@ -27,6 +27,10 @@ public final class Absences {
         return state == null || !state.active();
     }
 
+    boolean isRegistered(int broker) {
+        return image.broker(broker) != null;
+    }
+
     /** Returns null if the broker is in service or not registered, or if it is not known how it left. */
     public Departure departure(int broker) {
         return image.broker(broker) == null || !isAbsent(broker) ? null : departures.get(broker);

@@ -78,12 +78,16 @@ public record ClientImpact(Kind kind, String why) {
         } else if (!able.isEmpty()) {
             return "its replica on " + list("broker", able, "or") + " out of service: restart the broker";
         }
-        Stream<Integer> reported = state.unproven().stream().map(SeatReport::brokerId);
-        List<Integer> last = absent(Stream.concat(reported, state.lastKnownElr().stream()), absences);
-        return "no live replica is known to have every acknowledged record"
-                + (last.isEmpty()
-                        ? ": unclean.recovery.strategy decides whether another one may lead"
-                        : ", and a leader is elected when " + list("broker", last, "and") + " back");
+        // Any replica that has not reported may have the last copy of a record, so the election waits for it (R7.73).
+        List<Integer> last = absent(state.replicas().stream().filter(absences::isRegistered), absences);
+        List<Integer> disks = absences.withoutDisk(state.replicas(), state.id());
+        String unproven = "no live replica is known to have every acknowledged record";
+        if (!state.dependsOnReports() || last.isEmpty() && disks.isEmpty()) {
+            return unproven + ": unclean.recovery.strategy decides whether another one may lead";
+        }
+        return unproven + ", and a leader is elected when "
+                + (last.isEmpty() ? "the disk of " + list("broker", disks, "and") : list("broker", last, "and"))
+                + " back, or by an unclean election that you request";
     }
 
     private static List<Integer> absent(Stream<Integer> brokers, Absences absences) {

@@ -118,6 +118,20 @@ class ClientImpactTest {
                 .isEqualTo(Optional.ofNullable(expected));
     }
 
+    @Test
+    void stoppedReplicaThatAnUncleanElectionWaitsForIsNamed() {
+        for (int id = 1; id <= 3; id++) {
+            register(id, "08:00:00");
+        }
+        happen("back 1 08:00:01, back 2 08:00:01, back 3 08:00:01, stop 3 17:53:06");
+        PartitionState lost = partition(-1, List.of(), List.of(1, 2));
+        List<SeatReport> reports = List.of(SeatReport.nothing(1, lost.id()), SeatReport.nothing(2, lost.id()));
+        PartitionState reported = lost.with(new MetadataRecord.PartitionChanged(
+                lost.id(), null, null, null, null, null, null, null, null, null, reports));
+        assertThat(ClientImpact.of(reported, departures.in(image)).orElseThrow().why())
+                .endsWith("a leader is elected when broker 3 is back, or by an unclean election that you request");
+    }
+
     private static PartitionState partition(int leader, List<Integer> isr, List<Integer> elr) {
         return new PartitionState(
                 new PartitionId(new TopicId(1, 1), 0),
