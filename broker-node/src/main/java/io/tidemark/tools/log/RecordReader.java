@@ -6,8 +6,10 @@ import io.tidemark.broker.storage.log.BatchHeader;
 import io.tidemark.broker.storage.log.PartitionFiles;
 import io.tidemark.broker.storage.log.RecordCursor;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
+import java.util.zip.CheckedOutputStream;
 
 /**
  * A cursor over the records in one replica's files, transaction markers included. It hides the batch boundaries, so
@@ -32,6 +34,9 @@ final class RecordReader {
 
     private long offset;
 
+    /** Null until it is asked for, because the cursor passes on a large record only once. */
+    private Content content;
+
     /** Moves to the first record at or above {@code from}. */
     RecordReader(PartitionFiles files, long from) throws IOException {
         this.batches = files.batches(from);
@@ -41,6 +46,7 @@ final class RecordReader {
 
     /** Moves to the next record, or to {@link #END}. */
     void next() throws IOException {
+        content = null;
         while (true) {
             while (unpacked && records.next()) {
                 offset = records.offset();
@@ -70,12 +76,17 @@ final class RecordReader {
         return header;
     }
 
-    Content content() {
+    Content content() throws IOException {
+        content = content == null ? read() : content;
+        return content;
+    }
+
+    private Content read() throws IOException {
         if (!unpacked) {
             return new Content(header.leaderEpoch(), false, header.maxTimestamp(), header.sizeInBytes(), header.crc());
         }
         CRC32C checksum = new CRC32C();
-        checksum.update(records.bytes(), records.contentAt(), records.contentLength());
+        records.writeContentTo(new CheckedOutputStream(OutputStream.nullOutputStream(), checksum));
         return new Content(
                 header.leaderEpoch(),
                 header.isControl(),

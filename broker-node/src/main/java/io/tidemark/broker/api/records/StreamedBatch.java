@@ -1,6 +1,7 @@
 package io.tidemark.broker.api.records;
 
 import io.tidemark.broker.storage.log.BatchHeader;
+import io.tidemark.broker.storage.log.RecordCursor;
 import io.tidemark.broker.storage.log.RecordScanner;
 import io.tidemark.broker.storage.log.TopicSettings;
 import java.io.DataOutputStream;
@@ -101,6 +102,10 @@ final class StreamedBatch {
                 }
                 numbered &= stream.offset() == i;
                 check(i, stream.finish(), timestamp, stamped);
+                if (stream.keyLength() > RecordCursor.LONGEST_KEY) {
+                    throw invalid("a key of " + stream.keyLength() + " bytes, but a key has at most "
+                            + RecordCursor.LONGEST_KEY);
+                }
                 maxTimestamp = Math.max(maxTimestamp, timestamp);
             }
         }

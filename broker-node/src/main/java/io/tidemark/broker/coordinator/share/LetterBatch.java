@@ -105,8 +105,8 @@ final class LetterBatch {
     }
 
     private void addCopy(RecordCursor record) {
-        int headers = record.headerCount();
-        if (headers < 0 || headers > MOST_HEADERS || record.contentLength() > maxBytes) {
+        int headers = record.contentLength() > maxBytes ? -1 : record.headerCount();
+        if (headers < 0 || headers > MOST_HEADERS) {
             add(null);
         } else if (copiedHeaders + headers > MOST_HEADERS) {
             full = true;

@@ -28,6 +28,7 @@ final class StateReplay extends BatchReplay {
         }
         while (cursor.next()) {
             if (advanceTo(cursor.offset())) {
+                cursor.holdWhole();
                 skipped += ids.apply(cursor) ? 0 : 1;
             }
         }

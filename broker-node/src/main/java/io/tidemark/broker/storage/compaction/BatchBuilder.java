@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.record.internal.RecordBatch;
+import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.common.utils.internals.ByteBufferOutputStream;
 import org.apache.kafka.common.utils.internals.ByteUtils;
 
@@ -17,7 +18,15 @@ public final class BatchBuilder {
 
     static final int LOG_APPEND_TIME = 0x08;
 
+    /** The records of a streamed batch are compressed whenever they take this many bytes. */
+    private static final int MOST_PLAIN = 1 << 20;
+
     private ByteBuffer buffer = ByteBuffer.allocate(1024);
+
+    /** The compressed records that precede those of the buffer, and the codec that writes them; null if there are none. */
+    private ByteBufferOutputStream packed;
+
+    private OutputStream packing;
     private long base;
     private long baseTimestamp;
     private long maxTimestamp;
@@ -71,6 +80,8 @@ public final class BatchBuilder {
         maxTimestamp = -1;
         count = 0;
         hasHorizon = false;
+        Utils.closeQuietly(packing, "the codec of an unfinished batch");
+        packing = null;
         buffer.clear().position(BatchHeader.SIZE);
     }
 
@@ -99,12 +110,13 @@ public final class BatchBuilder {
         return buffer.position();
     }
 
-    void add(RecordCursor record) {
+    void add(RecordCursor record) throws IOException {
         if (count++ == 0 && !hasHorizon) {
             baseTimestamp = record.timestamp();
         }
         maxTimestamp = Math.max(maxTimestamp, record.timestamp());
-        int needed = RECORD_OVERHEAD + record.contentLength();
+        boolean large = record.streamedCodec() != 0 && record.contentLength() > MOST_PLAIN - size();
+        int needed = RECORD_OVERHEAD + (large ? 0 : record.contentLength());
         if (buffer.remaining() < needed) {
             buffer = ByteBuffer.allocate(2 * buffer.position() + needed).put(buffer.flip());
         }
@@ -116,7 +128,12 @@ public final class BatchBuilder {
         buffer.put((byte) 0);
         ByteUtils.writeVarlong(timeDelta, buffer);
         ByteUtils.writeVarint(offsetDelta, buffer);
-        buffer.put(record.bytes(), record.contentAt(), record.contentLength());
+        if (large) {
+            pack(record.streamedCodec());
+            record.writeContentTo(packing);
+        } else {
+            buffer.put(record.bytes(), record.contentAt(), record.contentLength());
+        }
     }
 
     /** Returns a batch without a producer that ends at {@code end}, exclusive. It is valid until {@link #begin}. */
@@ -169,11 +186,20 @@ public final class BatchBuilder {
     }
 
     private ByteBuffer packed(int attributes) throws IOException {
-        ByteBufferOutputStream packed = new ByteBufferOutputStream(size());
-        packed.position(BatchHeader.SIZE);
-        try (OutputStream out = RecordCursor.codec(attributes).wrapForOutput(packed, RecordBatch.MAGIC_VALUE_V2)) {
-            out.write(buffer.array(), BatchHeader.SIZE, size() - BatchHeader.SIZE);
-        }
+        pack(attributes);
+        packing.close();
+        packing = null;
         return packed.buffer();
+    }
+
+    /** Moves the records of the buffer to the codec. */
+    private void pack(int attributes) throws IOException {
+        if (packing == null) {
+            packed = new ByteBufferOutputStream(size());
+            packed.position(BatchHeader.SIZE);
+            packing = RecordCursor.codec(attributes).wrapForOutput(packed, RecordBatch.MAGIC_VALUE_V2);
+        }
+        packing.write(buffer.array(), BatchHeader.SIZE, size() - BatchHeader.SIZE);
+        buffer.position(BatchHeader.SIZE);
     }
 }

@@ -16,7 +16,6 @@ import org.apache.kafka.common.utils.internals.ByteUtils;
  */
 public final class RecordScanner implements Closeable {
     private static final int LOG_APPEND_TIME = 0x08;
-    private static final int MAX_VARINT = 5;
     private static final int MAX_VARLONG = 10;
 
     private final BatchHeader header;
@@ -33,6 +32,7 @@ public final class RecordScanner implements Closeable {
     private int recordBytes;
     private long timestampDelta;
     private int offsetDelta;
+    private int keyLength;
 
     /** @param batch has the batch at its position, which stays unchanged */
     public RecordScanner(BatchHeader header, ByteBuffer batch, BufferSupplier buffers) {
@@ -51,7 +51,7 @@ public final class RecordScanner implements Closeable {
                 require(in.read() < 0, "more records than it announces");
                 return false;
             }
-            left = MAX_VARINT;
+            left = RecordCursor.MAX_VARINT;
             recordBytes = varint();
             left = recordBytes;
             next(); // The attributes of a record have no meaning.
@@ -92,19 +92,24 @@ public final class RecordScanner implements Closeable {
     /** Reads the key, the value and the headers. Returns true if the record has a key. */
     public boolean finish() {
         try {
-            boolean keyed = field();
+            keyLength = field();
             field();
             int headers = varint();
             require(headers >= 0, "a negative number of headers");
             for (int i = 0; i < headers; i++) {
-                require(field(), "a header without a key");
+                require(field() >= 0, "a header without a key");
                 field();
             }
             require(left == 0, "bytes after the headers of a record");
-            return keyed;
+            return keyLength >= 0;
         } catch (IOException e) {
             throw unreadable(e);
         }
+    }
+
+    /** Valid after {@link #finish}; negative if the record has no key. */
+    public int keyLength() {
+        return keyLength;
     }
 
     @Override
@@ -116,8 +121,8 @@ public final class RecordScanner implements Closeable {
         }
     }
 
-    /** Reads a length and as many bytes. Returns false for a null. */
-    private boolean field() throws IOException {
+    /** Reads a length and as many bytes. Returns the length, which is negative for a null. */
+    private int field() throws IOException {
         int length = varint();
         require(length <= left, "a field that exceeds its record");
         for (int end = left - Math.max(0, length); left > end; ) {
@@ -128,11 +133,11 @@ public final class RecordScanner implements Closeable {
             }
             left -= read;
         }
-        return length >= 0;
+        return length;
     }
 
     private int varint() throws IOException {
-        return (int) RecordCursor.signed(unsigned(MAX_VARINT) & RecordCursor.INT_BITS);
+        return (int) RecordCursor.signed(unsigned(RecordCursor.MAX_VARINT) & RecordCursor.INT_BITS);
     }
 
     private long unsigned(int maxBytes) throws IOException {
@@ -159,7 +164,7 @@ public final class RecordScanner implements Closeable {
     }
 
     /** The batch is in memory, so the failure is that of a codec, and must not count as a failure of a disk. */
-    private static InvalidRecordException unreadable(IOException cause) {
+    static InvalidRecordException unreadable(IOException cause) {
         return new InvalidRecordException("the compressed records cannot be read: " + cause.getMessage(), cause);
     }
 

@@ -8,6 +8,7 @@ import io.tidemark.model.metadata.TopicState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.function.IntFunction;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
 import org.apache.kafka.common.protocol.Errors;
@@ -79,6 +80,18 @@ class StoredBatchTest extends HandDrivenBroker {
         assertThat(refused.errorMessage()).contains("t-0", "max.message.bytes", String.valueOf(64 << 20));
         configure("max.message.bytes", String.valueOf(66 << 20));
         assertThat(Errors.forCode(produce(topic, bomb).errorCode())).isEqualTo(Errors.NONE);
+    }
+
+    @Test
+    void keyThatCompactionCannotReadIsRefused() {
+        TopicState topic = configured();
+        IntFunction<PartitionProduceResponse> withKey = bytes -> produce(
+                topic,
+                MemoryRecords.withRecords(Compression.zstd().build(), new SimpleRecord(new byte[bytes], new byte[1])));
+        assertThat(Errors.forCode(withKey.apply(32 << 20).errorCode())).isEqualTo(Errors.NONE);
+        PartitionProduceResponse refused = withKey.apply((32 << 20) + 1);
+        assertThat(Errors.forCode(refused.errorCode())).isEqualTo(Errors.INVALID_RECORD);
+        assertThat(refused.errorMessage()).contains("t-0", "a key has at most " + (32 << 20));
     }
 
     @Test

@@ -11,11 +11,13 @@ import io.tidemark.model.Settlement;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.NoSuchElementException;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.Tag;
@@ -215,11 +217,39 @@ class PurgeTest {
         assertThat(rig.committed()).containsExactly("3:a=9");
     }
 
-    /** The batch may have the value of any tombstone (G1.10). */
+    /** G1.10. Each survivor is larger than the part of a batch that is unpacked at once, or lies behind such a record. */
+    @ParameterizedTest
+    @ValueSource(strings = {"gzip", "snappy", "lz4", "zstd"})
+    void batchOfTheLargestAcceptedSizeIsCompacted(String codec) throws IOException {
+        TransactionalLog rig = new TransactionalLog(1);
+        byte[] value = new byte[21 << 20];
+        value[value.length - 1] = 7;
+        rig.keyed()
+                .append(MemoryRecords.withRecords(
+                                0,
+                                Compression.of(codec).build(),
+                                0,
+                                new SimpleRecord(0, new byte[] {'a'}, value),
+                                new SimpleRecord(0, new byte[] {'b'}, value),
+                                new SimpleRecord(0, value, new byte[] {'c'}),
+                                new SimpleRecord(0, new byte[] {'d'}, new byte[] {'e'}))
+                        .buffer());
+        rig.write("a; seal").keyed().settle(ALL, 0).settle(ALL, DAY_MS);
+
+        List<Record> left = new ArrayList<>();
+        rig.keyed().batches().forEach(batch -> batch.forEach(left::add));
+        assertThat(left).extracting(Record::offset).containsExactly(1L, 2L, 3L);
+        assertThat(List.of(left.get(0).value(), left.get(1).key())).allMatch(ByteBuffer.wrap(value)::equals);
+        assertThat(left.get(2).value().get()).isEqualTo((byte) 'e');
+        Backlog backlog = Backlog.of(rig.keyed().settling(ALL, 9 * DAY_MS), 9 * DAY_MS);
+        assertThat(backlog.settling().obstacle()).isNegative();
+    }
+
+    /** Only a mirror or an earlier release stores such a key. The batch may have the value of any tombstone (G1.10). */
     @Test
     void batchThatIsTooLargeToUnpackKeepsTheLogFromBeingSettled() throws IOException {
         TransactionalLog rig = new TransactionalLog(1);
-        SimpleRecord large = new SimpleRecord(0, new byte[] {'a'}, new byte[33 << 20]);
+        SimpleRecord large = new SimpleRecord(0, new byte[33 << 20], new byte[] {'a'});
         rig.keyed()
                 .append(MemoryRecords.withRecords(0, Compression.zstd().build(), 0, large)
                         .buffer());
