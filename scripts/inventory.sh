@@ -33,6 +33,8 @@ without_comments() {
 
 read_inventory() {
   [[ -r $inventory ]] || die "cannot read the inventory $inventory"
+  [[ ! -f $inventory || $(wc -c <"$inventory") -le 1048576 ]] \
+    || die "the inventory $inventory is larger than 1 MiB; is it the right file?"
   [[ ! -f $inventory ]] || ! IFS= LC_ALL=C read -r -d '' _ <"$inventory" \
     || die "the inventory $inventory is in UTF-16, or is no text; save it as UTF-8"
   local line=0 id a b c d rest disk list

@@ -2,6 +2,7 @@ package io.tidemark.config;
 
 import java.io.File;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.StringReader;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -16,11 +17,25 @@ import java.util.stream.Collectors;
 
 /** Reads text files as editors save them: in UTF-8 with or without a byte order mark, or in Latin-1. */
 public final class SavedText {
+    /** The size of the largest file, so that a wrong path does not fill the memory. scripts/inventory.sh has the same. */
+    private static final int MOST_BYTES = 1 << 20;
+
     private SavedText() {}
+
+    /** Reads a file that a user has named, also if it is a pipe. Throws IOException if it is too large. */
+    public static byte[] bytes(Path file) throws IOException {
+        try (InputStream in = Files.newInputStream(file)) {
+            byte[] bytes = in.readNBytes(MOST_BYTES + 1);
+            if (bytes.length > MOST_BYTES) {
+                throw new IOException(file.getFileName() + " is larger than 1 MiB; is it the right file?");
+            }
+            return bytes;
+        }
+    }
 
     /** Decodes each line by itself, because several editors may have written one file. Lines end with LF. */
     public static String read(Path file) throws IOException {
-        String bytes = Files.readString(file, StandardCharsets.ISO_8859_1);
+        String bytes = new String(bytes(file), StandardCharsets.ISO_8859_1);
         if (bytes.indexOf('\0') >= 0) {
             throw new IOException("it is in UTF-16, or is no text; save it as UTF-8");
         }

@@ -1,8 +1,8 @@
 package io.tidemark.tls;
 
 import io.tidemark.config.HealthConfig;
+import io.tidemark.config.SavedText;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -21,7 +21,7 @@ public final class HealthToken {
             if (open.isPresent()) {
                 throw new IOException(HealthConfig.TOKEN_FILE + ": " + open.get());
             }
-            String token = Files.readString(file).strip();
+            String token = SavedText.read(file).strip();
             if (!FORM.matcher(token).matches()) {
                 throw new IOException(HealthConfig.TOKEN_FILE + ": " + file
                         + " must hold one line of ASCII characters without spaces, such as 32 random letters");

@@ -1,9 +1,9 @@
 package io.tidemark.tls;
 
+import io.tidemark.config.SavedText;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
@@ -52,7 +52,7 @@ final class PemKey {
         try {
             String text = file == null
                     ? key.value() + chain.value()
-                    : Files.readString(Path.of(file), StandardCharsets.ISO_8859_1);
+                    : new String(SavedText.bytes(Path.of(file)), StandardCharsets.ISO_8859_1);
             List<byte[]> keys = blocks(text, "(?:ENCRYPTED )?PRIVATE KEY");
             return keys.size() == 1
                     ? Optional.of(new KeyStore.PrivateKeyEntry(

@@ -46,9 +46,6 @@ import java.util.stream.Collectors;
  * The small files come first, so that the limit of the archive can cost only logs and metrics.
  */
 public final class Bundle {
-    /** The limit of all files together, before compression. */
-    public static final long MOST_BYTES = 256L << 20;
-
     /** The part of a silent node, as its stand-in prints it. The maps have a file's name as their key. */
     public record OfSilentNode(NodeProfile profile, Map<String, String> files, Map<String, String> problems)
             implements Json.Output {}
@@ -100,7 +97,7 @@ public final class Bundle {
 
     /** Writes the archive, and returns a line for each file that could not be had. */
     public List<String> writeTo(OutputStream out) throws IOException, InterruptedException {
-        try (Archive archive = new Archive(out, MOST_BYTES)) {
+        try (Archive archive = new Archive(out, BundleSource.MOST_BYTES)) {
             Instant begun = Instant.now().truncatedTo(ChronoUnit.SECONDS);
             forAll(target.states().keySet(), id -> addState(archive, id));
             step = "asking the controllers";

@@ -9,6 +9,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.api.lowlevel.Compose;
+import org.snakeyaml.engine.v2.api.lowlevel.Parse;
+import org.snakeyaml.engine.v2.events.CollectionEndEvent;
+import org.snakeyaml.engine.v2.events.CollectionStartEvent;
+import org.snakeyaml.engine.v2.events.Event;
+import org.snakeyaml.engine.v2.events.NodeEvent;
 import org.snakeyaml.engine.v2.exceptions.Mark;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
@@ -21,6 +26,8 @@ import org.snakeyaml.engine.v2.nodes.SequenceNode;
 /** One value of a YAML file with its line. The methods return it as the wanted type, or throw PlanException. */
 final class YamlNode {
     static final long MOST_MS = 86_400_000;
+    private static final int MOST_LEVELS = 50;
+    private static final int MOST_VALUES = 100_000;
     private static final Pattern DURATION = Pattern.compile("([0-9]+(?:\\.[0-9]+)?)(ms|s)");
 
     private final String file;
@@ -36,7 +43,9 @@ final class YamlNode {
     /** @param file name of the file, for messages */
     static YamlNode parse(String file, String text) {
         try {
-            Node root = new Compose(LoadSettings.builder().setLabel(file).build())
+            LoadSettings settings = LoadSettings.builder().setLabel(file).build();
+            checkShape(file, new Parse(settings).parseString(text));
+            Node root = new Compose(settings)
                     .composeString(text)
                     .orElseThrow(() -> new PlanException(file, 1, "the file is empty"));
             return new YamlNode(file, "the file", root);
@@ -45,6 +54,22 @@ final class YamlNode {
             throw new PlanException(file, line, "not valid YAML: " + e.getProblem());
         } catch (YamlEngineException e) {
             throw new PlanException(file, 1, "not valid YAML: " + e.getMessage());
+        }
+    }
+
+    /** The library builds its tree by recursion, and has no limit of its own for the depth. */
+    private static void checkShape(String file, Iterable<Event> events) {
+        int levels = 0;
+        int values = 0;
+        for (Event event : events) {
+            levels += event instanceof CollectionStartEvent ? 1 : event instanceof CollectionEndEvent ? -1 : 0;
+            values += event instanceof NodeEvent ? 1 : 0;
+            if (levels > MOST_LEVELS || values > MOST_VALUES) {
+                throw new PlanException(
+                        file,
+                        event.getStartMark().map(Mark::getLine).orElse(0) + 1,
+                        "a drill has at most " + MOST_LEVELS + " levels and " + MOST_VALUES + " values");
+            }
         }
     }
 

@@ -1,5 +1,8 @@
 package io.tidemark.drill.run;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.tidemark.config.SavedText;
 import io.tidemark.drill.DrillException;
 import io.tidemark.drill.plan.Drill;
 import io.tidemark.drill.plan.DrillReader;
@@ -18,6 +21,7 @@ import io.tidemark.node.ProcessStart;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.net.InetAddress;
+import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -134,7 +138,9 @@ public final class DrillMain implements Callable<Integer> {
 
     private static String read(Path file) {
         try {
-            return Files.readString(file);
+            return UTF_8.newDecoder()
+                    .decode(ByteBuffer.wrap(SavedText.bytes(file)))
+                    .toString();
         } catch (CharacterCodingException e) {
             throw new PlanException(file.toString(), 1, "the file is not text in UTF-8");
         } catch (IOException e) {

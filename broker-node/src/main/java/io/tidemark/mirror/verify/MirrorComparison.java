@@ -15,26 +15,27 @@ import org.apache.kafka.common.TopicPartition;
 public record MirrorComparison(BatchFetcher source, BatchFetcher copy, Patience patience, Meter meter) {
     private static final int WINDOW = 32;
 
-    /** With more keys of compacted partitions in memory, only the first partition goes on. */
-    private static final int MANY_KEYS = 1_000_000;
-
     public void run(List<PartitionComparison> all) throws IOException {
         List<PartitionComparison> open = new ArrayList<>(all);
         open.removeIf(PartitionComparison::isRead);
         while (!open.isEmpty()) {
             List<PartitionComparison> window = open.subList(0, Math.min(WINDOW, open.size()));
             PartitionComparison first = window.get(0);
+            // With so many keys of compacted partitions in memory, only the first partition goes on.
             boolean crowded =
-                    window.stream().mapToLong(PartitionComparison::keys).sum() > MANY_KEYS;
+                    window.stream().mapToLong(PartitionComparison::keys).sum() > PartitionComparison.MOST_KEYS;
             // A partition that is asked for alone gets its next batch, however large that is.
             patience.until(() -> NotYet.expect(
                     (!crowded && advance(window)) || advance(List.of(first)),
                     first.partition + " cannot be read at offset " + first.offset()));
+            for (PartitionComparison one : window) {
+                if (one.isRead()) {
+                    readOn(source, one);
+                    readOn(copy, one);
+                    one.endPass();
+                }
+            }
             window.removeIf(PartitionComparison::isRead);
-        }
-        for (PartitionComparison one : all) {
-            readOn(source, one);
-            readOn(copy, one);
         }
     }
 

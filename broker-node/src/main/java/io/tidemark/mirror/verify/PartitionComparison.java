@@ -25,7 +25,7 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
  *
  * <p>Batches with equal offsets, epochs and checksums are equal. Others may be converted or trimmed, so their records
  * are compared. Each cluster compacts by itself, so a compacted partition may lack any record but the last one of a
- * key.
+ * key. A partition with more keys than fit into memory is read in several passes, each for a part of the keys.
  */
 public final class PartitionComparison {
     /** The offset of a key that has no value. */
@@ -44,6 +44,9 @@ public final class PartitionComparison {
         }
     }
 
+    /** The keys that one partition keeps in memory, at about 100 bytes each: a fifth of the heap. */
+    static final long MOST_KEYS = Runtime.getRuntime().maxMemory() / 500;
+
     final TopicPartition partition;
     final long end;
     private final boolean compacted;
@@ -53,6 +56,13 @@ public final class PartitionComparison {
      */
     private Map<Long, long[]> lastValues = new HashMap<>();
 
+    /** The hashes of the keys that this pass compares, both inclusive. The range narrows whenever memory is full. */
+    private long lowestHash;
+
+    private long highestHash = Long.MAX_VALUE;
+
+    private final long mostKeys;
+    private long start;
     private long offset;
     private long records;
 
@@ -61,7 +71,13 @@ public final class PartitionComparison {
 
     /** Both logs must be stable up to {@code end}. */
     public PartitionComparison(TopicPartition partition, long start, long end, boolean compacted) {
+        this(partition, start, end, compacted, MOST_KEYS);
+    }
+
+    PartitionComparison(TopicPartition partition, long start, long end, boolean compacted, long mostKeys) {
         this.partition = partition;
+        this.mostKeys = mostKeys;
+        this.start = start;
         this.offset = start;
         this.end = end;
         this.compacted = compacted;
@@ -85,10 +101,24 @@ public final class PartitionComparison {
     }
 
     /** Goes on at a log start that has passed the comparison. */
-    void skipTo(long start) {
-        if (start > offset) {
-            offset = start;
+    void skipTo(long logStart) {
+        if (logStart > offset) {
+            start = logStart;
+            offset = logStart;
             lastValues.clear();
+        }
+    }
+
+    /** Ends a pass, after the last {@link #excuse}. Begins the next one if keys remain that did not fit into memory. */
+    void endPass() {
+        difference = difference == null ? differenceOfKeys() : difference;
+        lastValues = new HashMap<>();
+        if (difference == null && highestHash < Long.MAX_VALUE) {
+            long width = highestHash - lowestHash;
+            lowestHash = highestHash + 1;
+            highestHash = lowestHash + Math.min(width, Long.MAX_VALUE - lowestHash);
+            offset = start;
+            records = 0;
         }
     }
 
@@ -165,9 +195,18 @@ public final class PartitionComparison {
     private void noteValues(FetchedBatches stretch, Collection<RecordBatch> batches, long until, int side) {
         for (Record record : Iterables.concat(Iterables.filter(batches, stretch::delivers))) {
             if (record.hasKey() && record.offset() >= offset && record.offset() < until) {
-                lastValues.computeIfAbsent(hash(record), key -> new long[] {NONE, NONE})[side] =
-                        record.hasValue() ? record.offset() : NONE;
+                noteValue(hash(record), record.hasValue() ? record.offset() : NONE, side);
             }
+        }
+    }
+
+    private void noteValue(long hash, long valueOffset, int side) {
+        if (hash >= lowestHash && hash <= highestHash) {
+            lastValues.computeIfAbsent(hash, key -> new long[] {NONE, NONE})[side] = valueOffset;
+        }
+        while (keys() > mostKeys) {
+            highestHash = lowestHash + (highestHash - lowestHash) / 2;
+            lastValues.keySet().removeIf(key -> key > highestHash);
         }
     }
 
@@ -184,17 +223,21 @@ public final class PartitionComparison {
     }
 
     private static long hash(Record record) {
-        return Hashing.murmur3_128().hashBytes(record.key()).asLong();
+        return Hashing.murmur3_128().hashBytes(record.key()).asLong() & Long.MAX_VALUE;
     }
 
     /** Returns the first difference, once the partition is read. */
     public Optional<String> difference() {
-        return Optional.ofNullable(difference)
-                .or(() -> lastValues.values().stream()
-                        .min(Comparator.comparingLong(last -> Math.max(last[0], last[1])))
-                        .map(last -> "the last value differs for " + Quantities.count(keys(), "key")
-                                + ", first for that of offset " + Math.max(last[0], last[1])
-                                + (last[0] > last[1] ? " in the source" : " in the copy")))
+        return Optional.ofNullable(difference == null ? differenceOfKeys() : difference)
                 .map(text -> partition + ": " + text);
+    }
+
+    private String differenceOfKeys() {
+        return lastValues.values().stream()
+                .min(Comparator.comparingLong(last -> Math.max(last[0], last[1])))
+                .map(last -> "the last value differs for " + (highestHash < Long.MAX_VALUE ? "at least " : "")
+                        + Quantities.count(keys(), "key") + ", first for that of offset " + Math.max(last[0], last[1])
+                        + (last[0] > last[1] ? " in the source" : " in the copy"))
+                .orElse(null);
     }
 }

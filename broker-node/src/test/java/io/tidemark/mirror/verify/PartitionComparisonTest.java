@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A log is written as one word for each offset: {@code k=v} is a record, {@code k=} a tombstone, and a dash a gap. The prefix
@@ -55,6 +56,27 @@ class PartitionComparisonTest {
         assertThat(comparison.difference()).isPresent();
         comparison.excuse(log("- - a=2"));
         assertThat(comparison.difference()).isEmpty();
+    }
+
+    /** Each run lacks the value of another key, or of none. */
+    @ParameterizedTest
+    @ValueSource(ints = {-1, 0, 1, 2, 3, 4, 5, 6, 7})
+    void keysThatDoNotFitAreComparedInFurtherPasses(int lacking) {
+        String source = "a=1 b=1 c=1 d=1 e=1 f=1 g=1 h=1 i=1";
+        String copy = source.replace((char) ('a' + lacking) + "=1", "-");
+        var comparison = new PartitionComparison(new TopicPartition("t", 0), 0, 9, true, 2);
+        int passes = 0;
+        for (; !comparison.isRead(); passes++) {
+            comparison.compare(log(source), log(copy));
+            comparison.endPass();
+        }
+        if (lacking < 0) {
+            assertThat(comparison.difference()).isEmpty();
+            assertThat(comparison.records()).isEqualTo(9);
+            assertThat(passes).isGreaterThanOrEqualTo(5);
+        } else {
+            assertThat(comparison.difference().orElseThrow()).endsWith("offset " + lacking + " in the source");
+        }
     }
 
     @Test

@@ -1,9 +1,11 @@
 package io.tidemark.quorum.files;
 
+import com.google.common.io.ByteStreams;
 import io.tidemark.model.codec.SnapshotCodec;
 import io.tidemark.model.codec.UnreadableException;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.QuorumQuery.Recovery;
+import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.DataOutput;
@@ -30,6 +32,9 @@ public final class BundleSource implements MetadataSource {
     /** The bytes of a frame without its data. */
     public static final int FRAME_BYTES = 29;
 
+    /** The limit of all files of a bundle together, before compression. */
+    public static final long MOST_BYTES = 256L << 20;
+
     private static final int FORMAT = 1;
     private static final int SNAPSHOT = -1;
 
@@ -52,31 +57,35 @@ public final class BundleSource implements MetadataSource {
     /** @param bundle the archive, or a folder into which it was unpacked */
     public BundleSource(Path bundle) throws IOException {
         this.bundle = bundle;
-        byte[] bytes = content(bundle);
-        try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes))) {
-            committed = header(in);
-            while (in.available() > 0) {
-                readFrame(in);
-            }
-        } catch (EOFException | IndexOutOfBoundsException | IllegalArgumentException e) {
-            throw new IOException("the file " + FILE + " of " + bundle + " is damaged", e);
-        }
-    }
-
-    private static byte[] content(Path bundle) throws IOException {
         if (Files.isDirectory(bundle)) {
-            return Files.readAllBytes(bundle.resolve(FILE));
+            committed = read(Files.size(bundle.resolve(FILE)), Files.newInputStream(bundle.resolve(FILE)));
+            return;
         }
         try (ZipFile zip = new ZipFile(bundle.toFile())) {
             ZipEntry entry = zip.getEntry(FILE);
             if (entry == null) {
                 throw new IOException(bundle + " has no " + FILE + "; its README.txt says why");
             }
-            try (InputStream in = zip.getInputStream(entry)) {
-                return in.readAllBytes();
-            }
+            committed = read(entry.getSize(), zip.getInputStream(entry));
         } catch (ZipException e) {
             throw new IOException(bundle + " is no whole archive of tidemark cluster bundle: " + e.getMessage(), e);
+        }
+    }
+
+    /** Returns the committed index. Reads no more than the size that the file claims, and closes the stream. */
+    private long read(long size, InputStream file) throws IOException {
+        try (DataInputStream in = new DataInputStream(new BufferedInputStream(ByteStreams.limit(file, size)))) {
+            if (size > MOST_BYTES) {
+                throw new IOException("the file " + FILE + " of " + bundle + " is larger than a whole bundle, "
+                        + (MOST_BYTES >> 20) + " MiB; make the bundle again");
+            }
+            long index = header(in);
+            for (int type = in.read(); type >= 0; type = in.read()) {
+                readFrame((byte) type, in);
+            }
+            return index;
+        } catch (EOFException | IndexOutOfBoundsException | IllegalArgumentException e) {
+            throw new IOException("the file " + FILE + " of " + bundle + " is damaged", e);
         }
     }
 
@@ -94,8 +103,7 @@ public final class BundleSource implements MetadataSource {
         return in.readLong();
     }
 
-    private void readFrame(DataInputStream in) throws IOException {
-        int type = in.readByte();
+    private void readFrame(int type, DataInputStream in) throws IOException {
         long term = in.readLong();
         long index = in.readLong();
         long commitIndex = in.readLong();
@@ -105,6 +113,9 @@ public final class BundleSource implements MetadataSource {
             throw new EOFException();
         } else if (type == SNAPSHOT) {
             keyframes.add(new Snapshot(term, index, data));
+        } else if (!entries.isEmpty()
+                && index <= entries.get(entries.size() - 1).index()) {
+            throw new IllegalArgumentException("the entries are out of order");
         } else {
             entries.add(new RawEntry(term, index, RawEntry.Kind.values()[type], data, commitIndex, null, 0));
         }

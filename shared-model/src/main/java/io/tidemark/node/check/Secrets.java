@@ -7,7 +7,7 @@ import io.tidemark.config.SecretKeys;
 import io.tidemark.model.metadata.Secret;
 import java.io.File;
 import java.io.IOException;
-import java.nio.file.Files;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.BitSet;
 import java.util.HashSet;
@@ -80,7 +80,7 @@ public final class Secrets {
     /** A file that the node cannot read has given it no secret. */
     private static String textOf(Path file) {
         try {
-            return Files.readString(file);
+            return new String(SavedText.bytes(file), StandardCharsets.UTF_8);
         } catch (IOException e) {
             return "";
         }
