@@ -136,8 +136,8 @@ public final class Broker {
         DiskWiring disks = parts.add(new DiskWiring(broker, storage, threads, quorum, partitions));
         parts.add(new Upkeep(broker, threads, jobs, storage, loops, health.clocks()));
         QuorumPort policed = policies.before(quorum.link(), loops.publisher());
-        CoordinatorWiring coordinators =
-                parts.add(new CoordinatorWiring(broker, loops, quorum.link(), policed, network, access));
+        CoordinatorWiring coordinators = parts.add(
+                new CoordinatorWiring(broker, loops, quorum.link(), policed, network, access, health.clocks()));
         ConnectionLimits limits = parts.add(new ConnectionLimits(broker, threads.blocking(), network.server()::limits));
         parts.add(new AdminWiring(broker, threads, quorum.link(), policed, loops, coordinators, disks));
         parts.add(new BalanceWiring(broker, quorum.link(), partitions));

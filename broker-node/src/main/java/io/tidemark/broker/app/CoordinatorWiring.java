@@ -17,11 +17,13 @@ import io.tidemark.broker.coordinator.share.GroupPersister;
 import io.tidemark.broker.coordinator.share.LogEnds;
 import io.tidemark.broker.coordinator.transaction.TransactionContext;
 import io.tidemark.broker.coordinator.transaction.Transactions;
+import io.tidemark.broker.health.ClockWatch;
 import io.tidemark.broker.health.CoordinatorWatch;
 import io.tidemark.broker.net.Caller;
 import io.tidemark.broker.partition.loop.Partitions;
 import io.tidemark.broker.security.access.Authorization;
 import io.tidemark.broker.storage.directory.Removal;
+import io.tidemark.config.ClientLimit;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.node.MonoClock;
 
@@ -43,7 +45,8 @@ final class CoordinatorWiring implements Part {
             QuorumLink link,
             QuorumPort policed,
             NetworkWiring network,
-            AccessWiring access) {
+            AccessWiring access,
+            ClockWatch clocks) {
         Partitions partitions = loops.partitions();
         this.broker = broker;
         this.streamsTopics = new StreamsTopics(
@@ -75,7 +78,12 @@ final class CoordinatorWiring implements Part {
                         new GroupPersister(shares.context(), shares.states()),
                         new LogEnds(shares.context()),
                         new SavedOffsets(broker.image(), link, loops.publisher()),
-                        Caller.BROKER::asking));
+                        Caller.BROKER::asking,
+                        () -> {
+                            long wallMs = System.currentTimeMillis();
+                            return clocks.isSound(wallMs, MonoClock.SYSTEM.now()) ? wallMs : -1;
+                        },
+                        ClientLimit.heapMegabytes()));
         this.context = TransactionWiring.context(broker, partitions, link, groups, network);
         this.transactions = new Transactions(context);
     }
@@ -95,6 +103,8 @@ final class CoordinatorWiring implements Part {
         shares.register(registry, groups);
         StreamsApis.register(apis, groups, streamsTopics::create);
         registry.health().add(groups.metrics());
+        registry.health().warnsOf(groups.room()::warnings);
+        registry.health().warnsOf(transactions::warnings);
         registry.health().watchesLoads(groups::loadProblems);
         registry.health().watchesLoads(transactions::loadProblems);
     }

@@ -21,6 +21,7 @@ import io.tidemark.broker.net.peer.FollowerFetchers;
 import io.tidemark.broker.net.peer.PeerConnection;
 import io.tidemark.broker.net.peer.PeerSettings;
 import io.tidemark.broker.partition.PartitionPorts;
+import io.tidemark.broker.partition.ProducerRoom;
 import io.tidemark.broker.partition.loop.LogReports;
 import io.tidemark.broker.partition.loop.MetadataPublisher;
 import io.tidemark.broker.partition.loop.PartitionLoop;
@@ -102,7 +103,12 @@ final class LoopWiring implements Part {
                 quorum.link(),
                 threads.isrChanges()::execute);
         return new PartitionPorts(
-                storage.directories(), threads.readers(), alter, quorum.failures(), new ReplicationQuotas());
+                storage.directories(),
+                threads.readers(),
+                alter,
+                quorum.failures(),
+                new ReplicationQuotas(),
+                new ProducerRoom());
     }
 
     /**
@@ -153,6 +159,7 @@ final class LoopWiring implements Part {
                         partitions.directories()),
                 new ExportedTopics(broker.id(), publisher::image)));
         health.add(NodeFacts.PATH, new NodePage(publisher::image, partitions));
+        health.warnsOf(partitions.producers()::warnings);
         health.add("/livez", new LoopsAlive(partitions));
         health.add(
                 "/problems", new ProblemsPage(broker.id(), publisher::image, partitions, quorum.failures()::keepsRole));

@@ -14,6 +14,7 @@ import io.tidemark.broker.net.peer.PeerSettings;
 import io.tidemark.broker.partition.loop.PartitionLoop;
 import io.tidemark.broker.partition.loop.Partitions;
 import io.tidemark.config.BrokerConfig;
+import io.tidemark.config.ClientLimit;
 import io.tidemark.config.TransactionConfig;
 import io.tidemark.model.metadata.Endpoint;
 import io.tidemark.model.metadata.QuorumCommand;
@@ -50,7 +51,8 @@ final class TransactionWiring {
                         own.idExpirationMs(),
                         own.idExpirationCheckMs(),
                         own.retryMs(),
-                        own.maxRetryMs()),
+                        own.maxRetryMs(),
+                        ClientLimit.TRANSACTIONAL_IDS.forHeap(ClientLimit.heapMegabytes())),
                 own.log().loadBytes(),
                 broker.image(),
                 partitions,

@@ -85,6 +85,7 @@ class Append extends Work {
     @Override
     public final ReplicaEvent run() {
         partition.countForTopic(Counted.PRODUCE_REQUESTS, counted ? 0 : 1);
+        boolean first = !counted;
         counted = true;
         partition.stamper.begins(stamps, partition.name(), partition.directory().path(), System.nanoTime());
         if (partition.replica().leadsMirror()) {
@@ -103,6 +104,11 @@ class Append extends Work {
         }
         if (partition.replica().state().copy().refusesProducer(header.producerId()) && !header.isControl()) {
             answer(ErrorCode.POLICY_VIOLATION, -1, -1, partition.name() + FOREIGN_ID);
+            return null;
+        }
+        if (first && lacksRoomForProducer(header)) {
+            String reason = partition.loop().ports().producers().describe();
+            answer(ErrorCode.POLICY_VIOLATION, -1, -1, partition.name() + " takes no further producer: " + reason);
             return null;
         }
         ProducerVerdict verdict = verdict(header);
@@ -139,6 +145,15 @@ class Append extends Work {
             validate(settings, baseOffset, epoch);
         }
         return request(verdict);
+    }
+
+    /** B44. Markers and the batches of coordinators end what has begun, and are never refused. */
+    private boolean lacksRoomForProducer(BatchHeader header) {
+        return header.hasProducerId()
+                && leaderEpoch == ANY_EPOCH
+                && !header.isControl()
+                && !partition.loop().ports().producers().admitsNewPartition()
+                && !partition.log().producers().knows(header.producerId());
     }
 
     private void validate(TopicSettings settings, long baseOffset, int epoch) {

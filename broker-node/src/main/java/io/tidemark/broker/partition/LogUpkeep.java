@@ -41,6 +41,7 @@ public final class LogUpkeep {
             @Override
             public ReplicaEvent run() {
                 partition.log().forgetSilentProducers(wallClockMs);
+                partition.countProducers();
                 return null;
             }
         });

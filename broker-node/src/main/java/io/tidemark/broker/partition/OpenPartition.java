@@ -72,6 +72,9 @@ final class OpenPartition {
     /** Null before the first cold read. */
     private RemoteReads remote;
 
+    /** The producers of the log that the {@link ProducerRoom} knows of; negative once the partition has ended. */
+    private int countedProducers;
+
     private boolean told;
     private volatile long highWatermark;
     private long stableOffset;
@@ -109,6 +112,24 @@ final class OpenPartition {
         replica.committedBefore(recent.offset());
         replica.firstUnstable(offset -> log.transactions().firstUnstable(offset));
         stableOffset = replica.stableOffset();
+        countProducers();
+    }
+
+    /** Brings the broker's count of producers up to date (B44). The partition must not be paused. */
+    void countProducers() {
+        int producers = log.producers().size();
+        if (producers != countedProducers && countedProducers >= 0) {
+            loop.ports().producers().add(producers - countedProducers);
+            countedProducers = producers;
+        }
+    }
+
+    /** Takes the producers of a partition that ends out of the broker's count. */
+    void uncountProducers() {
+        if (countedProducers > 0) {
+            loop.ports().producers().add(-countedProducers);
+        }
+        countedProducers = -1;
     }
 
     /** Counts for the topic, and for all topics together. */

@@ -112,6 +112,7 @@ final class PartitionEnd {
     private void stop(String reason) {
         work.stop();
         partition.wantNothing();
+        partition.uncountProducers();
         outOfService = reason;
         loop.rosterChanged();
     }
@@ -232,6 +233,7 @@ final class PartitionEnd {
         @Override
         public ReplicaEvent run() {
             stage = Stage.GONE;
+            partition.uncountProducers();
             mirror.end();
             transactions.refuseAll();
             return new ReplicaEvent.Removed();

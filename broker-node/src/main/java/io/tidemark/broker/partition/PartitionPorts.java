@@ -19,7 +19,8 @@ public record PartitionPorts(
         Executor readers,
         AlterPartitionSender alter,
         FailedPartitions failures,
-        ReplicationQuotas quotas) {
+        ReplicationQuotas quotas,
+        ProducerRoom producers) {
     /** For a broker with one directory. */
     public PartitionPorts(
             Executor blocking, Executor readers, AlterPartitionSender alter, LogStore logs, FailedPartitions failures) {
@@ -31,6 +32,7 @@ public record PartitionPorts(
                 readers,
                 alter,
                 failures,
-                new ReplicationQuotas());
+                new ReplicationQuotas(),
+                new ProducerRoom());
     }
 }

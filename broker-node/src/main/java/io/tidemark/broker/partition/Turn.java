@@ -124,6 +124,7 @@ public final class Turn implements WorkOrder.Owner {
     public void ended() {
         if (!work.paused() && !work.stopped() && partition.takeTold()) {
             closeDeletedTransactions();
+            partition.countProducers();
             mirror.replicaChanged();
             tick.schedule();
         }

@@ -7,6 +7,7 @@ import io.tidemark.broker.coordinator.group.GroupConfigs;
 import io.tidemark.broker.coordinator.group.GroupSettings;
 import io.tidemark.broker.coordinator.transaction.ProducerIdSource;
 import io.tidemark.broker.core.transaction.Answer;
+import io.tidemark.broker.partition.ProducerRoom;
 import io.tidemark.config.AutoTopicCreation;
 import io.tidemark.config.DiskConfig;
 import io.tidemark.config.KeyValues;
@@ -37,7 +38,9 @@ public final class TestApis {
         apis.register(
                 ApiKeys.INIT_PRODUCER_ID,
                 new InitProducerIdHandler(
-                        ids, (request, then) -> then.accept(Answer.undecided(ErrorCode.NOT_COORDINATOR))));
+                        ids,
+                        new ProducerRoom(),
+                        (request, then) -> then.accept(Answer.undecided(ErrorCode.NOT_COORDINATOR))));
         AdminApis.Environment broker = environment(quorum, brokerId);
         Path data = Path.of("/data");
         DiskConfig disk = new DiskConfig(List.of(data), data, 30_000, -1, true, "", Long.MAX_VALUE);

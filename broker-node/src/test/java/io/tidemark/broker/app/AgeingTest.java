@@ -166,6 +166,11 @@ class AgeingTest {
 
     /** The clients that need a coordinator come first, while no leader moves. */
     private void age(int tenth) throws Exception {
+        // The default heap has room for the groups of two tenths.
+        await().atMost(PATIENCE.multipliedBy(3))
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofSeconds(2))
+                .until(() -> admin.listGroups().all().get().size() <= CLIENTS);
         int first = tenth * CLIENTS;
         PassingClients.together(List.of(
                 () -> clients.visit(first, CLIENTS, clients::produce),

@@ -11,10 +11,12 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.errors.RetriableException;
@@ -45,7 +47,7 @@ import org.apache.kafka.common.requests.RequestHeader;
  * Plays clients that come to one broker once and never return. It speaks the protocol itself, because Kafka's clients would
  * need hours for so many. Each has a name of its own, so that whatever the broker keeps by name grows.
  */
-record PassingClients(int port, TopicDescription topic) {
+public record PassingClients(int port, TopicDescription topic) {
     private static final int THREADS = 8;
     private static final int SESSION_MS = 2_000;
 
@@ -149,23 +151,35 @@ record PassingClients(int port, TopicDescription topic) {
             join.protocols().add(new JoinGroupRequestData.JoinGroupRequestProtocol().setName("range"));
             insist(client, new JoinGroupRequest(join, (short) 3));
         } else if (number % 3 == 2) {
-            ConsumerGroupHeartbeatRequestData beat = new ConsumerGroupHeartbeatRequestData()
-                    .setGroupId(group)
-                    .setMemberId("member-" + number)
-                    .setRebalanceTimeoutMs(SESSION_MS)
-                    .setSubscribedTopicNames(List.of(topic.name()))
-                    .setTopicPartitions(List.of());
-            insist(client, new ConsumerGroupHeartbeatRequest(beat, (short) 1));
+            insist(client, joinOf(group, number, topic.name()));
         }
     }
 
+    public static AbstractRequest joinOf(String group, int member, String topic) {
+        ConsumerGroupHeartbeatRequestData beat = new ConsumerGroupHeartbeatRequestData()
+                .setGroupId(group)
+                .setMemberId("member-" + member)
+                .setRebalanceTimeoutMs(SESSION_MS)
+                .setSubscribedTopicNames(List.of(topic))
+                .setTopicPartitions(List.of());
+        return new ConsumerGroupHeartbeatRequest(beat, (short) 1);
+    }
+
     void commit(RawClient client, String group) throws IOException {
+        insist(client, commitOf(group, topic.name(), 1));
+    }
+
+    /** Commits the offset 0 for the first partitions of a topic. */
+    public static AbstractRequest commitOf(String group, String topic, int partitions) {
         OffsetCommitRequestData commit = new OffsetCommitRequestData().setGroupId(group);
         commit.topics()
                 .add(new OffsetCommitRequestData.OffsetCommitRequestTopic()
-                        .setName(topic.name())
-                        .setPartitions(List.of(new OffsetCommitRequestData.OffsetCommitRequestPartition())));
-        insist(client, new OffsetCommitRequest(commit, (short) 9));
+                        .setName(topic)
+                        .setPartitions(IntStream.range(0, partitions)
+                                .mapToObj(number -> new OffsetCommitRequestData.OffsetCommitRequestPartition()
+                                        .setPartitionIndex(number))
+                                .toList()));
+        return new OffsetCommitRequest(commit, (short) 9);
     }
 
     static void fill(RawClient client, TopicDescription topic) throws IOException {
@@ -177,46 +191,68 @@ record PassingClients(int port, TopicDescription topic) {
     }
 
     private static InitProducerIdResponseData begin(RawClient client, String transactionalId) throws IOException {
+        return (InitProducerIdResponseData)
+                insist(client, beginOf(transactionalId)).data();
+    }
+
+    public static AbstractRequest beginOf(String transactionalId) {
         InitProducerIdRequestData request = new InitProducerIdRequestData()
                 .setTransactionalId(transactionalId)
                 .setTransactionTimeoutMs(30_000);
-        return (InitProducerIdResponseData) insist(client, new InitProducerIdRequest.Builder(request).build())
-                .data();
+        return new InitProducerIdRequest.Builder(request).build();
     }
 
     private static void write(
             RawClient client, String transactionalId, TopicDescription topic, int number, MemoryRecords records)
             throws IOException {
+        insist(
+                client,
+                writeOf(
+                        transactionalId,
+                        topic.name(),
+                        Map.of(number / 7 % topic.partitions().size(), records)));
+    }
+
+    static AbstractRequest writeOf(String transactionalId, String topic, Map<Integer, MemoryRecords> byPartition) {
+        ProduceRequestData.TopicProduceData batches = new ProduceRequestData.TopicProduceData().setName(topic);
+        byPartition.forEach((partition, records) -> batches.partitionData()
+                .add(new ProduceRequestData.PartitionProduceData()
+                        .setIndex(partition)
+                        .setRecords(records)));
         ProduceRequestData request = new ProduceRequestData()
                 .setTransactionalId(transactionalId)
                 .setAcks((short) -1)
                 .setTimeoutMs(30_000);
-        request.topicData()
-                .add(new ProduceRequestData.TopicProduceData()
-                        .setName(topic.name())
-                        .setPartitionData(List.of(new ProduceRequestData.PartitionProduceData()
-                                .setIndex(number / 7 % topic.partitions().size())
-                                .setRecords(records))));
-        insist(client, new ProduceRequest(request, (short) 12));
+        request.topicData().add(batches);
+        return new ProduceRequest(request, (short) 12);
+    }
+
+    private static AbstractResponse insist(RawClient client, AbstractRequest request) throws IOException {
+        AbstractResponse response = settled(client, request);
+        assertThat(errors(response)).as("%s", response).isEmpty();
+        return response;
     }
 
     /** Repeats a request while a leader or a coordinator is not ready. */
-    private static AbstractResponse insist(RawClient client, AbstractRequest request) throws IOException {
+    static AbstractResponse settled(RawClient client, AbstractRequest request) throws IOException {
         AbstractResponse first = client.call(request);
-        return hasSucceeded(first)
+        return isFinal(first)
                 ? first
                 : await(request.apiKey().name)
                         .atMost(TestWaits.PATIENCE)
                         .pollInSameThread()
                         .pollInterval(Duration.ofMillis(20))
-                        .until(() -> client.call(request), PassingClients::hasSucceeded);
+                        .until(() -> client.call(request), PassingClients::isFinal);
     }
 
-    private static boolean hasSucceeded(AbstractResponse response) {
-        List<Errors> errors = response.errorCounts().keySet().stream()
+    public static boolean isFinal(AbstractResponse response) {
+        List<Errors> errors = errors(response);
+        return errors.isEmpty() || !errors.stream().allMatch(error -> error.exception() instanceof RetriableException);
+    }
+
+    public static List<Errors> errors(AbstractResponse response) {
+        return response.errorCounts().keySet().stream()
                 .filter(error -> error != Errors.NONE)
                 .toList();
-        assertThat(errors).as("%s", response).allMatch(error -> error.exception() instanceof RetriableException);
-        return errors.isEmpty();
     }
 }

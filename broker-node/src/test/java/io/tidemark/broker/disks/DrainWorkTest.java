@@ -11,6 +11,7 @@ import io.tidemark.broker.partition.NoFetchers;
 import io.tidemark.broker.partition.NotedFailures;
 import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.partition.PartitionPorts;
+import io.tidemark.broker.partition.ProducerRoom;
 import io.tidemark.broker.partition.loop.PartitionLoop;
 import io.tidemark.broker.partition.loop.Partitions;
 import io.tidemark.broker.partition.traffic.ReplicationQuotas;
@@ -89,7 +90,13 @@ class DrainWorkTest {
                     0,
                     1,
                     () -> new MonoTime(nowMs),
-                    new PartitionPorts(forNewLogs, Runnable::run, null, new NotedFailures(), new ReplicationQuotas()));
+                    new PartitionPorts(
+                            forNewLogs,
+                            Runnable::run,
+                            null,
+                            new NotedFailures(),
+                            new ReplicationQuotas(),
+                            new ProducerRoom()));
             Partitions partitions = new Partitions(List.of(loop));
             loop.wire(partitions, new NoFetchers());
             keeper = new DiskKeeper(

@@ -114,7 +114,13 @@ class BackgroundSyncsTest {
                 0,
                 1,
                 () -> new MonoTime(nowMs),
-                new PartitionPorts(directories, Runnable::run, null, new NotedFailures(), new ReplicationQuotas()));
+                new PartitionPorts(
+                        directories,
+                        Runnable::run,
+                        null,
+                        new NotedFailures(),
+                        new ReplicationQuotas(),
+                        new ProducerRoom()));
         loop.syncWithin(boundMs, 1);
         loop.wire(new Partitions(List.of(loop)), fetchers);
         for (LogDirectory.Recovered log : directory.waiting()) {

@@ -79,7 +79,13 @@ class LogMoveTest {
                 0,
                 1,
                 () -> new MonoTime(nowMs),
-                new PartitionPorts(forNewLogs, Runnable::run, null, new NotedFailures(), new ReplicationQuotas()));
+                new PartitionPorts(
+                        forNewLogs,
+                        Runnable::run,
+                        null,
+                        new NotedFailures(),
+                        new ReplicationQuotas(),
+                        new ProducerRoom()));
         loop.wire(new Partitions(List.of(loop)), new NoFetchers());
         TopicSettings settings = TopicSettings.defaults(LogSettings.DEFAULTS);
         host = loop.create(

@@ -91,7 +91,8 @@ class LogUpkeepTest {
                 Runnable::run,
                 null,
                 new NotedFailures(),
-                new ReplicationQuotas());
+                new ReplicationQuotas(),
+                new ProducerRoom());
         loop = new PartitionLoop(0, 1, () -> new MonoTime(nowMs), ports);
         loop.wire(new Partitions(List.of(loop)), new NoFetchers());
         for (int i = 0; i < PARTITIONS; i++) {

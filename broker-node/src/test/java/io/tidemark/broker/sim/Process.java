@@ -16,6 +16,7 @@ import io.tidemark.broker.disks.DiskKeeper;
 import io.tidemark.broker.net.peer.FollowerFetchers;
 import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.partition.PartitionPorts;
+import io.tidemark.broker.partition.ProducerRoom;
 import io.tidemark.broker.partition.loop.LogReports;
 import io.tidemark.broker.partition.loop.MetadataPublisher;
 import io.tidemark.broker.partition.loop.PartitionLoop;
@@ -359,7 +360,8 @@ public final class Process {
                 task -> sim.queue().after(chance.delay(20, 500), () -> run(task, null)));
         failures = new OutOfServiceReports(id(), () -> brokerEpoch, this::image, quorum, sim.queue()::mono);
         PartitionPorts ports = drives != null
-                ? new PartitionPorts(drives.directories, pool(2_000), alter, failures, new ReplicationQuotas())
+                ? new PartitionPorts(
+                        drives.directories, pool(2_000), alter, failures, new ReplicationQuotas(), new ProducerRoom())
                 : new PartitionPorts(
                         new SwapChecks(sim, this).after(pool(sim.profile().slowestSyncMicros())),
                         pool(2_000),

@@ -94,6 +94,7 @@ record TransactionProfile(
                 idsExpire ? ID_EXPIRATION_MS : usual.idExpirationMs(),
                 1_000,
                 usual.retryMs(),
-                usual.maxRetryMs());
+                usual.maxRetryMs(),
+                usual.mostIds());
     }
 }

@@ -3,6 +3,7 @@ package io.tidemark.broker.api.groups;
 import io.tidemark.broker.api.ApiDispatcher;
 import io.tidemark.broker.api.ApiHandler;
 import io.tidemark.broker.api.ClientPatterns;
+import io.tidemark.broker.coordinator.group.GroupDemand;
 import io.tidemark.broker.coordinator.group.Groups;
 import io.tidemark.broker.coordinator.transaction.TransactionLevel;
 import io.tidemark.broker.net.Call;
@@ -90,9 +91,15 @@ public final class GroupApis {
 
     private void join(Call call) {
         JoinGroupRequest request = (JoinGroupRequest) call.body();
+        GroupDemand demand = GroupDemand.of(request.data());
+        int sessionMs = request.data().sessionTimeoutMs();
         calls.answer(
                 call,
-                (coordinator, context) -> coordinator.joinGroup(context, request.data(), BufferSupplier.NO_CACHING),
+                calls.withinLimits(
+                        demand,
+                        (coordinator, context) -> coordinator
+                                .joinGroup(context, request.data(), BufferSupplier.NO_CACHING)
+                                .whenComplete((answer, failure) -> groups.room().joined(demand, answer, sessionMs))),
                 data -> new JoinGroupResponse(data, request.version()));
     }
 
@@ -139,7 +146,9 @@ public final class GroupApis {
         }
         calls.answer(
                 call,
-                (coordinator, context) -> coordinator.consumerGroupHeartbeat(context, request.data()),
+                calls.withinLimits(
+                        GroupDemand.of(request.data()),
+                        (coordinator, context) -> coordinator.consumerGroupHeartbeat(context, request.data())),
                 data -> new ConsumerGroupHeartbeatResponse(
                         data.setErrorCode(calls.heartbeatError(request.data().memberEpoch(), data.errorCode()))));
     }

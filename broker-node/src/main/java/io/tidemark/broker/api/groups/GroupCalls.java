@@ -2,12 +2,17 @@ package io.tidemark.broker.api.groups;
 
 import com.google.common.base.Ascii;
 import io.tidemark.broker.api.CallContext;
+import io.tidemark.broker.coordinator.group.GroupDemand;
 import io.tidemark.broker.coordinator.group.Groups;
 import io.tidemark.broker.net.Call;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
+import org.apache.kafka.common.errors.GroupMaxSizeReachedException;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
+import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.coordinator.group.GroupCoordinator;
@@ -47,6 +52,14 @@ final class GroupCalls {
                 : question;
     }
 
+    /** Fails with the error for the client if the request would take the broker past a limit of groups (B42). */
+    <T> Question<T> withinLimits(GroupDemand demand, Question<T> question) {
+        return (coordinator, context) -> groups.room()
+                .admit(demand)
+                .map(CompletableFuture::<T>failedFuture)
+                .orElseGet(() -> question.ask(coordinator, context));
+    }
+
     /**
      * Returns the error for a member's heartbeat. A member that comes over from the source of a mirror finds a group that
      * has only offsets, or none yet. The coordinator's GROUP_ID_NOT_FOUND would end the client; after UNKNOWN_MEMBER_ID it
@@ -69,9 +82,24 @@ final class GroupCalls {
             if (failure == null) {
                 call.respond(response);
             } else {
-                call.respond(call.body().getErrorResponse(0, cause(failure)));
+                call.respond(errorResponse(call, cause(failure)));
             }
         });
+    }
+
+    /** Kafka's requests leave out the message, which names the limit that has refused a member. */
+    private static AbstractResponse errorResponse(Call call, Throwable cause) {
+        AbstractResponse response = call.body().getErrorResponse(0, cause);
+        if (cause instanceof GroupMaxSizeReachedException) {
+            if (response.data() instanceof ConsumerGroupHeartbeatResponseData beat) {
+                beat.setErrorMessage(cause.getMessage());
+            } else if (response.data() instanceof ShareGroupHeartbeatResponseData beat) {
+                beat.setErrorMessage(cause.getMessage());
+            } else if (response.data() instanceof StreamsGroupHeartbeatResponseData beat) {
+                beat.setErrorMessage(cause.getMessage());
+            }
+        }
+        return response;
     }
 
     /**

@@ -2,6 +2,7 @@ package io.tidemark.broker.api.groups;
 
 import com.google.common.collect.Lists;
 import io.tidemark.broker.api.ApiHandler;
+import io.tidemark.broker.coordinator.group.GroupDemand;
 import io.tidemark.broker.net.Call;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.TopicState;
@@ -62,8 +63,10 @@ final class OffsetCommitHandler implements ApiHandler {
                 call,
                 calls.onceSettled(
                         Lists.transform(known, OffsetCommitRequestTopic::name),
-                        (coordinator, context) ->
-                                coordinator.commitOffsets(context, narrowed, BufferSupplier.NO_CACHING)),
+                        calls.withinLimits(
+                                GroupDemand.of(narrowed),
+                                (coordinator, context) ->
+                                        coordinator.commitOffsets(context, narrowed, BufferSupplier.NO_CACHING))),
                 committed -> response.merge(committed).build());
     }
 

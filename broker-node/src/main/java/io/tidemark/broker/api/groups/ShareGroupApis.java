@@ -5,6 +5,7 @@ import io.tidemark.broker.api.ApiDispatcher;
 import io.tidemark.broker.api.ApiHandler;
 import io.tidemark.broker.api.Permissions;
 import io.tidemark.broker.api.ShareMembers;
+import io.tidemark.broker.coordinator.group.GroupDemand;
 import io.tidemark.broker.coordinator.group.Groups;
 import io.tidemark.broker.coordinator.share.ShareContext;
 import io.tidemark.broker.coordinator.share.ShareStates;
@@ -101,7 +102,9 @@ public final class ShareGroupApis {
                                 .setErrorMessage(problem))),
                         () -> calls.answer(
                                 call,
-                                (coordinator, context) -> coordinator.shareGroupHeartbeat(context, request),
+                                calls.withinLimits(
+                                        GroupDemand.of(request, shares.image().get()),
+                                        (coordinator, context) -> coordinator.shareGroupHeartbeat(context, request)),
                                 answer -> new ShareGroupHeartbeatResponse(
                                         answer.setErrorMessage(GroupCalls.shortened(answer.errorMessage())))));
     }

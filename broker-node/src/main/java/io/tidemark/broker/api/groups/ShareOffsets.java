@@ -2,6 +2,7 @@ package io.tidemark.broker.api.groups;
 
 import com.google.common.collect.Lists;
 import io.tidemark.broker.api.RowLimit;
+import io.tidemark.broker.coordinator.group.GroupDemand;
 import io.tidemark.broker.coordinator.share.GroupPersister;
 import io.tidemark.broker.net.Call;
 import io.tidemark.broker.security.access.Rights;
@@ -158,8 +159,10 @@ record ShareOffsets(GroupCalls calls, Supplier<ClusterImage> image) {
                         allowed.topics().stream()
                                 .map(AlterShareGroupOffsetsRequestTopic::topicName)
                                 .toList(),
-                        (coordinator, context) ->
-                                coordinator.alterShareGroupOffsets(context, asked.groupId(), allowed)),
+                        calls.withinLimits(
+                                GroupDemand.of(allowed),
+                                (coordinator, context) ->
+                                        coordinator.alterShareGroupOffsets(context, asked.groupId(), allowed))),
                 done -> done.errorCode() == Errors.NONE.code()
                         ? response.merge(done, ids).build()
                         : new AlterShareGroupOffsetsResponse(

@@ -3,6 +3,7 @@ package io.tidemark.broker.api.groups;
 import com.google.common.util.concurrent.RateLimiter;
 import io.tidemark.broker.api.ApiDispatcher;
 import io.tidemark.broker.api.Permissions;
+import io.tidemark.broker.coordinator.group.GroupDemand;
 import io.tidemark.broker.coordinator.group.Groups;
 import io.tidemark.broker.net.Call;
 import io.tidemark.broker.security.access.Rights;
@@ -73,7 +74,9 @@ public final class StreamsApis {
         }
         calls.answer(
                 call,
-                (coordinator, context) -> coordinator.streamsGroupHeartbeat(context, request),
+                calls.withinLimits(
+                        GroupDemand.of(request),
+                        (coordinator, context) -> coordinator.streamsGroupHeartbeat(context, request)),
                 result -> new StreamsGroupHeartbeatResponse(withTopics(call, result)
                         .setErrorCode(calls.heartbeatError(
                                 request.memberEpoch(), result.data().errorCode()))));

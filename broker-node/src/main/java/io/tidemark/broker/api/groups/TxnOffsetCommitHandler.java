@@ -1,6 +1,7 @@
 package io.tidemark.broker.api.groups;
 
 import io.tidemark.broker.api.ApiHandler;
+import io.tidemark.broker.coordinator.group.GroupDemand;
 import io.tidemark.broker.coordinator.group.Groups;
 import io.tidemark.broker.coordinator.state.HostedCoordinator;
 import io.tidemark.broker.core.transaction.Producer;
@@ -10,6 +11,7 @@ import io.tidemark.model.metadata.TopicState;
 import io.tidemark.node.KafkaIds;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.apache.kafka.common.acl.AclOperation;
@@ -72,13 +74,19 @@ final class TxnOffsetCommitHandler implements ApiHandler {
         TxnOffsetCommitRequestData narrowed = request.data().duplicate().setTopics(known);
         calls.answer(
                 call,
-                (coordinator, context) ->
-                        known.stream().anyMatch(topic -> groups.isSettling(topic.name())) || isLate(call, narrowed)
-                                ? CompletableFuture.completedFuture(TxnOffsetCommitRequest.getErrorResponse(
-                                        narrowed, Errors.COORDINATOR_LOAD_IN_PROGRESS))
-                                : coordinator.commitTransactionalOffsets(context, narrowed, BufferSupplier.NO_CACHING),
+                (coordinator, context) -> refusal(call, narrowed)
+                        .map(error -> CompletableFuture.completedFuture(
+                                TxnOffsetCommitRequest.getErrorResponse(narrowed, error)))
+                        .orElseGet(() ->
+                                coordinator.commitTransactionalOffsets(context, narrowed, BufferSupplier.NO_CACHING)),
                 committed ->
                         response.merge(forVersion(committed, request.version())).build());
+    }
+
+    private Optional<Errors> refusal(Call call, TxnOffsetCommitRequestData request) {
+        return request.topics().stream().anyMatch(topic -> groups.isSettling(topic.name())) || isLate(call, request)
+                ? Optional.of(Errors.COORDINATOR_LOAD_IN_PROGRESS)
+                : groups.room().admit(GroupDemand.of(request)).map(Errors::forException);
     }
 
     /** T5.6. The epoch of a new client names its transaction. */

@@ -1,5 +1,6 @@
 package io.tidemark.broker.api.transactions;
 
+import com.google.common.util.concurrent.RateLimiter;
 import io.tidemark.broker.api.ApiHandler;
 import io.tidemark.broker.coordinator.transaction.ProducerIdSource;
 import io.tidemark.broker.coordinator.transaction.Transactions;
@@ -7,6 +8,7 @@ import io.tidemark.broker.core.transaction.Answer;
 import io.tidemark.broker.core.transaction.Producer;
 import io.tidemark.broker.core.transaction.Request;
 import io.tidemark.broker.net.Call;
+import io.tidemark.broker.partition.ProducerRoom;
 import io.tidemark.model.metadata.ErrorCode;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
@@ -17,22 +19,30 @@ import org.apache.kafka.common.message.InitProducerIdResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.InitProducerIdRequest;
 import org.apache.kafka.common.requests.InitProducerIdResponse;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Handles InitProducerId (T2.3). A request with a transactional id goes to its coordinator. Any other producer receives
  * a new id with epoch 0, also if it has an id and requests a new epoch (KIP-360), since nothing ties it to the old one.
- * While no id is available, clients receive COORDINATOR_LOAD_IN_PROGRESS, which all of them retry.
+ * While no id is available, clients receive COORDINATOR_LOAD_IN_PROGRESS, which all of them retry. A producer that
+ * has just started receives POLICY_VIOLATION if the broker has no room for it (B44).
  */
 public final class InitProducerIdHandler implements ApiHandler {
+    private static final Logger LOG = LoggerFactory.getLogger(InitProducerIdHandler.class);
     private static final int TIMEOUT_MS = 5000;
     private static final short KNOWS_FENCED_VERSION = 4;
 
     private final ProducerIdSource ids;
+    private final ProducerRoom room;
+    private final RateLimiter complaints = RateLimiter.create(1.0 / 60);
     private final BiConsumer<Request, Consumer<Answer>> coordinators;
 
     /** @param coordinators see {@link Transactions#submit} */
-    public InitProducerIdHandler(ProducerIdSource ids, BiConsumer<Request, Consumer<Answer>> coordinators) {
+    public InitProducerIdHandler(
+            ProducerIdSource ids, ProducerRoom room, BiConsumer<Request, Consumer<Answer>> coordinators) {
         this.ids = ids;
+        this.room = room;
         this.coordinators = coordinators;
     }
 
@@ -68,8 +78,14 @@ public final class InitProducerIdHandler implements ApiHandler {
                             named,
                             request.transactionTimeoutMs(),
                             call.connectionId(),
-                            ids.lowestId()),
+                            ids.lowestId(),
+                            room.admitsNewProducer()),
                     answer -> respond(call, answer.error(), answer.producer()));
+        } else if (named.equals(Producer.NONE) && !room.admitsNewProducer()) {
+            if (complaints.tryAcquire()) {
+                LOG.warn("refused a new producer at {}: {}", call.clientAddress(), room.describe());
+            }
+            respond(call, ErrorCode.POLICY_VIOLATION, Producer.NONE);
         } else {
             ids.next()
                     .toCompletableFuture()

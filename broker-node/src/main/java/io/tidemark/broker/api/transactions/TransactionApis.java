@@ -26,7 +26,10 @@ public final class TransactionApis {
             Function<String, Optional<PartitionState>> groupPartitions) {
         ClientRequests clients = new ClientRequests(groupPartitions, transactions);
         Map<ApiKeys, ApiHandler> handlers = new EnumMap<>(ApiKeys.class);
-        handlers.put(ApiKeys.INIT_PRODUCER_ID, new InitProducerIdHandler(context.producerIds(), transactions::submit));
+        handlers.put(
+                ApiKeys.INIT_PRODUCER_ID,
+                new InitProducerIdHandler(
+                        context.producerIds(), context.partitions().producers(), transactions::submit));
         handlers.put(ApiKeys.ADD_PARTITIONS_TO_TXN, new AddPartitionsHandler(context, transactions));
         handlers.put(ApiKeys.ADD_OFFSETS_TO_TXN, clients::addOffsets);
         handlers.put(ApiKeys.END_TXN, clients::end);

@@ -1,5 +1,6 @@
 package io.tidemark.broker.coordinator.group;
 
+import com.google.common.base.Throwables;
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.ImmutableMultimap;
 import com.google.common.collect.Lists;
@@ -64,6 +65,8 @@ public record CommitReceiver(
             case UNKNOWN_MEMBER_ID, NON_EMPTY_GROUP -> new Result(Outcome.BUSY, "");
             case GROUP_ID_NOT_FOUND -> Result.failed("a local group of another type has this id; delete it");
             case OFFSET_METADATA_TOO_LARGE -> Result.failed("raise offset.metadata.max.bytes to the source's value");
+            case POLICY_VIOLATION ->
+                Result.failed(Throwables.getRootCause(failure).getMessage());
             default -> Result.failed("its coordinator answers " + error);
         };
     }
@@ -149,6 +152,7 @@ public record CommitReceiver(
                                                 .setCommittedLeaderEpoch(row.leaderEpoch())
                                                 .setCommittedMetadata(row.metadata()))
                                         .toList())));
+        admit(GroupDemand.of(request));
         return coordinator
                 .commitOffsets(self.apply(ApiKeys.OFFSET_COMMIT), request, BufferSupplier.NO_CACHING)
                 .thenAccept(done ->
@@ -205,12 +209,19 @@ public record CommitReceiver(
                                                 .setPartitionIndex(row.partition())
                                                 .setStartOffset(row.offset()))
                                         .toList())));
+        admit(GroupDemand.of(request));
         return coordinator
                 .alterShareGroupOffsets(self.apply(ApiKeys.ALTER_SHARE_GROUP_OFFSETS), group, request)
                 .thenAccept(done -> {
                     check(done.errorCode());
                     done.responses().forEach(topic -> topic.partitions().forEach(row -> check(row.errorCode())));
                 });
+    }
+
+    private void admit(GroupDemand demand) {
+        groups.room().admit(demand).ifPresent(refusal -> {
+            throw refusal;
+        });
     }
 
     private static void check(short errorCode) {

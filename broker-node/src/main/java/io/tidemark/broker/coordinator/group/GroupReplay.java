@@ -26,8 +26,14 @@ final class GroupReplay implements CoordinatorKind.Replay {
     private final OffsetsOfTopics offsets;
     private final SavedOffsets saved;
     private final OffsetsToSave toSave;
+    private final GroupLedger ledger;
 
-    GroupReplay(TopicPartition partition, CoordinatorPlayback<CoordinatorRecord> playback, SavedOffsets saved) {
+    GroupReplay(
+            TopicPartition partition,
+            CoordinatorPlayback<CoordinatorRecord> playback,
+            SavedOffsets saved,
+            GroupLedger ledger) {
+        this.ledger = ledger;
         this.partition = partition;
         this.playback = playback;
         this.offsets = new OffsetsOfTopics(saved.image());
@@ -40,6 +46,7 @@ final class GroupReplay implements CoordinatorKind.Replay {
         CoordinatorRecord stored = serde.deserialize(record.key(), record.value());
         CoordinatorRecord replayed = offsets.asOfNow(stored);
         toSave.see(stored, producerId);
+        LedgerRecords.enter(ledger, record, replayed, producerId);
         try {
             playback.replay(record.offset(), producerId, producerEpoch, replayed);
         } catch (IllegalStateException e) {
@@ -54,11 +61,13 @@ final class GroupReplay implements CoordinatorKind.Replay {
     @Override
     public void marker(long producerId, boolean commit) {
         toSave.marker(producerId, commit);
+        ledger.marker(producerId, commit);
     }
 
     @Override
     public void ended() {
         toSave.byTopic().forEach((topic, found) -> saved.save(topic, found).join());
+        ledger.loaded = true;
         if (!offsets.dropped().isEmpty()) {
             LOG.info("{}: ignoring the committed offsets of deleted topics: {}", partition, offsets.dropped());
         }

@@ -27,6 +27,7 @@ public final class GroupSettings {
     private final GroupCoordinatorConfig coordinator;
     private final ShareSettings share;
     private final ChangingDefaults parsed;
+    private final OffsetRetention retention;
     private final boolean consumerProtocol;
     private final boolean streamsProtocol;
 
@@ -37,7 +38,13 @@ public final class GroupSettings {
     public GroupSettings(Map<String, String> given) {
         this.given = Map.copyOf(given);
         this.parsed = new ChangingDefaults(KEYS, given);
-        this.coordinator = new GroupCoordinatorConfig(parsed);
+        this.retention = OffsetRetention.of(given.get(OffsetRetention.KEY));
+        this.coordinator = new GroupCoordinatorConfig(parsed) {
+            @Override
+            public long offsetsRetentionMs() {
+                return retention().expiryMs();
+            }
+        };
         this.share = new ShareSettings(parsed);
         List<String> protocols = parsed.getList(PROTOCOLS);
         if (!protocols.contains("classic")) {
@@ -45,6 +52,10 @@ public final class GroupSettings {
         }
         this.consumerProtocol = protocols.contains("consumer");
         this.streamsProtocol = protocols.contains("streams");
+    }
+
+    OffsetRetention retention() {
+        return retention;
     }
 
     ChangingDefaults defaults() {

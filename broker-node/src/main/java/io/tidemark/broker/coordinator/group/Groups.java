@@ -17,11 +17,13 @@ import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.TopicState;
 import io.tidemark.node.MetricSource;
+import io.tidemark.node.MonoClock;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -33,8 +35,11 @@ import org.apache.kafka.common.internals.Plugin;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.requests.TransactionResult;
 import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.common.utils.internals.BufferSupplier;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorLoader;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorPlayback;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
@@ -65,13 +70,17 @@ public final class Groups implements AutoCloseable {
      * @param shareStates keeps the state of share partitions
      * @param logEnds finds the log end offsets for the lag of share groups
      * @param self describes a request of this broker itself
+     * @param soundTime returns the wall clock; negative while it must not decide what has expired
+     * @param heapMegabytes the limits of groups follow from it
      */
     public record Services(
             Optional<Plugin<Authorizer>> authorizer,
             Persister shareStates,
             PartitionMetadataClient logEnds,
             SavedOffsets savedOffsets,
-            Function<ApiKeys, AuthorizableRequestContext> self) {}
+            Function<ApiKeys, AuthorizableRequestContext> self,
+            LongSupplier soundTime,
+            long heapMegabytes) {}
 
     private final int brokerId;
     private final GroupSettings settings;
@@ -80,6 +89,7 @@ public final class Groups implements AutoCloseable {
     private final LongSupplier newestConnection;
     private final Services services;
     private final HostedCoordinator<GroupCoordinator> hosted;
+    private final GroupRoom room;
     private final MetricsRegistry registry = new MetricsRegistry();
 
     /** Has an entry for each partition that this broker leads. */
@@ -105,6 +115,11 @@ public final class Groups implements AutoCloseable {
         this.settings = configs.settings();
         this.configs = configs;
         this.image = image;
+        this.room = new GroupRoom(
+                brokerId,
+                services.heapMegabytes(),
+                MonoClock.SYSTEM,
+                new RestingGroups(MonoClock.SYSTEM, this::restedBeforeMs, this::deleteResting));
         InternalTopic topic = new InternalTopic(
                 quorum, brokerId, settings.offsetsTopic(), "offsets.topic.replication.factor", "groups");
         this.hosted = new HostedCoordinator<>(brokerId, new Kind(), topic, topicDefaults, image, partitions);
@@ -120,6 +135,25 @@ public final class Groups implements AutoCloseable {
     /** Tells which partitions the coordinator has loaded, and which image it has applied. */
     public HostedCoordinator<?> hosted() {
         return hosted;
+    }
+
+    /** Admits the requests that make groups grow. */
+    public GroupRoom room() {
+        return room;
+    }
+
+    private long restedBeforeMs() {
+        return Math.max(0, services.soundTime().getAsLong())
+                - settings.retention().leastRestMs();
+    }
+
+    private CompletableFuture<Boolean> deleteResting(String group) {
+        return coordinator()
+                .orElseThrow()
+                .deleteGroups(services.self().apply(ApiKeys.DELETE_GROUPS), List.of(group), BufferSupplier.NO_CACHING)
+                .thenCompose(results -> results.find(group).errorCode() == Errors.NONE.code()
+                        ? savedOffsets().forget(group, all -> true).thenApply(any -> true)
+                        : CompletableFuture.completedFuture(false));
     }
 
     /** True if groups may use the consumer protocol; otherwise only the classic protocol is available. */
@@ -240,6 +274,11 @@ public final class Groups implements AutoCloseable {
     public synchronized void published(ClusterImage newer) {
         settings.defaults().follow(newer, brokerId);
         configs.follow(newer);
+        TopicState topic = newer.topic(TOPIC);
+        List<PartitionState> all = topic == null ? List.of() : topic.partitions();
+        room.follow(
+                all.size(),
+                all.stream().filter(one -> one.replicas().contains(brokerId)).count());
         hosted.published(newer);
     }
 
@@ -284,11 +323,17 @@ public final class Groups implements AutoCloseable {
         @Override
         public CoordinatorKind.Replay replay(
                 TopicPartition partition, CoordinatorPlayback<CoordinatorRecord> playback) {
-            return new GroupReplay(partition, playback, savedOffsets());
+            return new GroupReplay(partition, playback, savedOffsets(), room.load(partition.partition()));
+        }
+
+        @Override
+        public void appended(int partition, MemoryRecords records) {
+            room.ledger(partition).ifPresent(ledger -> LedgerRecords.appended(ledger, records));
         }
 
         @Override
         public void leads(int partition, boolean leads) {
+            room.leads(partition, leads);
             if (leads) {
                 commitOrders.put(partition, new OffsetCommitOrder(newestConnection.getAsLong()));
             } else {

@@ -2,6 +2,7 @@ package io.tidemark.broker.coordinator.state;
 
 import io.tidemark.model.metadata.ClusterImage;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorLoader;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorPlayback;
@@ -35,6 +36,9 @@ public interface CoordinatorKind<C> {
     C start(CoordinatorLoader<CoordinatorRecord> loader, PartitionWriter writer, int partitions);
 
     Replay replay(TopicPartition partition, CoordinatorPlayback<CoordinatorRecord> playback);
+
+    /** Receives each batch that the coordinator has appended, on its thread. Must not throw: the log has the batch. */
+    default void appended(int partition, MemoryRecords records) {}
 
     /**
      * Called when a leader epoch of this broker begins or ends. Within one epoch a failed load repeats the election.

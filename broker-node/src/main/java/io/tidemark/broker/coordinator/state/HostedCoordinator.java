@@ -167,7 +167,7 @@ public final class HostedCoordinator<C> implements AutoCloseable {
     private void start(ClusterImage first, int partitionCount) {
         C service = kind.start(
                 new PlaybackLoader(partitions, elections, kind),
-                new StateWriter(brokerId, partitions, elections, topicDefaults, APPEND_PATIENCE_MS, () -> closed),
+                new StateWriter(brokerId, partitions, elections, kind, topicDefaults, APPEND_PATIENCE_MS, () -> closed),
                 partitionCount);
         tell(service, first);
         told = first;

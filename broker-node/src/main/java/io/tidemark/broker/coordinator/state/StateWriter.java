@@ -43,6 +43,7 @@ final class StateWriter implements PartitionWriter {
     private final int brokerId;
     private final StatePartitions partitions;
     private final Elections elections;
+    private final CoordinatorKind<?> kind;
     private final TopicSettings defaults;
     private final long patienceMs;
     private final BooleanSupplier closed;
@@ -58,6 +59,7 @@ final class StateWriter implements PartitionWriter {
             int brokerId,
             StatePartitions partitions,
             Elections elections,
+            CoordinatorKind<?> kind,
             TopicSettings defaults,
             long patienceMs,
             BooleanSupplier closed) {
@@ -65,6 +67,7 @@ final class StateWriter implements PartitionWriter {
         this.brokerId = brokerId;
         this.partitions = partitions;
         this.elections = elections;
+        this.kind = kind;
         this.defaults = defaults;
         this.patienceMs = patienceMs;
     }
@@ -127,6 +130,12 @@ final class StateWriter implements PartitionWriter {
 
     @Override
     public long append(TopicPartition tp, VerificationGuard guard, MemoryRecords records, short transactionVersion) {
+        long end = write(tp, records, transactionVersion);
+        kind.appended(tp.partition(), records);
+        return end;
+    }
+
+    private long write(TopicPartition tp, MemoryRecords records, short transactionVersion) {
         CoordinatorBatch batch = CoordinatorBatch.copyOf(records);
         int epoch = partitions.appendEpoch(tp.partition());
         partitions.onLoop(

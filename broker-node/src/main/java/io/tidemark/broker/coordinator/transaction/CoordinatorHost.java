@@ -51,6 +51,7 @@ public final class CoordinatorHost implements MarkListener {
     private long highWatermark;
     private boolean turnEndAsked;
     private boolean retired;
+    private volatile long countedIds;
 
     CoordinatorHost(
             TransactionContext context,
@@ -160,6 +161,11 @@ public final class CoordinatorHost implements MarkListener {
         return loader.problem();
     }
 
+    /** Returns the transactional ids that count towards their limit. May be called on any thread. */
+    long countedIds() {
+        return countedIds;
+    }
+
     /** For questions only: callers must not pass it events. */
     public Coordinator coordinator() {
         return coordinator;
@@ -199,6 +205,7 @@ public final class CoordinatorHost implements MarkListener {
             return;
         }
         List<CoordinatorEffect> effects = coordinator.step(loop.now(), context.wallTime(), event);
+        countedIds = coordinator.countedIds();
         timer.noLaterThan(coordinator.nextDeadlineMs());
         if (coordinator.hasUnwritten() && !turnEndAsked) {
             turnEndAsked = true;

@@ -83,7 +83,7 @@ final class CoordinatorLoad implements StateReader.Load {
             int count = ids.size();
             Coordinator.Loaded loaded =
                     new Coordinator.Loaded(epoch, newestConnection, ids.takeActive(), ids, logEnd, lastLoss);
-            Coordinator coordinator = new Coordinator(context.settings(), loaded, now, wall);
+            Coordinator coordinator = new Coordinator(context.settingsOfCoordinator(), loaded, now, wall);
             return () -> loaded(coordinator, count);
         });
     }

@@ -10,6 +10,7 @@ import java.util.List;
 /** Keeps the last state record of each transactional id as it was read, and decodes it when it is needed. */
 final class LoadedIds implements RestingIds {
     private final LastValues values = new LastValues();
+    private long weight;
 
     int size() {
         return values.size();
@@ -24,11 +25,13 @@ final class LoadedIds implements RestingIds {
         if (!record.isTombstone()) {
             ByteBuffer value = ByteBuffer.wrap(record.bytes(), record.valueAt(), record.valueLength());
             StateCodec.stateOf(value);
+            int before = values.size();
             values.put(key, value, record.offset(), record.timestamp());
+            weight += values.size() > before ? weightOf(key) : 0;
         } else {
             int entry = values.find(key);
             if (entry != LastValues.NO_ENTRY) {
-                values.remove(entry);
+                remove(entry);
             }
         }
         return true;
@@ -66,8 +69,23 @@ final class LoadedIds implements RestingIds {
 
     private StateRecord take(int entry) {
         StateRecord record = decode(entry);
-        values.remove(entry);
+        remove(entry);
         return record;
+    }
+
+    private void remove(int entry) {
+        weight -= weightOf(values.key(entry));
+        values.remove(entry);
+    }
+
+    /** A key has its type and the length of the id before that id. */
+    private static int weightOf(ByteBuffer key) {
+        return RestingIds.weightOf(key.remaining() - 2 * Short.BYTES);
+    }
+
+    @Override
+    public long weight() {
+        return weight;
     }
 
     private StateRecord decode(int entry) {

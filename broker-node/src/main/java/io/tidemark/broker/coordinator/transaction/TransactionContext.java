@@ -86,6 +86,12 @@ public record TransactionContext(
         return !(request instanceof Request.End || request instanceof Request.Inquire) && !level.require();
     }
 
+    TransactionSettings settingsOfCoordinator() {
+        TopicState topic = image.get().topic(TOPIC);
+        return settings.dividedAmong(
+                topic == null ? 1 : Math.max(1, topic.partitions().size()));
+    }
+
     WallTime wallTime() {
         return new WallTime(wallClock.getAsLong());
     }

@@ -4,11 +4,13 @@ import io.tidemark.broker.core.transaction.Answer;
 import io.tidemark.broker.core.transaction.Coordinator;
 import io.tidemark.broker.core.transaction.Request;
 import io.tidemark.broker.partition.loop.PartitionLoop;
+import io.tidemark.config.ClientLimit;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.PartitionState;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -95,6 +97,18 @@ public final class Transactions {
             }
         });
         return lines;
+    }
+
+    /** Returns a line if the fullest coordinator has nearly reached its limit of transactional ids (B45). */
+    public List<String> warnings() {
+        long limit = context.settingsOfCoordinator().mostIds();
+        return running.values().stream()
+                .flatMap(List::stream)
+                .max(Comparator.comparingLong(CoordinatorHost::countedIds))
+                .filter(host -> ClientLimit.isNear(host.countedIds(), limit))
+                .map(host -> ClientLimit.TRANSACTIONAL_IDS.describe(host.name().toString(), host.countedIds(), limit))
+                .stream()
+                .toList();
     }
 
     /** The coordinators of one loop, including those that are still loading. Called on that loop only. */

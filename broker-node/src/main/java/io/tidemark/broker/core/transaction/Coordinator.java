@@ -213,6 +213,11 @@ public final class Coordinator {
         } else if (request instanceof Request.Init init
                 && (init.timeoutMs() < 1 || init.timeoutMs() > settings.maxTimeoutMs())) {
             return ErrorCode.INVALID_TRANSACTION_TIMEOUT;
+        } else if (request instanceof Request.Init init && row == null && !hasRoomFor(init)) {
+            effects.add(new CoordinatorEffect.Say("refuses the new transactional id " + init.id()
+                    + ": the broker is at its limit of " + (init.mayBeNew() ? "transactional ids" : "producers")
+                    + "; 'tidemark cluster health' names the remedies"));
+            return ErrorCode.POLICY_VIOLATION;
         } else if (request instanceof Request.Register register) {
             return refusalToAdd(register.partitions());
         } else if (request instanceof Request.Inquire inquiry) {
@@ -225,6 +230,11 @@ public final class Coordinator {
             return ErrorCode.COORDINATOR_NOT_AVAILABLE;
         }
         return ErrorCode.NONE;
+    }
+
+    /** B45. */
+    private boolean hasRoomFor(Request.Init init) {
+        return init.mayBeNew() && table.weight() < settings.mostIds();
     }
 
     /**
@@ -470,6 +480,11 @@ public final class Coordinator {
     /** T2.23: true once the loaded records are replicated. Before that, a request or a question must not see them. */
     public boolean isLoaded() {
         return log.highWatermark() >= loadedEnd;
+    }
+
+    /** Returns the number of transactional ids, as it counts towards their limit. */
+    public long countedIds() {
+        return table.weight();
     }
 
     /** Returns the state of a transactional id; null if the id is unknown. */

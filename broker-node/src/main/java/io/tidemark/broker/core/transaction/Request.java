@@ -22,11 +22,13 @@ public sealed interface Request {
      *
      * @param producer {@link Producer#NONE} for a client that has just started
      * @param lowestId a transactional id with a lower producer id gets a new one (M21)
+     * @param mayBeNew false if the broker has no room for a further producer (B44)
      */
-    record Init(String id, Producer producer, int timeoutMs, long connection, long lowestId) implements Request {
+    record Init(String id, Producer producer, int timeoutMs, long connection, long lowestId, boolean mayBeNew)
+            implements Request {
         /** Keeps any producer id. */
         public Init(String id, Producer producer, int timeoutMs, long connection) {
-            this(id, producer, timeoutMs, connection, 0);
+            this(id, producer, timeoutMs, connection, 0, true);
         }
     }
 

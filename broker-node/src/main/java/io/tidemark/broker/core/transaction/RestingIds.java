@@ -10,6 +10,11 @@ import java.util.List;
 public interface RestingIds {
     RestingIds NONE = new RestingIds() {
         @Override
+        public long weight() {
+            return 0;
+        }
+
+        @Override
         public StateRecord take(String id) {
             return null;
         }
@@ -24,6 +29,14 @@ public interface RestingIds {
             return -1;
         }
     };
+
+    /** Returns as how many ids one of that many bytes counts (B45). */
+    static int weightOf(int idBytes) {
+        return 1 + idBytes / 128;
+    }
+
+    /** Returns the sum of {@link #weightOf} for the ids that are here. */
+    long weight();
 
     /** Removes an id and returns its last record; null if the id is not here. */
     StateRecord take(String id);

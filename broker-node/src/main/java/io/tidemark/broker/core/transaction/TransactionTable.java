@@ -43,6 +43,9 @@ final class TransactionTable {
 
     private final RestingIds resting;
 
+    /** The weight of the ids in {@link #byId}. */
+    private long usedWeight;
+
     // The moment of the load on both clocks. A resting id ages from there on the monotonic one.
     private final long loadedMs;
     private final long loadedWallMs;
@@ -74,6 +77,18 @@ final class TransactionTable {
         return activeByProducer.values();
     }
 
+    /** Returns the number of ids, of which a long one counts as several. */
+    long weight() {
+        return usedWeight + resting.weight();
+    }
+
+    /** Counts the bytes of UTF-8, as a load does. */
+    private static int weightOf(String id) {
+        return RestingIds.weightOf(id.chars()
+                .map(c -> c < 0x80 ? 1 : c < 0x800 || Character.isSurrogate((char) c) ? 2 : 3)
+                .sum());
+    }
+
     RestingIds resting() {
         return resting;
     }
@@ -87,6 +102,7 @@ final class TransactionTable {
     /** Applies a record that is not a tombstone, whether it is new or loaded. */
     Row put(StateRecord record, long nowMs, long wallMs) {
         Row row = byId.computeIfAbsent(record.id(), id -> new Row());
+        usedWeight += row.record == null ? weightOf(record.id()) : 0;
         boolean wasOpen = row.record != null && row.transaction().state() == TransactionState.ONGOING;
         if (row.record != null) {
             activeByProducer.remove(row.transaction().producer().id());
@@ -126,7 +142,10 @@ final class TransactionTable {
                 unused.add(row.record.id());
             }
         }
-        unused.forEach(byId::remove);
+        for (String id : unused) {
+            byId.remove(id);
+            usedWeight -= weightOf(id);
+        }
         // A record from the future counts as written at the load.
         long sinceWallMs = sinceMs >= loadedMs ? Long.MAX_VALUE : loadedWallMs - (loadedMs - sinceMs);
         unused.addAll(resting.takeUnchangedSince(sinceWallMs, limit - unused.size()));

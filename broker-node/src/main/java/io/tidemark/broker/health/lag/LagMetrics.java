@@ -1,9 +1,11 @@
 package io.tidemark.broker.health.lag;
 
 import com.google.common.collect.ImmutableMap;
+import io.tidemark.config.ClientLimit;
 import io.tidemark.node.MetricName;
 import io.tidemark.node.MetricSink;
 import io.tidemark.node.MetricSource;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -12,6 +14,11 @@ import java.util.function.Supplier;
 public record LagMetrics(Supplier<List<GroupLag>> groups) implements MetricSource {
     /** Above this many series of single partitions, only the sums by topic are reported. */
     static final int MOST_SERIES = 10_000;
+
+    /** A scrape holds all its series in the heap, so only this many sums are reported: those that are furthest behind. */
+    static final long MOST_SUMS = 20 * ClientLimit.heapMegabytes();
+
+    private record Reader(String group, GroupLag.OfTopic topic) {}
 
     @Override
     public void collect(MetricSink sink) {
@@ -24,13 +31,19 @@ public record LagMetrics(Supplier<List<GroupLag>> groups) implements MetricSourc
                         .flatMap(group -> group.topics().stream())
                         .mapToLong(topic -> topic.partitions().size())
                         .sum();
-        for (GroupLag group : all) {
-            for (GroupLag.OfTopic topic : group.topics()) {
-                Map<String, String> labels = ImmutableMap.of("consumergroup", group.id(), "topic", topic.topic());
-                sums(sink, labels, topic);
-                if (series <= MOST_SERIES) {
-                    topic.partitions().forEach(row -> partition(sink, labels, row));
-                }
+        List<Reader> worst = all.stream()
+                .flatMap(group -> group.topics().stream().map(topic -> new Reader(group.id(), topic)))
+                .sorted(Comparator.comparingLong(
+                                (Reader one) -> -one.topic().sum().lost())
+                        .thenComparingLong(one -> -one.topic().sum().records()))
+                .limit(MOST_SUMS)
+                .toList();
+        for (Reader reader : worst) {
+            GroupLag.OfTopic topic = reader.topic();
+            Map<String, String> labels = ImmutableMap.of("consumergroup", reader.group(), "topic", topic.topic());
+            sums(sink, labels, topic);
+            if (series <= MOST_SERIES) {
+                topic.partitions().forEach(row -> partition(sink, labels, row));
             }
         }
     }

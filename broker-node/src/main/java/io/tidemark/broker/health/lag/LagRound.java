@@ -10,6 +10,7 @@ import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.TopicState;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -51,6 +52,22 @@ final class LagRound {
     LagRound(ClusterImage image, List<CommittedOffsets.Group> groups) {
         this.image = image;
         this.groups = groups;
+    }
+
+    /** Returns the groups with at most so many offsets in all. The lag of the others is unknown, of empty ones first. */
+    static List<CommittedOffsets.Group> measurable(List<CommittedOffsets.Group> groups, long mostOffsets) {
+        List<CommittedOffsets.Group> all = new ArrayList<>(groups);
+        all.sort(Comparator.comparing(group -> GroupState.parse(group.state()) == GroupState.EMPTY));
+        long left = mostOffsets;
+        for (int i = 0; i < all.size(); i++) {
+            CommittedOffsets.Group group = all.get(i);
+            if (group.offsets().size() <= left) {
+                left -= group.offsets().size();
+            } else {
+                all.set(i, new CommittedOffsets.Group(group.id(), group.type(), group.state(), false, List.of()));
+            }
+        }
+        return all;
     }
 
     /** @param earlier the {@link #findings} of the round before */

@@ -6,6 +6,7 @@ import io.tidemark.broker.net.relay.Question;
 import io.tidemark.broker.net.relay.QuestionId;
 import io.tidemark.broker.net.relay.Relay;
 import io.tidemark.broker.net.relay.Reply;
+import io.tidemark.config.ClientLimit;
 import io.tidemark.model.MonoTime;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.node.MonoClock;
@@ -36,6 +37,9 @@ public final class LagSampler implements AutoCloseable {
     private static final long LEADER_PATIENCE_MS = 5_000;
     private static final long CONSOLE_PATIENCE_MS = 200;
     private static final long LEAST_PAUSE_MS = 1_500;
+
+    /** The lag of an offset takes about a kilobyte, several times as much as the offset itself. */
+    private static final long MOST_OFFSETS = 100 * ClientLimit.heapMegabytes();
 
     /** The pause between samples grows with the number of offsets, and reaches {@link #INTERVAL_MS} at 10,000. */
     private static final double OFFSETS_PER_MS = 10_000.0 / INTERVAL_MS;
@@ -109,7 +113,7 @@ public final class LagSampler implements AutoCloseable {
         }
         quietUntil = MonoClock.SYSTEM.now().plus(INTERVAL_MS);
         CommittedOffsets.Reading read = offsets.read();
-        LagRound round = new LagRound(image.get(), read.groups());
+        LagRound round = new LagRound(image.get(), LagRound.measurable(read.groups(), MOST_OFFSETS));
         List<LagRound.Ask> asks = round.asks(findings);
         List<Reply<UnreadQuery.Answer>> replies = asks.stream()
                 .map(ask -> relay.ask(ask.leader(), UnreadQuery.QUESTION, ask.query()))

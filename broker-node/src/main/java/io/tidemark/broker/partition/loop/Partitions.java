@@ -1,5 +1,6 @@
 package io.tidemark.broker.partition.loop;
 
+import io.tidemark.broker.partition.ProducerRoom;
 import io.tidemark.broker.storage.directory.LogDirectories;
 import io.tidemark.model.PartitionId;
 import java.util.List;
@@ -26,6 +27,10 @@ public final class Partitions {
 
     public List<PartitionLoop> loops() {
         return loops;
+    }
+
+    public ProducerRoom producers() {
+        return loop(0).ports().producers();
     }
 
     public LogDirectories directories() {

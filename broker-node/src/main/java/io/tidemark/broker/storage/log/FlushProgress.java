@@ -9,6 +9,9 @@ import java.util.List;
 
 /** Keeps the offset up to which a log is durable, and what the next flush must sync. One flush at a time. */
 final class FlushProgress {
+    /** A log may bring back so many expired producers in any case: a snapshot costs a flush of the index. */
+    private static final int FEW_PRODUCERS = 100;
+
     private final PartitionId id;
     private final SegmentList segments;
     private final OffsetIndex index;
@@ -30,6 +33,10 @@ final class FlushProgress {
 
     private long unsyncedBytes;
     private long unindexedBytes;
+    /** The producers that have expired since the last snapshot. */
+    private long forgotten;
+    /** True if a start would bring back so many of them that the next flush stores a snapshot (B44). */
+    private boolean snapshotDue;
     /** Offset of the newest producer snapshot inside the active segment, or the segment's base offset. */
     private long lastSnapshot;
 
@@ -88,6 +95,7 @@ final class FlushProgress {
         }
         FlushTask.IndexPart part = null;
         if (unindexedBytes >= settings.disk().flush().bytes()
+                || (snapshotDue && end > lastSnapshot)
                 || transactions.aborted().needsStoring()) {
             Segment active = segments.active();
             part = new FlushTask.IndexPart(
@@ -103,6 +111,8 @@ final class FlushProgress {
                     lastSnapshot);
             lastSnapshot = end;
             unindexedBytes = 0;
+            forgotten = 0;
+            snapshotDue = false;
         }
         long lastBase = settings.disk().synced() ? segments.active().base() : -1;
         FlushTask task = new FlushTask(dirty, segments, directoryDirty, end, lastBase, part);
@@ -130,6 +140,12 @@ final class FlushProgress {
     void wrote(int bytes) {
         unsyncedBytes += bytes;
         unindexedBytes += bytes;
+    }
+
+    /** Called after producers have expired, with the number of those that remain. */
+    void forgot(int producers, int remaining) {
+        forgotten += producers;
+        snapshotDue = forgotten > FEW_PRODUCERS + remaining / 4;
     }
 
     /** True if the directory has changed since it was last synced. */

@@ -53,6 +53,10 @@ public final class ProducerStates {
         return byId.size();
     }
 
+    public boolean knows(long producerId) {
+        return byId.containsKey(producerId);
+    }
+
     /** Passes every producer id and its state to {@code each}, in no particular order. */
     public void forEach(BiConsumer<Long, ProducerState> each) {
         byId.forEach(each);

@@ -365,7 +365,9 @@ public final class SegmentLog {
 
     /** Forgets producers that have not written for too long (R5.35). */
     public void forgetSilentProducers(long nowMs) {
+        int before = producers().size();
         producers().expire(nowMs, settings.producerIdExpirationMs());
+        flushes.forgot(before - producers().size(), producers().size());
     }
 
     // ---------------------------------------------------------------------------------------------- durability

@@ -11,6 +11,7 @@ import io.tidemark.broker.partition.NoFetchers;
 import io.tidemark.broker.partition.NotedFailures;
 import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.partition.PartitionPorts;
+import io.tidemark.broker.partition.ProducerRoom;
 import io.tidemark.broker.partition.loop.MetadataPublisher;
 import io.tidemark.broker.partition.loop.PartitionLoop;
 import io.tidemark.broker.partition.loop.Partitions;
@@ -23,6 +24,7 @@ import io.tidemark.broker.storage.io.OpenFiles;
 import io.tidemark.broker.storage.log.LogSettings;
 import io.tidemark.broker.storage.log.SegmentLog;
 import io.tidemark.broker.storage.log.TopicSettings;
+import io.tidemark.config.ClientLimit;
 import io.tidemark.model.MonoTime;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.ConfigResource;
@@ -107,12 +109,19 @@ abstract class HandDrivenBroker {
         directory = DataDirectory.open(disk, data, index, "boot", "run");
         directory.startLoading();
         directory.allLogsOpened(settings.disk().synced());
-        PartitionPorts ports = new PartitionPorts(
+        PartitionPorts usual = new PartitionPorts(
                 blocking::add,
                 Runnable::run,
                 new AlterPartitionSender(1, () -> 1, quorum, Runnable::run),
                 new LogStore(directory, data, new DiskRoom(DiskRoom.AUTOMATIC), (log, problem) -> {}),
                 new NotedFailures());
+        PartitionPorts ports = new PartitionPorts(
+                usual.directories(),
+                usual.readers(),
+                usual.alter(),
+                usual.failures(),
+                usual.quotas(),
+                new ProducerRoom(heapMegabytes()));
         List<PartitionLoop> all = new ArrayList<>();
         for (int i = 0; i < loops; i++) {
             all.add(new PartitionLoop(i, loops, () -> new MonoTime(nowMs), ports));
@@ -125,6 +134,11 @@ abstract class HandDrivenBroker {
         produce = new ProduceHandler(quorum, partitions);
         quorum.register(1, "", new Endpoint(TestBroker.LISTENER, "127.0.0.1", 1));
         turn();
+    }
+
+    /** The limit of producers follows from it. */
+    long heapMegabytes() {
+        return ClientLimit.heapMegabytes();
     }
 
     @AfterEach

@@ -5,6 +5,7 @@ import io.tidemark.broker.coordinator.share.LogEnds;
 import io.tidemark.broker.net.Caller;
 import io.tidemark.broker.partition.loop.Partitions;
 import io.tidemark.broker.storage.log.TopicSettings;
+import io.tidemark.config.ClientLimit;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
@@ -20,6 +21,16 @@ public final class TestGroups {
             FakeQuorum quorum,
             Partitions partitions,
             LongSupplier newestConnection) {
+        return of(keys, defaults, quorum, partitions, newestConnection, ClientLimit.heapMegabytes());
+    }
+
+    static Groups of(
+            Map<String, String> keys,
+            TopicSettings defaults,
+            FakeQuorum quorum,
+            Partitions partitions,
+            LongSupplier newestConnection,
+            long heapMegabytes) {
         return new Groups(
                 1,
                 new GroupConfigs(new GroupSettings(keys)),
@@ -33,6 +44,8 @@ public final class TestGroups {
                         new NoOpStatePersister(),
                         new LogEnds(null),
                         new SavedOffsets(quorum, quorum, quorum),
-                        Caller.BROKER::asking));
+                        Caller.BROKER::asking,
+                        System::currentTimeMillis,
+                        heapMegabytes));
     }
 }

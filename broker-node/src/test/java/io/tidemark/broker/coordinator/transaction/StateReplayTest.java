@@ -160,6 +160,22 @@ class StateReplayTest {
         return coordinator;
     }
 
+    @Test
+    void b45_loadedIdsCountOnceWhetherTheyRestOrNot() throws IOException {
+        String twice = "x".repeat(128);
+        Coordinator coordinator = load(
+                1,
+                new StateRecord(0, "open", OPEN),
+                new StateRecord(1, twice, IDLE),
+                new StateRecord(2, twice, IDLE),
+                new StateRecord(3, "gone", IDLE),
+                new StateRecord(4, "gone", null));
+        assertThat(coordinator.countedIds()).isEqualTo(3);
+
+        assertThat(coordinator.transaction(twice)).isEqualTo(IDLE);
+        assertThat(coordinator.countedIds()).isEqualTo(3);
+    }
+
     private static void step(Coordinator coordinator, long nowMs, CoordinatorEvent event) {
         coordinator.step(new MonoTime(nowMs), new WallTime(0), event);
     }

@@ -55,6 +55,28 @@ class CoordinatorTimeTest {
     }
 
     @Test
+    void b45_newIdIsRefusedAtTheLimitUntilOthersHaveExpired() {
+        coordinator.settings = new TransactionSettings(TIMEOUT_MS, EXPIRATION_MS, CHECK_MS, 20, 100, 3);
+        coordinator.elect();
+        assertThat(start("counts twice".repeat(11), true)).isEqualTo(NONE);
+
+        assertThat(start("new", true)).isEqualTo(ErrorCode.POLICY_VIOLATION);
+        assertThat(coordinator.said).singleElement().asString().contains("id new", "limit of transactional ids");
+        assertThat(start(ID, false)).isEqualTo(NONE);
+
+        coordinator.pass(EXPIRATION_MS + CHECK_MS);
+        assertThat(coordinator.core.countedIds()).isZero();
+        assertThat(start("new", false)).as("without room for a producer").isEqualTo(ErrorCode.POLICY_VIOLATION);
+        assertThat(start("new", true)).isEqualTo(NONE);
+    }
+
+    private ErrorCode start(String id, boolean mayBeNew) {
+        return coordinator
+                .call(new Request.Init(id, Producer.NONE, TIMEOUT_MS, 1, 0, mayBeNew))
+                .error();
+    }
+
+    @Test
     void t2_17_transactionsWithTheSameDeadlineAreAllAborted() {
         Producer other = coordinator
                 .call(new Request.Init("other", Producer.NONE, TIMEOUT_MS, 1))

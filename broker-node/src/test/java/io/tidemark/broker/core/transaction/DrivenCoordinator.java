@@ -30,6 +30,7 @@ final class DrivenCoordinator {
 
     final List<String> said = new ArrayList<>();
     Coordinator core;
+    TransactionSettings settings = TransactionSettings.DEFAULTS;
     int coordinatorEpoch = -1;
     long newestConnection;
     long wallMs = WALL_AT_START_MS;
@@ -64,7 +65,7 @@ final class DrivenCoordinator {
         log.forEach(record -> last.put(record.id(), record));
         last.values().removeIf(record -> record.transaction() == null);
         core = new Coordinator(
-                TransactionSettings.DEFAULTS,
+                settings,
                 new Coordinator.Loaded(
                         ++coordinatorEpoch, newestConnection, last.values(), RestingIds.NONE, log.size(), lastLoss),
                 new MonoTime(nowMs),

@@ -354,7 +354,7 @@ class InitProducerIdTest {
     @Test
     void m21_producerIdFromAnEarlierLevelIsReplacedOnceAndFenced() {
         coordinator.turn(new CoordinatorEvent.ProducerIdGranted(NEXT.id() - 1));
-        Request restart = new Request.Init(ID, Producer.NONE, TIMEOUT_MS, 1, NEXT.id());
+        Request restart = new Request.Init(ID, Producer.NONE, TIMEOUT_MS, 1, NEXT.id(), true);
         assertThat(coordinator.call(restart).producer()).isEqualTo(REPLACEMENT);
         assertThat(coordinator.call(init(epoch(5))).error()).isEqualTo(PRODUCER_FENCED);
         assertThat(coordinator.call(restart).producer()).isEqualTo(REPLACEMENT.next());

@@ -428,6 +428,21 @@ class LogRecoveryTest {
     }
 
     @Test
+    void b44_manyExpiredProducersDoNotReturnAfterAKill() throws IOException {
+        int expired = 200;
+        for (int producer = 0; producer < expired; producer++) {
+            rig.append(0, Batches.idempotent(producer, 0, 1, producer, (short) 0, 0));
+        }
+        rig.log.forgetSilentProducers(Long.MAX_VALUE / 2);
+        rig.append(0, Batches.idempotent(expired, 0, 1, expired, (short) 0, 0));
+        rig.flush();
+        rig.kill();
+
+        rig.open(LogRig.sameBoot());
+        assertThat(rig.log.producers().size()).isOne();
+    }
+
+    @Test
     void emptyDirectoryOpensAsAnEmptyLog() throws IOException {
         rig.kill();
         Files.delete(rig.segment(0));

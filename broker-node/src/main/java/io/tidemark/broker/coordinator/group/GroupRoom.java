@@ -1,0 +1,191 @@
+package io.tidemark.broker.coordinator.group;
+
+import com.google.common.util.concurrent.RateLimiter;
+import io.tidemark.config.ClientLimit;
+import io.tidemark.model.Cut;
+import io.tidemark.node.MonoClock;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.message.JoinGroupResponseData;
+import org.apache.kafka.common.protocol.Errors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the groups, offsets and members of this broker within their limits (B41, B42). A request is judged before the
+ * coordinator sees it, and only by what it adds. A load is never refused. Thread-safe.
+ */
+public final class GroupRoom {
+    private static final Logger LOG = LoggerFactory.getLogger(GroupRoom.class);
+    private static final List<ClientLimit> LIMITS =
+            List.of(ClientLimit.GROUPS, ClientLimit.OFFSETS, ClientLimit.MEMBERS);
+
+    /** A broker that leads only a few partitions must still hold a large group. */
+    private static final double LEAST_SHARE = 1.0 / 3;
+
+    /** A group that holds more than one part in so many of a limit has filled it, and gets nothing of the reserve. */
+    private static final int LARGE_GROUP = 10;
+
+    private final int brokerId;
+    private final long heapMegabytes;
+    private final MonoClock clock;
+    private final RestingGroups resting;
+    private final RateLimiter complaints = RateLimiter.create(1.0 / 60);
+
+    /** Has an entry for each partition that this broker leads. */
+    private final Map<Integer, GroupLedger> ledgers = new ConcurrentHashMap<>();
+
+    private volatile int partitions;
+    private volatile long replicas;
+
+    GroupRoom(int brokerId, long heapMegabytes, MonoClock clock, RestingGroups resting) {
+        this.brokerId = brokerId;
+        this.heapMegabytes = heapMegabytes;
+        this.clock = clock;
+        this.resting = resting;
+    }
+
+    /** Receives the number of partitions of {@code __consumer_offsets}, and of their replicas on this broker. */
+    void follow(int partitionCount, long ownReplicas) {
+        partitions = partitionCount;
+        replicas = ownReplicas;
+    }
+
+    void leads(int partition, boolean leads) {
+        if (leads) {
+            ledgers.put(partition, new GroupLedger());
+        } else {
+            ledgers.remove(partition);
+        }
+    }
+
+    /** Returns the empty ledger for a load. That of an earlier load no longer counts. */
+    GroupLedger load(int partition) {
+        GroupLedger ledger = new GroupLedger();
+        ledgers.replace(partition, ledger);
+        return ledger;
+    }
+
+    Optional<GroupLedger> ledger(int partition) {
+        return Optional.ofNullable(ledgers.get(partition));
+    }
+
+    /** Empty while the coordinator itself refuses the requests of that group. */
+    private Optional<GroupLedger> loadedLedger(String group) {
+        int count = partitions;
+        return count == 0
+                ? Optional.empty()
+                : ledger(Cut.partitionOf(group, count)).filter(ledger -> ledger.loaded);
+    }
+
+    /** Makes room for a request. Returns the error for its client if there is none. */
+    public Optional<ApiException> admit(GroupDemand demand) {
+        GroupLedger ledger =
+                demand.items.isEmpty() ? null : loadedLedger(demand.group).orElse(null);
+        if (ledger == null) {
+            return Optional.empty();
+        }
+        long nowMs = clock.now().ms();
+        ClientLimit reached = null;
+        ClientLimit refusing = null;
+        synchronized (ledger) {
+            if (ledger.isLeaving(demand.group)) {
+                return Optional.of(Errors.COORDINATOR_LOAD_IN_PROGRESS.exception());
+            }
+            ledger.sweep(nowMs);
+            for (ClientLimit limit : LIMITS) {
+                long growth = growth(ledger, demand, limit);
+                if (growth > 0 && refusing == null && used(limit) + growth > allowed(limit)) {
+                    reached = limit;
+                    refusing = fitsReserve(ledger, demand.group, limit, growth) ? null : limit;
+                }
+            }
+            if (refusing == null) {
+                ledger.claim(demand, nowMs);
+            }
+        }
+        boolean roomComes = reached != null && makeRoom(reached, ledger, demand, nowMs);
+        if (refusing == null) {
+            return Optional.empty();
+        }
+        return Optional.of(roomComes ? Errors.COORDINATOR_LOAD_IN_PROGRESS.exception() : refusal(demand, refusing));
+    }
+
+    /** A new group needs room for an offset even to join: it would process records that it cannot commit. */
+    private static long growth(GroupLedger ledger, GroupDemand demand, ClientLimit limit) {
+        boolean needsOne = limit == ClientLimit.OFFSETS && ledger.usedBy(demand.group, ClientLimit.GROUPS) == 0;
+        return Math.max(needsOne ? 1 : 0, ledger.growth(demand, limit));
+    }
+
+    /** The first member of a group always fits, so that a group can go on also far above the limits. */
+    private boolean fitsReserve(GroupLedger ledger, String group, ClientLimit limit, long growth) {
+        long own = ledger.usedBy(group, limit) + growth;
+        return ledger.usedBy(group, ClientLimit.GROUPS) > 0
+                && ((limit == ClientLimit.MEMBERS && own == 1)
+                        || (own <= limit.forHeap(heapMegabytes) / LARGE_GROUP
+                                && used(limit) + growth <= ClientLimit.withReserve(allowed(limit))));
+    }
+
+    /** Returns true if a retry may find room. No group is deleted for a request that could never fit. */
+    private boolean makeRoom(ClientLimit limit, GroupLedger ledger, GroupDemand demand, long nowMs) {
+        long before = used(limit);
+        ledgers.values().forEach(each -> each.sweep(nowMs));
+        long growth = growth(ledger, demand, limit);
+        long excess = used(limit) + growth - allowed(limit);
+        return used(limit) < before
+                || excess <= 0
+                || (limit != ClientLimit.MEMBERS
+                        && ledger.usedBy(demand.group, limit) + growth <= allowed(limit)
+                        && resting.delete(ledgers.values(), limit, excess + allowed(limit) / 100));
+    }
+
+    private ApiException refusal(GroupDemand demand, ClientLimit limit) {
+        String reason = describe(limit);
+        if (complaints.tryAcquire()) {
+            LOG.warn("refused a request of the group {}: {}", demand.group, reason);
+        }
+        return (demand.member == null ? Errors.POLICY_VIOLATION : Errors.GROUP_MAX_SIZE_REACHED).exception(reason);
+    }
+
+    /**
+     * Receives the answer to an admitted JoinGroup, or null if it has failed. The coordinator keeps a member that does
+     * not come again for one session.
+     */
+    public void joined(GroupDemand demand, JoinGroupResponseData answer, int sessionMs) {
+        boolean kept = answer != null
+                && (answer.errorCode() == Errors.NONE.code() || answer.errorCode() == Errors.MEMBER_ID_REQUIRED.code());
+        loadedLedger(demand.group)
+                .ifPresent(ledger -> ledger.joined(
+                        demand, kept ? answer.memberId() : null, clock.now().ms() + sessionMs));
+    }
+
+    /** Returns a line for each limit that is nearly reached. */
+    public List<String> warnings() {
+        ledgers.values().forEach(ledger -> ledger.sweep(clock.now().ms()));
+        return LIMITS.stream()
+                .filter(limit -> ClientLimit.isNear(used(limit), allowed(limit)))
+                .map(this::describe)
+                .toList();
+    }
+
+    private String describe(ClientLimit limit) {
+        return limit.describe("broker " + brokerId, used(limit), allowed(limit));
+    }
+
+    long used(ClientLimit limit) {
+        long used = 0;
+        for (GroupLedger ledger : ledgers.values()) {
+            used += ledger.used(limit);
+        }
+        return used;
+    }
+
+    /** The rest of a limit stays free for the partitions that this broker follows, and may have to take over. */
+    private long allowed(ClientLimit limit) {
+        double share = Math.min(1, (double) ledgers.size() / Math.max(1, replicas));
+        return (long) Math.ceil(limit.forHeap(heapMegabytes) * Math.max(LEAST_SHARE, share));
+    }
+}
