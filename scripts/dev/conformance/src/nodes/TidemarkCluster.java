@@ -316,6 +316,8 @@ final class TidemarkCluster implements Nodes {
         properties.putIfAbsent(
                 "listener.security.protocol.map", spec.listener() + ":" + spec.protocol() + ",CONTROLLER:PLAINTEXT");
         properties.putIfAbsent("inter.broker.listener.name", spec.listener());
+        properties.putIfAbsent("offsets.topic.replication.factor", "3");
+        properties.putIfAbsent("transaction.state.log.replication.factor", "3");
         return properties;
     }
 
@@ -339,6 +341,9 @@ final class TidemarkCluster implements Nodes {
         // Tidemark's brokers apply the policies.
         properties.keySet().removeIf(key -> key.endsWith(".policy.class.name"));
         secureQuorum(properties, "controller-" + id);
+        // Kafka's tests assume these defaults of Kafka.
+        properties.putIfAbsent("default.replication.factor", "1");
+        properties.putIfAbsent("min.insync.replicas", "1");
         properties.put("metadata.log.dir", directory(id).getPath());
         return properties;
     }

@@ -355,7 +355,7 @@ class ArchitectureTest {
         usesBelow(QUORUM, "core").check(controllerClasses);
         usesBelow(QUORUM, "files").check(controllerClasses);
         usesBelow(QUORUM, "ratis", "core", "files").check(controllerClasses);
-        usesBelow(QUORUM, "status", "ratis").check(controllerClasses);
+        usesBelow(QUORUM, "status", "ratis", "core").check(controllerClasses);
         usesBelow(QUORUM, "inspect", "status", "ratis", "files", "core").check(controllerClasses);
         usesBelow(QUORUM, "app", "ratis", "core").check(controllerClasses);
     }

@@ -26,6 +26,9 @@ public final class FreePorts {
     /** Above them are what drills take for their clusters. */
     private static final int BLOCKS = 30;
 
+    /** A long run must leave blocks to other processes. */
+    private static final int MOST_OWN_BLOCKS = 8;
+
     private static final Path MARKS = Path.of(System.getProperty("java.io.tmpdir"), "tidemark-test-ports");
 
     /** Held until this process ends. */
@@ -60,7 +63,7 @@ public final class FreePorts {
     private static boolean takeBlock() {
         try {
             Files.createDirectories(MARKS);
-            for (int block = 0; block < BLOCKS; block++) {
+            for (int block = 0; block < BLOCKS && OWN.size() < MOST_OWN_BLOCKS; block++) {
                 int first = FIRST + block * BLOCK;
                 if (!OWN.contains(first) && lock(MARKS.resolve(Integer.toString(first)))) {
                     return OWN.add(first);

@@ -119,13 +119,15 @@ public final class Keys {
                         .says(
                                 "Partitions of a topic whose creator names no number; a broker's value counts only for the"
                                         + " topics that it creates automatically."),
-                integer("default.replication.factor", 1, 1, Short.MAX_VALUE)
-                        .says("Replicas of a topic whose creator names no number; a broker's value counts only for the"
-                                + " topics that it creates automatically."),
-                integer("min.insync.replicas", 1, 1, Short.MAX_VALUE)
+                integer("default.replication.factor", 3, 1, Short.MAX_VALUE)
+                        .says(
+                                "Replicas of a topic whose creator names no number; if unset, fewer until there are three brokers;"
+                                        + " a broker's value counts only for the topics that it creates automatically."),
+                integer("min.insync.replicas", 2, 1, Short.MAX_VALUE)
                         .dynamicForAll()
                         .topics("min.insync.replicas")
-                        .says("Replicas that must be in sync for a write with acks=all."),
+                        .says(
+                                "Replicas that must be in sync for a write with acks=all; if unset, 1 with fewer than three replicas."),
                 integer("broker.heartbeat.interval.ms", 250, 10, MAX_INT)
                         .says("Milliseconds between two heartbeats of a broker; at most a quarter of the session."),
                 integer("broker.session.timeout.ms", 2_500, 40, MAX_INT)
@@ -415,7 +417,7 @@ public final class Keys {
                         .dynamicForAll()
                         .topics("unclean.leader.election.enable")
                         .says("Whether a replica may lead that may lack acknowledged records."),
-                choice("unclean.recovery.strategy", UncleanElection.Strategy.BALANCED)
+                choice("unclean.recovery.strategy", ClusterValues.Strategy.BALANCED)
                         .dynamicForAll()
                         .topics("unclean.recovery.strategy")
                         .says("Who leads if no replica is known to have all records: nobody (none), the best once all"
@@ -437,7 +439,7 @@ public final class Keys {
                         .dynamicForAll()
                         .topics("undo.retention.ms")
                         .says("Milliseconds for which a deleted topic can be restored; 0 in an upgraded cluster."),
-                choice("balance.mode", ClusterCare.Mode.ON)
+                choice("balance.mode", ClusterValues.Mode.ON)
                         .dynamicForAll()
                         .says(
                                 "Whether the balancer moves replicas (on), or only plans (advise, as in an upgraded cluster)."),

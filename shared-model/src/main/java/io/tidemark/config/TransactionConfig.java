@@ -1,5 +1,7 @@
 package io.tidemark.config;
 
+import java.util.OptionalInt;
+
 /**
  * The configuration of transactions. Times are in milliseconds.
  *
@@ -17,9 +19,21 @@ public record TransactionConfig(
         int retryMs,
         int maxRetryMs,
         StateLog log) {
+    private static final String REPLICAS = "transaction.state.log.replication.factor";
+    private static final String MIN_ISR = "transaction.state.log.min.isr";
 
-    /** The topic {@code __transaction_state}. */
-    public record StateLog(int partitions, int replicationFactor, int minIsr, int segmentBytes, int loadBytes) {}
+    /**
+     * The topic {@code __transaction_state}.
+     *
+     * @param replicationFactor empty if the file has none
+     */
+    public record StateLog(
+            int partitions,
+            OptionalInt replicationFactor,
+            int minIsr,
+            boolean minIsrIsSet,
+            int segmentBytes,
+            int loadBytes) {}
 
     static TransactionConfig read(ConfigReader reader) {
         if (!reader.flag("transaction.partition.verification.enable")) {
@@ -39,8 +53,9 @@ public record TransactionConfig(
                 reader.integer("add.partitions.to.txn.retry.backoff.max.ms"),
                 new StateLog(
                         reader.integer("transaction.state.log.num.partitions"),
-                        reader.integer("transaction.state.log.replication.factor"),
-                        reader.integer("transaction.state.log.min.isr"),
+                        reader.has(REPLICAS) ? OptionalInt.of(reader.integer(REPLICAS)) : OptionalInt.empty(),
+                        reader.integer(MIN_ISR),
+                        reader.has(MIN_ISR),
                         reader.integer("transaction.state.log.segment.bytes"),
                         reader.integer("transaction.state.log.load.buffer.size")));
     }

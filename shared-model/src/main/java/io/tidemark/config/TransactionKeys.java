@@ -33,7 +33,8 @@ final class TransactionKeys {
                 integer("transaction.state.log.num.partitions", 50, 1, MAX_INT)
                         .says("Partitions of __transaction_state, when it is created."),
                 small("transaction.state.log.replication.factor", 3, 1)
-                        .says("Replicas of __transaction_state, which is created only with this many brokers."),
+                        .says(
+                                "Replicas of __transaction_state, which waits for this many brokers; if unset, it begins with fewer and grows."),
                 integer("transaction.state.log.min.isr", 2, 1, MAX_INT)
                         .says("The min.insync.replicas of __transaction_state, when it is created."),
                 integer("transaction.state.log.segment.bytes", 104_857_600, 1, MAX_INT)

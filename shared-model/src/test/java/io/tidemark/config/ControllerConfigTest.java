@@ -75,11 +75,18 @@ class ControllerConfigTest {
     }
 
     @Test
-    void recoveryStrategyDefaultDependsOnUncleanElection() {
-        assertThat(read(Map.of()).uncleanElection().strategy()).isEqualTo(UncleanElection.Strategy.BALANCED);
-        UncleanElection unclean =
-                read(Map.of("unclean.leader.election.enable", "true")).uncleanElection();
-        assertThat(unclean.strategy()).isEqualTo(UncleanElection.Strategy.AGGRESSIVE);
+    void onlyTheValuesThatTheFileSetsAreReportedEachInOneSpelling() {
+        assertThat(read(Map.of()).clusterValues().byKey()).isEmpty();
+        Map<String, String> file = Map.of(
+                "unclean.leader.election.enable", "TRUE",
+                "unclean.recovery.strategy", "none",
+                "min.insync.replicas", "02",
+                "metadata.log.kept.entries", "5");
+        assertThat(read(file).clusterValues().byKey())
+                .isEqualTo(Map.of(
+                        "unclean.leader.election.enable", "true",
+                        "unclean.recovery.strategy", "none",
+                        "min.insync.replicas", "2"));
     }
 
     /** The Netty transport cannot refuse a request to delete the metadata log. */

@@ -48,12 +48,17 @@ class KeysTest {
                 .forEach(key -> all.put(key.name(), key.standard()));
         // The controllers decide about these if the broker's file does not contain them.
         all.keySet().removeAll(Set.of("num.partitions", "default.replication.factor"));
+        // Without these, __transaction_state begins with the brokers that are there.
+        all.keySet().removeAll(Set.of("transaction.state.log.replication.factor", "transaction.state.log.min.isr"));
         assertThat(BrokerConfig.from(new ConfigReader("all", all)))
                 .usingRecursiveComparison()
                 .usingOverriddenEquals()
                 .ignoringFields("shown")
                 .isEqualTo(BrokerConfig.from(new ConfigReader("required", required)));
         assertThat(ControllerConfig.from(new ConfigReader("all", all)))
+                .usingRecursiveComparison()
+                .usingOverriddenEquals()
+                .ignoringFields("clusterValues")
                 .isEqualTo(ControllerConfig.from(new ConfigReader("required", required)));
     }
 

@@ -72,7 +72,7 @@ class ShippedConfigTest {
         assertThat(broker.session()).isEqualTo(new SessionConfig(250, 2_500));
         assertThat(broker.replication())
                 .isEqualTo(new ReplicationConfig(30_000, 100, 5_000, 500, 1, 1_048_576, 10_485_760, 1_000, 5_000));
-        assertThat(broker.topicDefaults()).isEqualTo(new TopicDefaults(1, 1, 1));
+        assertThat(broker.topicDefaults()).isEqualTo(new TopicDefaults(1, 3, 2));
         assertThat(broker.autoTopicCreation()).isEqualTo(new AutoTopicCreation(true, -1, -1));
         assertThat(broker.log())
                 .isEqualTo(new LogConfig(
@@ -104,8 +104,6 @@ class ShippedConfigTest {
                                 "delete")));
         ControllerConfig controller =
                 ControllerConfig.from(new ConfigReader("required", requiredOnly(values("controller.properties"))));
-        assertThat(controller.uncleanElection())
-                .isEqualTo(new UncleanElection(false, UncleanElection.Strategy.BALANCED));
         assertThat(controller.rpc()).isEqualTo(QuorumRpc.GRPC);
         assertThat(controller.electionTimeoutMinMs()).isEqualTo(300);
         assertThat(controller.electionTimeoutMaxMs()).isEqualTo(600);

@@ -161,7 +161,8 @@ public record Contents(
                         .map(quota -> Quota.of(quota.getKey(), quota.getValue()))
                         .toList(),
                 image.configs().keySet().stream()
-                        .filter(resource -> resource.type() != ConfigResource.Type.TOPIC)
+                        .filter(resource -> resource.type() != ConfigResource.Type.TOPIC
+                                && resource.type() != ConfigResource.Type.FILE)
                         .map(resource -> new Settings(
                                 resource.type().name(), resource.name(), new TreeMap<>(image.configs(resource))))
                         .sorted(Comparator.comparing(Settings::type).thenComparing(Settings::name))

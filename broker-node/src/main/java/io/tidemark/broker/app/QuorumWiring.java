@@ -9,17 +9,22 @@ import io.tidemark.broker.core.replica.LeaderLease;
 import io.tidemark.broker.storage.directory.Removal;
 import io.tidemark.config.BrokerConfig;
 import io.tidemark.defaults.TopicTerms;
+import io.tidemark.model.metadata.BrokerDefaults;
+import io.tidemark.model.metadata.BrokerKeys;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.Endpoint;
 import io.tidemark.model.metadata.FileDefaults;
 import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumCommand.NoteDifference;
+import io.tidemark.model.metadata.SafestValue;
 import io.tidemark.node.MetricName;
 import io.tidemark.node.MonoClock;
 import io.tidemark.node.Uuids;
 import java.io.IOException;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -129,8 +134,20 @@ final class QuorumWiring implements Part {
                         member.endpoints(),
                         broker.config().rack().orElse(""),
                         storage.found())
-                .with(new FileDefaults(
-                        true, TopicTerms.of(broker.config().shown().given())));
+                .with(new FileDefaults(true, valuesOfFile()));
+    }
+
+    private Map<String, String> valuesOfFile() {
+        Map<String, String> given = broker.config().shown().given();
+        Map<String, String> values = TopicTerms.of(given);
+        given.forEach((key, value) -> {
+            if (SafestValue.keys().contains(key) && BrokerDefaults.brokerKey(key) == null) {
+                values.put(key, value.strip().toLowerCase(Locale.ROOT));
+            } else if (BrokerKeys.contains(key)) {
+                values.put(key, value.strip());
+            }
+        });
+        return values;
     }
 
     /** Returns the metadata level, and throws IOException if that is too low for the broker's directories. */

@@ -16,8 +16,10 @@ import io.tidemark.broker.partition.loop.Partitions;
 import io.tidemark.config.BrokerConfig;
 import io.tidemark.config.ClientLimit;
 import io.tidemark.config.TransactionConfig;
+import io.tidemark.model.metadata.DefaultReplicas;
 import io.tidemark.model.metadata.Endpoint;
 import io.tidemark.model.metadata.QuorumCommand;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiFunction;
@@ -37,12 +39,8 @@ final class TransactionWiring {
         BrokerConfig config = broker.config();
         NetServer server = network.server();
         TransactionConfig own = config.transactions();
-        InternalTopic topic = new InternalTopic(
-                quorum,
-                config.nodeId(),
-                stateTopic(own.log()),
-                "transaction.state.log.replication.factor",
-                "transactions");
+        InternalTopic topic =
+                new InternalTopic(quorum, config.nodeId(), usual -> stateTopic(own.log(), usual), "transactions");
         return new TransactionContext(
                 config.nodeId(),
                 config.listeners().interBrokerName(),
@@ -78,22 +76,21 @@ final class TransactionWiring {
     }
 
     /** T2.1. */
-    private static QuorumCommand.NewTopic stateTopic(TransactionConfig.StateLog log) {
-        return new QuorumCommand.NewTopic(
-                TransactionContext.TOPIC,
-                log.partitions(),
-                log.replicationFactor(),
-                List.of(),
-                Map.of(
-                        TopicConfig.CLEANUP_POLICY_CONFIG,
-                        TopicConfig.CLEANUP_POLICY_COMPACT,
-                        TopicConfig.COMPRESSION_TYPE_CONFIG,
-                        "uncompressed",
-                        TopicConfig.UNCLEAN_LEADER_ELECTION_ENABLE_CONFIG,
-                        "false",
-                        TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG,
-                        String.valueOf(log.minIsr()),
-                        TopicConfig.SEGMENT_BYTES_CONFIG,
-                        String.valueOf(log.segmentBytes())));
+    private static QuorumCommand.NewTopic stateTopic(TransactionConfig.StateLog log, int usualReplicas) {
+        int replicas = log.replicationFactor().orElse(usualReplicas);
+        Map<String, String> configs = new HashMap<>(Map.of(
+                TopicConfig.CLEANUP_POLICY_CONFIG,
+                TopicConfig.CLEANUP_POLICY_COMPACT,
+                TopicConfig.COMPRESSION_TYPE_CONFIG,
+                "uncompressed",
+                TopicConfig.UNCLEAN_LEADER_ELECTION_ENABLE_CONFIG,
+                "false",
+                TopicConfig.SEGMENT_BYTES_CONFIG,
+                String.valueOf(log.segmentBytes())));
+        // With fewer replicas the topic has the cluster's min ISR, which rises when the topic grows.
+        if (log.minIsrIsSet() || log.replicationFactor().isPresent() || replicas >= DefaultReplicas.FULL) {
+            configs.put(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG, String.valueOf(log.minIsr()));
+        }
+        return new QuorumCommand.NewTopic(TransactionContext.TOPIC, log.partitions(), replicas, List.of(), configs);
     }
 }

@@ -2,11 +2,13 @@ package io.tidemark.broker.controllers;
 
 import com.google.common.util.concurrent.RateLimiter;
 import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.DefaultReplicas;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumReply;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.IntFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,22 +20,19 @@ public final class InternalTopic {
     private static final Logger LOG = LoggerFactory.getLogger(InternalTopic.class);
 
     private final QuorumPort quorum;
-    private final QuorumCommand.NewTopic topic;
-    private final String replicasKey;
+    private final IntFunction<QuorumCommand.NewTopic> layout;
     private final String purpose;
     private final String client;
     private final AtomicBoolean underWay = new AtomicBoolean();
     private final RateLimiter attempts = RateLimiter.create(1);
 
     /**
-     * @param replicasKey the configuration key that sets the replication factor
+     * @param layout returns the topic, given the replicas that it gets unless this broker's file has a number
      * @param purpose names the feature that needs the topic, as a plural noun
      */
-    public InternalTopic(
-            QuorumPort quorum, int brokerId, QuorumCommand.NewTopic topic, String replicasKey, String purpose) {
+    public InternalTopic(QuorumPort quorum, int brokerId, IntFunction<QuorumCommand.NewTopic> layout, String purpose) {
         this.quorum = quorum;
-        this.topic = topic;
-        this.replicasKey = replicasKey;
+        this.layout = layout;
         this.purpose = purpose;
         this.client = "broker-" + brokerId + "-" + purpose;
     }
@@ -46,6 +45,7 @@ public final class InternalTopic {
         if (underWay.get() || !attempts.tryAcquire() || !underWay.compareAndSet(false, true)) {
             return;
         }
+        QuorumCommand.NewTopic topic = layout.apply(DefaultReplicas.in(image));
         // Fenced brokers count, as for any topic: a broker that is down must not keep clients from their first use.
         int registered = image.brokers().size();
         if (registered < topic.replicationFactor()) {
@@ -53,7 +53,7 @@ public final class InternalTopic {
                     "cannot create {} yet: it needs {} brokers ({}), and there are {}. Clients cannot use {} until then",
                     topic.name(),
                     topic.replicationFactor(),
-                    replicasKey,
+                    DefaultReplicas.KEYS_OF_INTERNAL.get(topic.name()),
                     registered,
                     purpose);
             underWay.set(false);
@@ -68,12 +68,12 @@ public final class InternalTopic {
                                 topic.name(),
                                 failure.toString());
                     } else {
-                        report(answer.reply());
+                        report(topic, answer.reply());
                     }
                 });
     }
 
-    private void report(QuorumReply reply) {
+    private static void report(QuorumCommand.NewTopic topic, QuorumReply reply) {
         if (!(reply instanceof QuorumReply.Topics topics)) {
             LOG.warn("cannot create {}: {}", topic.name(), reply);
             return;

@@ -6,10 +6,12 @@ import static io.tidemark.model.Quantities.count;
 import static io.tidemark.model.Quantities.time;
 
 import io.tidemark.check.Finding;
+import io.tidemark.model.metadata.DefaultReplicas;
 import io.tidemark.model.metadata.LastBackup;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.TopicState;
 import io.tidemark.node.check.NodeProfile;
+import io.tidemark.quorum.status.UnheededFiles;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -75,6 +77,13 @@ final class ReplicaRules {
                 .min(Comparator.comparingInt(one -> Math.min(one.replicationFactor() - 1, one.minIsr())))
                 .ifPresent(controller -> findings.add(defaults(survey, controller)));
         findings.addAll(internalTopics(survey));
+        UnheededFiles.of(survey.image())
+                .forEach(warning -> findings.add(WARNING.of(
+                        "node-files",
+                        "the nodes' files",
+                        Character.toUpperCase(warning.charAt(0)) + warning.substring(1) + ".",
+                        "A node does not behave as its file says.",
+                        "Make the files and the cluster's settings agree.")));
         if (survey.image().topics().isEmpty()) {
             findings.addAll(brokersOnOneMachine(survey));
         } else {
@@ -112,10 +121,11 @@ final class ReplicaRules {
 
     private static Finding defaults(Survey survey, NodeProfile.Controller controller) {
         String stored = survey.image().topicConfig("", "min.insync.replicas");
-        int minIsr = stored == null ? controller.minIsr() : Integer.parseInt(stored.strip());
-        String measured = "A new topic gets " + count(controller.replicationFactor(), "replica") + " and a min ISR of "
-                + minIsr + ".";
-        return minIsr > 1 && controller.replicationFactor() > minIsr
+        int replicas = Math.min(controller.replicationFactor(), Math.max(1, brokers(survey)));
+        int minIsr =
+                stored != null ? Integer.parseInt(stored.strip()) : replicas < SAFE_REPLICAS ? 1 : controller.minIsr();
+        String measured = "A new topic gets " + count(replicas, "replica") + " and a min ISR of " + minIsr + ".";
+        return minIsr > 1 && replicas > minIsr
                 ? Finding.ok("topic-defaults", "new topics", measured)
                 : WARNING.of(
                         "topic-defaults",
@@ -123,7 +133,11 @@ final class ReplicaRules {
                         measured,
                         "The loss of one broker can " + (minIsr > 1 ? "stop the writes to" : "lose records of")
                                 + " such a topic.",
-                        "Set default.replication.factor=3 and min.insync.replicas=2 on all nodes.");
+                        "Run three brokers or more, and leave default.replication.factor and min.insync.replicas unset.");
+    }
+
+    private static int brokers(Survey survey) {
+        return Math.max(survey.brokers().size(), survey.image().brokers().size());
     }
 
     /** Judges the internal topics that do not exist yet. The others count like all topics. */
@@ -134,7 +148,7 @@ final class ReplicaRules {
                         .internalFactors()
                         .forEach((topic, factor) -> factors.merge(topic, factor, Math::min)));
         factors.keySet().removeIf(topic -> survey.image().topic(topic) != null);
-        int brokers = Math.max(survey.brokers().size(), survey.image().brokers().size());
+        int brokers = brokers(survey);
         List<Finding> findings = new ArrayList<>();
         factors.forEach((topic, factor) -> {
             if (factor < SAFE_REPLICAS || factor > brokers) {
@@ -146,7 +160,7 @@ final class ReplicaRules {
                         factor > brokers
                                 ? "It cannot be created, so the groups, transactions or queues that need it do not work."
                                 : "The loss of one broker can lose or stop the groups, transactions or queues that need it.",
-                        "Run at least three brokers with " + NodeProfile.FACTOR_KEYS.get(topic) + "=3."));
+                        "Run at least three brokers with " + DefaultReplicas.KEYS_OF_INTERNAL.get(topic) + "=3."));
             }
         });
         return findings;

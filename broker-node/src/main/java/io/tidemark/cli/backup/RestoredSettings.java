@@ -7,6 +7,7 @@ import io.tidemark.defaults.DefaultsSurvey;
 import io.tidemark.defaults.TopicTerms;
 import io.tidemark.model.metadata.BrokerDefaults;
 import io.tidemark.model.metadata.ClusterDefaults;
+import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.Protection;
 import io.tidemark.model.metadata.RackSettings;
 import io.tidemark.model.metadata.RackText;
@@ -108,7 +109,9 @@ final class RestoredSettings {
             boolean isSet = entry != null && !DEFAULTS.contains(entry.source());
             boolean ofRacks = ofCluster && RackSettings.KEYS.contains(key);
             String topicKey = ofRacks ? key : ofCluster ? BrokerDefaults.topicKey(key) : null;
-            if (ofRacks && lacksRacks("the cluster", key, value)) {
+            // Before 0.6, a cluster had a min ISR of 1 also if nobody had set it.
+            boolean unchosen = ofCluster && key.equals(ClusterImage.MIN_ISR_KEY) && value.equals("1");
+            if (unchosen || (ofRacks && lacksRacks("the cluster", key, value))) {
                 return;
             }
             if (isSet || (topicKey != null && otherTopics)) {

@@ -28,8 +28,29 @@ class InternalTopicTest {
         quorum.silence();
         QuorumCommand.NewTopic topic = new QuorumCommand.NewTopic("__consumer_offsets", 50, 3, List.of(), Map.of());
 
-        new InternalTopic(quorum, brokers, topic, "offsets.topic.replication.factor", "groups").create(quorum.get());
+        new InternalTopic(quorum, brokers, usual -> topic, "groups").create(quorum.get());
 
         assertThat(quorum.commands).hasSize(commands);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 1", "2, 2", "3, 3", "5, 3"})
+    void topicWithoutANumberDoesNotWaitForBrokers(int brokers, int replicas) {
+        FakeQuorum quorum = new FakeQuorum();
+        for (int id = 1; id <= brokers; id++) {
+            quorum.register(id, "");
+        }
+        quorum.silence();
+        new InternalTopic(
+                        quorum,
+                        1,
+                        usual -> new QuorumCommand.NewTopic("__consumer_offsets", 50, usual, List.of(), Map.of()),
+                        "groups")
+                .create(quorum.get());
+        assertThat(((QuorumCommand.CreateTopics) quorum.commands.get(0))
+                        .topics()
+                        .get(0)
+                        .replicationFactor())
+                .isEqualTo(replicas);
     }
 }

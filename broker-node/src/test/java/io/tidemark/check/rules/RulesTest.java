@@ -188,7 +188,7 @@ class RulesTest {
                         c -> c.survey.controllerIds().remove(2)),
                 planted(
                         "warning topic-defaults",
-                        "default.replication.factor=3",
+                        "leave default.replication.factor and min.insync.replicas unset",
                         c -> c.set(103, "/controller/replicationFactor", 1)),
                 planted(
                         "warning internal-topic __transaction_state",

@@ -8,6 +8,7 @@ import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ConfigResource;
+import io.tidemark.model.metadata.DefaultReplicas;
 import io.tidemark.model.metadata.LastBackup;
 import io.tidemark.model.metadata.MetadataEntry;
 import io.tidemark.model.metadata.MetadataLevel;
@@ -45,7 +46,7 @@ final class SoundCluster {
         setting(ConfigResource.CLUSTER_DEFAULT, ClusterImage.MIN_ISR_KEY, "2");
         for (int n = 1; n <= 3; n++) {
             Map<String, Integer> factors = new TreeMap<>();
-            NodeProfile.FACTOR_KEYS.keySet().forEach(topic -> factors.put(topic, 3));
+            DefaultReplicas.KEYS_OF_INTERNAL.keySet().forEach(topic -> factors.put(topic, 3));
             NodeProfile.Broker broker = new NodeProfile.Broker(
                     "h" + n + ":9091", Map.of("CLIENTS", "h" + n + ":9092"), 100, false, 7 * DAY_MS, -1, factors, "");
             add(n, n, "sdb", broker, null);

@@ -27,7 +27,6 @@ import io.tidemark.tls.NodeIdentity;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -130,7 +129,9 @@ public final class ControllerNode implements AutoCloseable {
                 config.topicDefaults().replicationFactor(),
                 config.maxPartitionsPerRequest(),
                 config.topicDeletion(),
-                leadership.isolationFailover());
+                leadership.isolationFailover(),
+                new ControllerSettings.File(
+                        config.nodeId(), config.clusterValues().byKey()));
         Supplier<DecisionMaker> decisions = () -> new CoreDecisions(
                 rules,
                 config.session().sessionTimeoutMs(),
@@ -158,7 +159,7 @@ public final class ControllerNode implements AutoCloseable {
                 config.snapshots().keptEntries(),
                 QuorumSettings.NO_OP_INTERVAL_MS,
                 config.history(),
-                clusterDefaults(config),
+                Map.of(),
                 new QuorumSettings.Security(identity, config.listenerProtocols()),
                 // The registration of its broker tells the rack of a node with both roles.
                 config.roles().contains(NodeRole.BROKER) ? "" : config.rack());
@@ -185,21 +186,6 @@ public final class ControllerNode implements AutoCloseable {
             voters.removeIf(voter -> !voter.named());
         }
         return voters;
-    }
-
-    /**
-     * Returns the values for topics that do not set them themselves. The cluster keeps them from its first entry on.
-     */
-    private static Map<String, String> clusterDefaults(ControllerConfig config) {
-        Map<String, String> defaults = new HashMap<>(config.care().settings());
-        defaults.put(
-                ClusterImage.MIN_ISR_KEY,
-                Integer.toString(config.topicDefaults().minInsyncReplicas()));
-        if (config.uncleanElection().enabled()) {
-            defaults.put("unclean.leader.election.enable", "true");
-        }
-        config.uncleanElection().chosen().ifPresent(strategy -> defaults.put("unclean.recovery.strategy", strategy));
-        return defaults;
     }
 
     /** Returns the health port, -1 if the controller has none of its own. */

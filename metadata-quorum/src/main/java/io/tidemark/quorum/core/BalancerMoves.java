@@ -112,6 +112,7 @@ final class BalancerMoves {
         return change.assignment(
                         new PartitionChange.Assignment(replicas, List.of(move.to()), List.of(move.from())),
                         state.minIsr())
-                .placing(new Placing(state.placing().pinned(), move.reason()));
+                .placing(new Placing(
+                        state.placing().pinned(), move.reason(), state.placing().grows()));
     }
 }

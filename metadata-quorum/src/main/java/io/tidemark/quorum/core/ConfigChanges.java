@@ -1,7 +1,6 @@
 package io.tidemark.quorum.core;
 
 import io.tidemark.config.DiskConfig;
-import io.tidemark.model.metadata.BalanceSettings;
 import io.tidemark.model.metadata.BrokerDefaults;
 import io.tidemark.model.metadata.BrokerKeys;
 import io.tidemark.model.metadata.ClusterImage;
@@ -68,7 +67,7 @@ final class ConfigChanges {
      * A replacement of all settings keeps these and those about racks if it omits them, because tools for Kafka do not
      * know them.
      */
-    private static final Set<String> FOUNDED = Set.of(BalanceSettings.MODE, Deletion.RETENTION);
+    private static final Set<String> FOUNDED = FileSettings.ALWAYS_SET;
 
     private final ClusterImage image;
     private final List<MetadataRecord> records = new ArrayList<>();
@@ -131,6 +130,7 @@ final class ConfigChanges {
             after.keySet().removeIf(key -> !kept.contains(key) && !RackSettings.KEYS.contains(key));
         }
         Set<String> keys = new HashSet<>();
+        boolean ofCluster = resource.equals(ConfigResource.CLUSTER_DEFAULT);
         for (ConfigEdit edit : change.edits()) {
             if (!keys.add(edit.key())) {
                 return new Problem(ErrorCode.INVALID_REQUEST, "the request names " + edit.key() + " twice");
@@ -140,8 +140,13 @@ final class ConfigChanges {
                 return problem;
             }
         }
+        Set<String> written = new HashSet<>(keys);
+        written.retainAll(after.keySet());
         if (ofTopic) {
             ProtectionRules.pin(image, before, after);
+        } else if (ofCluster) {
+            // Only the files can remove their values.
+            image.configs(ConfigResource.FROM_FILES).forEach(after::putIfAbsent);
         }
         Problem problem = problem(resource, before, after, keys);
         if (problem == null) {
@@ -159,6 +164,10 @@ final class ConfigChanges {
         }
         if (problem == null) {
             record(resource, before, after);
+            if (ofCluster) {
+                written.addAll(differing(before, after));
+                takeOver(written);
+            }
             if (ofTopic && Tiering.turnsOff(before, after)) {
                 records.add(new MetadataRecord.TierEmptied(
                         image.topic(resource.name()).id()));
@@ -167,7 +176,20 @@ final class ConfigChanges {
         return problem;
     }
 
+    /** Notes that these defaults of the cluster come from a request now, also if their values stay (R7.132). */
+    private void takeOver(Set<String> keys) {
+        for (ConfigResource origin : List.of(ConfigResource.FROM_FILES, ConfigResource.OF_UNKNOWN_ORIGIN)) {
+            keys.stream()
+                    .filter(image.configs(origin)::containsKey)
+                    .sorted()
+                    .forEach(key -> records.add(new ConfigSet(origin, key, null)));
+        }
+    }
+
     private Problem unknown(ConfigResource resource) {
+        if (resource.type() == ConfigResource.Type.FILE) {
+            return new Problem(ErrorCode.INVALID_REQUEST, "a request cannot change the file of a node");
+        }
         if (resource.type() == ConfigResource.Type.CLIENT_METRICS) {
             String tooOld = MetadataLevel.subscriptionProblem(image.level());
             return tooOld == null ? null : new Problem(ErrorCode.INVALID_REQUEST, tooOld);
@@ -272,7 +294,9 @@ final class ConfigChanges {
         if (conflict != null) {
             return invalid(conflict);
         }
-        return before.containsKey(ClusterImage.MIN_ISR_KEY) && !after.containsKey(ClusterImage.MIN_ISR_KEY)
+        return image.level() < MetadataLevel.NODE_FILES
+                        && before.containsKey(ClusterImage.MIN_ISR_KEY)
+                        && !after.containsKey(ClusterImage.MIN_ISR_KEY)
                 ? invalid("Cluster-level min.insync.replicas cannot be removed while ELR is enabled.")
                 : null;
     }

@@ -41,6 +41,10 @@ public final class Controller {
         if (refusal != null) {
             return Decision.nothing(refusal, Causes.controller(kind(command), "the request is invalid"));
         }
+        return FileSettings.around(pending, command, context.settings(), image -> completed(image, command, context));
+    }
+
+    private static Decision completed(ClusterImage pending, QuorumCommand command, DecideContext context) {
         Decision decision = decided(pending, command, context);
         Map<PartitionId, UncleanElectionFacts> unclean = UncleanElectionFacts.in(pending, command, decision);
         decision = LossRules.noted(pending, unclean, UncleanRecovery.told(pending, unclean.values(), decision));
@@ -70,7 +74,7 @@ public final class Controller {
         } else if (command instanceof QuorumCommand.CreateTopics create) {
             return TopicCreation.decide(pending, create, context);
         } else if (command instanceof QuorumCommand.DeleteTopics delete) {
-            return TopicDeletion.decide(pending, delete, context.now());
+            return TopicDeletion.decide(pending, delete, context);
         } else if (command instanceof QuorumCommand.RestoreTopic restore) {
             return Undo.restore(pending, restore, context);
         } else if (command instanceof QuorumCommand.PurgeTopics purge) {
@@ -104,7 +108,7 @@ public final class Controller {
         } else if (command instanceof QuorumCommand.UnregisterBroker gone) {
             return BrokerLifecycle.unregister(pending, gone, context.outOfService());
         } else if (command instanceof QuorumCommand.FinalizeLevel raise) {
-            return FeatureLevels.decide(pending, raise);
+            return InheritedDefaults.noted(pending, FeatureLevels.decide(pending, raise), context.settings());
         } else if (command instanceof QuorumCommand.ReportOutOfService report) {
             return ReplicaFailures.decide(pending, report, context);
         } else if (command instanceof QuorumCommand.ReportLogs report) {
@@ -115,6 +119,12 @@ public final class Controller {
             return RackWaivers.decide(pending, waive, context.outOfService());
         } else if (command instanceof QuorumCommand.PlaceController place) {
             return ControllerRacks.decide(pending, place);
+        } else if (command instanceof QuorumCommand.NoteFile note) {
+            return FileSettings.decide(pending, note);
+        } else if (command instanceof QuorumCommand.SettleOrigins origins) {
+            return InheritedDefaults.decide(pending, origins);
+        } else if (command instanceof QuorumCommand.AddReplicas add) {
+            return ReplicaGrowth.decide(pending, add, context);
         } else if (command instanceof QuorumCommand.NoteDifference note) {
             return DifferenceNotes.decide(note);
         } else if (command instanceof QuorumCommand.DismissLosses dismiss) {

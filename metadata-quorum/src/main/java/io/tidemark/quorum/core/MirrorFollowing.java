@@ -125,7 +125,7 @@ final class MirrorFollowing {
         require(topics < MirrorChange.MAX_TOPICS, "the mirror has %s topics; start a second one", topics);
         Mirror.Settings settings = mirror.settings();
         int replicas = settings.replicationFactor() == -1
-                ? change.context.settings().defaultReplicationFactor()
+                ? change.context.settings().replicasIn(change.image)
                 : settings.replicationFactor();
         Map<String, String> configs = settings.followed(Map.of(), source.configs());
         configs.putAll(settings.configs());

@@ -138,7 +138,7 @@ final class MirrorRewinds {
             if (change.has(topic)) {
                 change.requireUnprotected(topic, "be dropped");
                 require(
-                        change.context.settings().topicDeletion(),
+                        change.context.settings().deletesTopicsIn(change.image),
                         ErrorCode.TOPIC_DELETION_DISABLED,
                         "delete.topic.enable is false, so %s stays",
                         name);

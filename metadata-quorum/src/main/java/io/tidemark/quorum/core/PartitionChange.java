@@ -212,10 +212,7 @@ final class PartitionChange {
                 floorAfter(isr, unclean),
                 beside.reports().equals(before.unproven()) ? null : beside.reports(),
                 longerLog,
-                placed.pinned() == before.placing().pinned()
-                                && placed.move() == before.placing().move()
-                        ? null
-                        : placed,
+                placed.equals(before.placing()) ? null : placed,
                 waivedTo);
         return always || namesAField(change) ? Optional.of(change) : Optional.empty();
     }

@@ -8,6 +8,7 @@ import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.MetadataRecord.PartitionCreated;
 import io.tidemark.model.metadata.PartitionState;
+import io.tidemark.model.metadata.Placing;
 import io.tidemark.model.metadata.QuorumCommand.CreatePartitions;
 import io.tidemark.model.metadata.QuorumCommand.Growth;
 import io.tidemark.model.metadata.QuorumReply;
@@ -110,12 +111,15 @@ final class PartitionGrowth {
             List<Integer> replicas = wanted.assignment().isEmpty()
                     ? placement.next(replicationFactor, wishes)
                     : placement.chosen(wanted.assignment().get(number - present));
-            records.add(new PartitionCreated(ReplicaLists.firstState(
+            PartitionState first = ReplicaLists.firstState(
                     image,
                     new PartitionId(topic.id(), number),
                     replicas,
                     !wanted.assignment().isEmpty(),
-                    wishes)));
+                    wishes);
+            boolean grows =
+                    topic.partition(0).placing().grows() && !first.placing().pinned();
+            records.add(new PartitionCreated(grows ? first.withPlacing(Placing.GROWING) : first));
         }
         added += wanted.count() - present;
         return new Topics.Result(wanted.name(), topic.id(), wanted.count(), replicationFactor, ErrorCode.NONE, "");

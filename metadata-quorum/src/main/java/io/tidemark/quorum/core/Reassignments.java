@@ -153,7 +153,10 @@ final class Reassignments {
     }
 
     private int minIsr(PartitionState state, Assignment assignment) {
-        return image.effectiveMinIsr(image.anyTopic(state.id().topicId()).name(), assignment.size());
+        return image.effectiveMinIsr(
+                image.anyTopic(state.id().topicId()).name(),
+                assignment.size(),
+                assignment.replicas().size() - assignment.adding().size());
     }
 
     private PartitionChange change(PartitionState state, Assignment assignment) {

@@ -72,7 +72,8 @@ final class ReplicaLists {
         PartitionState first = PartitionState.created(id, replicas, isr, isr.get(0))
                 .withPlacing(byClient ? Placing.byClient(image.level()) : Placing.FREE);
         return image.level() >= MetadataLevel.SEATS_AT_CREATION
-                ? first.withFirstSeats(wishes.minIsr(), RackRule.NONE.derived(wishes.racks(), first, image.brokers()))
+                ? first.withFirstSeats(
+                        wishes.minIsr(), image.level(), RackRule.NONE.derived(wishes.racks(), first, image.brokers()))
                 : first;
     }
 

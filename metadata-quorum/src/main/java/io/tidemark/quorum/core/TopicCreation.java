@@ -4,12 +4,15 @@ import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ConfigResource;
+import io.tidemark.model.metadata.DefaultReplicas;
 import io.tidemark.model.metadata.ErrorCode;
+import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.MetadataRecord.ConfigSet;
 import io.tidemark.model.metadata.MetadataRecord.PartitionCreated;
 import io.tidemark.model.metadata.MetadataRecord.TopicCreated;
 import io.tidemark.model.metadata.PartitionState;
+import io.tidemark.model.metadata.Placing;
 import io.tidemark.model.metadata.QuorumCommand.CreateTopics;
 import io.tidemark.model.metadata.QuorumCommand.NewTopic;
 import io.tidemark.model.metadata.QuorumReply;
@@ -119,8 +122,14 @@ final class TopicCreation {
         addTopic(topic.name(), id, topic.configs());
         int count = TopicRows.count(topic, settings);
         int replicationFactor = replicationFactor(topic);
+        boolean grows = image.level() >= MetadataLevel.SAFE_REPLICAS
+                && topic.assignment().isEmpty()
+                && topic.replicationFactor() == -1
+                && replicationFactor < DefaultReplicas.FULL
+                && settings.chosenReplicas(image).isEmpty();
         placed(id, List.of(), count, replicationFactor, topic.assignment())
-                .forEach(state -> records.add(new PartitionCreated(state)));
+                .forEach(
+                        state -> records.add(new PartitionCreated(grows ? state.withPlacing(Placing.GROWING) : state)));
         return new Topics.Result(
                 topic.name(), validateOnly ? TopicId.ZERO : id, count, replicationFactor, ErrorCode.NONE, "");
     }
@@ -159,7 +168,7 @@ final class TopicCreation {
         if (!topic.assignment().isEmpty()) {
             return topic.assignment().get(0).size();
         }
-        return topic.replicationFactor() == -1 ? settings.defaultReplicationFactor() : topic.replicationFactor();
+        return topic.replicationFactor() == -1 ? settings.replicasIn(image) : topic.replicationFactor();
     }
 
     TopicId unusedId() {

@@ -1,7 +1,6 @@
 package io.tidemark.quorum.core;
 
 import io.tidemark.model.TopicId;
-import io.tidemark.model.WallTime;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.CopyState;
 import io.tidemark.model.metadata.ErrorCode;
@@ -24,7 +23,13 @@ import java.util.Set;
 final class TopicDeletion {
     private TopicDeletion() {}
 
-    static Decision decide(ClusterImage image, DeleteTopics command, WallTime now) {
+    static Decision decide(ClusterImage image, DeleteTopics command, DecideContext context) {
+        if (!context.settings().deletesTopicsIn(image)) {
+            return Decision.refused(
+                    ErrorCode.TOPIC_DELETION_DISABLED,
+                    "delete.topic.enable is false",
+                    Causes.client("DeleteTopics", command.client()));
+        }
         List<MetadataRecord> records = new ArrayList<>();
         List<Topics.Result> results = new ArrayList<>();
         List<TopicRows.Row> rows = TopicRows.of(command);
@@ -45,7 +50,7 @@ final class TopicDeletion {
                 results.add(MirroredTopicRules.unlessWritable(image, topic, "be deleted")
                         .row(topic.name(), topic.id()));
             } else {
-                records.add(Undo.delete(image, topic, command.client(), now));
+                records.add(Undo.delete(image, topic, command.client(), context.now()));
                 results.add(new Topics.Result(
                         topic.name(), topic.id(), topic.partitions().size(), -1, ErrorCode.NONE, ""));
             }

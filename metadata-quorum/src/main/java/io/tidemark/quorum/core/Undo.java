@@ -106,7 +106,7 @@ final class Undo {
             return new Problem(
                     ErrorCode.TOPIC_ALREADY_EXISTS,
                     "another topic has the name " + name + " now; choose another name, or replace that topic");
-        } else if (!settings.topicDeletion()) {
+        } else if (!settings.deletesTopicsIn(image)) {
             return new Problem(
                     ErrorCode.TOPIC_DELETION_DISABLED,
                     "delete.topic.enable is false, so " + name + " stays; choose another name");

@@ -48,8 +48,14 @@ final class CauseWords {
             case "RegisterBroker" -> register(entry, index);
             case "RenewReplica", "ReportOutOfService", "ReportDisks", "ReportLogs" ->
                 "broker " + cause.brokerId() + " reports: " + cause.reason();
-            case "BalanceLeaders", "RebuildReplicas", "ElectFromReports", "WaiveRacks", "PlaceController" ->
-                cause.reason();
+            case "BalanceLeaders",
+                    "RebuildReplicas",
+                    "ElectFromReports",
+                    "WaiveRacks",
+                    "PlaceController",
+                    "NoteFile",
+                    "SettleOrigins",
+                    "AddReplicas" -> cause.reason();
             case "MoveReplicas" -> "the balancer " + cause.reason();
             case "Unpin" -> client(cause) + " left the placement to the balancer";
             case "DismissLosses" -> client(cause) + " dismissed notices of records that may be missing";

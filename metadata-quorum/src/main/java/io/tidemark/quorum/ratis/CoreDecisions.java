@@ -18,11 +18,13 @@ import io.tidemark.quorum.core.DecideContext;
 import io.tidemark.quorum.core.Decision;
 import io.tidemark.quorum.core.ElectionRemainder;
 import io.tidemark.quorum.core.FenceRemainder;
+import io.tidemark.quorum.core.FileSettings;
 import io.tidemark.quorum.core.HeartbeatOutcome;
 import io.tidemark.quorum.core.LeadersMoved;
 import io.tidemark.quorum.core.OutOfService;
 import io.tidemark.quorum.core.ProcessWatch;
 import io.tidemark.quorum.core.RackWaivers;
+import io.tidemark.quorum.core.ReplicaGrowth;
 import io.tidemark.quorum.core.ReportWaits;
 import io.tidemark.quorum.core.RivalProcesses;
 import io.tidemark.quorum.core.StatelessChecks;
@@ -30,6 +32,7 @@ import io.tidemark.quorum.core.balance.FullDisks;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Connects the rules of {@code quorum.core} with the broker sessions and the other soft state of the active controller.
@@ -47,6 +50,7 @@ public final class CoreDecisions implements DecisionMaker {
     private final ElectionRemainder elections = new ElectionRemainder();
     private final ReportWaits reports = new ReportWaits();
     private final RackWaivers waivers;
+    private final ReplicaGrowth growth = new ReplicaGrowth();
     private final LeadersMoved moved = new LeadersMoved();
     private final RivalProcesses rivals = new RivalProcesses();
     private OutOfService outOfService = OutOfService.NONE;
@@ -189,8 +193,14 @@ public final class CoreDecisions implements DecisionMaker {
             reports.due(applied, outOfService, broker -> sessionAlive(broker, now), now)
                     .ifPresent(due::add);
             waivers.due(applied, outOfService, now).ifPresent(due::add);
+            growth.due(applied, settings, full, now).ifPresent(due::add);
             return due;
         }
+    }
+
+    @Override
+    public Optional<QuorumCommand> fileReport(ClusterImage applied, List<Integer> members) {
+        return FileSettings.due(applied, settings.file(), members);
     }
 
     @Override

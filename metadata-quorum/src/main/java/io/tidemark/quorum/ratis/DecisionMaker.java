@@ -8,11 +8,13 @@ import io.tidemark.model.metadata.QuorumCommand.BrokerRef;
 import io.tidemark.model.metadata.QuorumQuery;
 import io.tidemark.model.metadata.QuorumReply;
 import io.tidemark.quorum.core.Decision;
+import io.tidemark.quorum.core.FileSettings;
 import io.tidemark.quorum.core.HeartbeatOutcome;
 import io.tidemark.quorum.core.ProcessWatch;
 import io.tidemark.quorum.core.balance.FullDisks;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The decisions of the active controller, as the Ratis side needs them: commands decided on images, and the sessions of
@@ -64,6 +66,11 @@ public interface DecisionMaker {
      * for one entry.
      */
     List<QuorumCommand> duties(long term, ClusterImage applied, MonoTime now);
+
+    /** Returns the report of this controller's file if one is due, also on a follower. See {@link FileSettings#due}. */
+    default Optional<QuorumCommand> fileReport(ClusterImage applied, List<Integer> members) {
+        return Optional.empty();
+    }
 
     /** Returns what to do about the connections to brokers, and the latest time to ask again (B5). */
     Watching watch(long term, ClusterImage applied, MonoTime now);

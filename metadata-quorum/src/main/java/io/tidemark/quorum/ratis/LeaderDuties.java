@@ -44,6 +44,7 @@ final class LeaderDuties implements AutoCloseable {
     private final long noOpIntervalMs;
     private final FirstEntry first;
     private final ControllerPlace place;
+    private final OwnReports reports;
     private final ScheduledThreadPoolExecutor thread;
     private long lastQuestionMs;
     private long ticks;
@@ -74,6 +75,7 @@ final class LeaderDuties implements AutoCloseable {
         this.lastQuestionMs = clock.mono().ms() - LEFT_OUT_QUESTION_MS;
         this.first = first;
         this.place = place;
+        this.reports = new OwnReports(settings, machine, decisions, clock);
         this.thread = new ScheduledThreadPoolExecutor(
                 1,
                 Threads.daemon("controller-" + settings.nodeId() + "-duties"),
@@ -113,7 +115,9 @@ final class LeaderDuties implements AutoCloseable {
                 machine.membership().endIfRemoved();
             }
             if (info.isAlive() && info.getLeaderId() != null) {
-                place.tick(info.isLeader() && info.isLeaderReady());
+                boolean active = info.isLeader() && info.isLeaderReady();
+                reports.tick(active);
+                place.tick(active);
             }
         } catch (RuntimeException e) {
             LOG.error("a task of the active controller failed, retrying", e);

@@ -360,6 +360,7 @@ public record ClusterStatus(
                     image.topics().values(),
                     controllers.stream().map(Controller::id).toList()));
             warnings.addAll(IdleSettings.warnings(image, any -> true));
+            warnings.addAll(UnheededFiles.of(image));
         }
         warnings.addAll(backups().warnings());
         nodes.forEach(node -> node.warnings().forEach(warning -> warnings.add("node " + node.id() + ": " + warning)));

@@ -116,8 +116,9 @@ public final class Diagnosis {
                         .filter(text -> readable.test(ConfigResource.topic(topic.name())))
                         .map(text -> new Line(text, false, topic.name(), null, null))
                         .stream());
-        Stream<Line> idle =
-                IdleSettings.warnings(image, readable).stream().map(text -> new Line(text, false, null, null, null));
+        List<String> ofFiles = readable.test(ConfigResource.CLUSTER_DEFAULT) ? UnheededFiles.of(image) : List.of();
+        Stream<Line> idle = Stream.concat(IdleSettings.warnings(image, readable).stream(), ofFiles.stream())
+                .map(text -> new Line(text, false, null, null, null));
         return Stream.concat(ofMinIsr, idle).toList();
     }
 

@@ -40,7 +40,7 @@ final class IdleSettings {
                     String reason = switch (resource.type()) {
                         case BROKER -> ofBrokers(resource, key, value, image.level());
                         case TOPIC -> ofTopic(key, value);
-                        case GROUP, CLIENT_METRICS -> null;
+                        case GROUP, CLIENT_METRICS, FILE -> null;
                     };
                     if (reason != null && readable.test(resource)) {
                         owners.computeIfAbsent(key + " has no effect: " + reason, any -> new TreeSet<>())

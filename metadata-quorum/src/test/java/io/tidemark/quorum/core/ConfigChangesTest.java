@@ -77,7 +77,7 @@ class ConfigChangesTest {
         assertThat(alter(new ConfigChange(TOPIC, true, List.of(set("segment.ms", "7")))))
                 .containsExactly(ErrorCode.NONE);
         assertThat(c.image.configs(TOPIC)).containsOnlyKeys("segment.ms").containsEntry("segment.ms", "7");
-        assertThat(c.state().minIsr()).as("the cluster's default again").isEqualTo(1);
+        assertThat(c.state().minIsr()).as("the cluster's default again").isEqualTo(2);
     }
 
     @Test
@@ -151,7 +151,8 @@ class ConfigChangesTest {
         alter(change(TOPIC, delete("min.insync.replicas")));
         assertThat(alter(change(CLUSTER, set("min.insync.replicas", "3")))).containsExactly(ErrorCode.NONE);
         assertThat(c.state().minIsr()).isEqualTo(3);
-        assertThat(alter(change(CLUSTER, delete("min.insync.replicas")))).containsExactly(ErrorCode.INVALID_CONFIG);
+        assertThat(alter(change(CLUSTER, delete("min.insync.replicas")))).containsExactly(ErrorCode.NONE);
+        assertThat(c.state().minIsr()).isEqualTo(2);
         assertThat(alter(change(CLUSTER, set("min.insync.replicas", "0")))).containsExactly(ErrorCode.INVALID_CONFIG);
         assertThat(alter(change(CLUSTER, set("log.retention.hours", "5")))).containsExactly(ErrorCode.INVALID_CONFIG);
         assertThat(alter(change(CLUSTER, set("queued.max.requests", "5")))).containsExactly(ErrorCode.INVALID_CONFIG);

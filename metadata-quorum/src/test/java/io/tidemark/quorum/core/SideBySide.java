@@ -4,9 +4,11 @@ import io.tidemark.model.EpochHistory;
 import io.tidemark.model.MonoTime;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
+import io.tidemark.model.metadata.BalanceSettings;
 import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ConfigResource;
+import io.tidemark.model.metadata.Deletion;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.Floor;
 import io.tidemark.model.metadata.PartitionState;
@@ -66,6 +68,10 @@ final class SideBySide {
         this.explained = explained;
         this.answers = answers;
         ours = TestCluster.bootstrapped(Map.of());
+        ours.run(new QuorumCommand.NoteFile(
+                101,
+                Map.of(ClusterImage.MIN_ISR_KEY, "1", Deletion.RETENTION, "0", BalanceSettings.MODE, "advise"),
+                List.of()));
         kafka.setConfig(null, ClusterImage.MIN_ISR_KEY, "1");
         run(new Step.Config(null, ClusterImage.MIN_ISR_KEY, "1"));
         liveness.activate(1, ours.image, now());
@@ -358,7 +364,11 @@ final class SideBySide {
         } else if (step instanceof Step.Delete delete) {
             return kafka.deleteTopic(delete.topic());
         } else if (step instanceof Step.Config config) {
-            int error = kafka.setConfig(config.topic(), config.key(), config.value());
+            // Kafka refuses to delete the cluster's min ISR; here the value of the file returns (R7.132).
+            boolean backToFile = config.topic() == null
+                    && config.value() == null
+                    && config.key().equals(ClusterImage.MIN_ISR_KEY);
+            int error = kafka.setConfig(config.topic(), config.key(), backToFile ? "1" : config.value());
             if (config.key().equals(RecoveryStrategy.UNCLEAN_KEY) && !ours.lastRecords.isEmpty()) {
                 kafka.electUncleanly(); // Kafka does so within five minutes; here it happens at once (R7.35)
             }

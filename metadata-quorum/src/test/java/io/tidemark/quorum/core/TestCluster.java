@@ -13,6 +13,7 @@ import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ConfigResource;
 import io.tidemark.model.metadata.Endpoint;
 import io.tidemark.model.metadata.ErrorCode;
+import io.tidemark.model.metadata.FileDefaults;
 import io.tidemark.model.metadata.Floor;
 import io.tidemark.model.metadata.MetadataEntry;
 import io.tidemark.model.metadata.MetadataLevel;
@@ -76,6 +77,11 @@ final class TestCluster {
 
     private final Map<Integer, Integer> incarnations = new HashMap<>();
     private long random = 1;
+
+    /** Returns the settings of controller 101, whose file has these values. */
+    static ControllerSettings withFile(Map<String, String> file) {
+        return new ControllerSettings(CLUSTER_ID, 1, 3, 10_000, true, false, new ControllerSettings.File(101, file));
+    }
 
     static TestCluster bootstrapped(Map<String, String> configs) {
         TestCluster cluster = new TestCluster();
@@ -175,6 +181,12 @@ final class TestCluster {
     /** Registers a broker for the first time, and unfences it. */
     void start(int id) {
         assertThat(register(id, Return.UNCLEAN)).isInstanceOf(QuorumReply.Registered.class);
+        unfence(id);
+    }
+
+    /** Like {@link #start(int)}, for a broker whose file has these values. */
+    void start(int id, Map<String, String> file) {
+        run(returning(id, Return.UNCLEAN).with(new FileDefaults(true, file)));
         unfence(id);
     }
 

@@ -40,6 +40,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.UnaryOperator;
@@ -86,7 +87,7 @@ public final class QuorumHarness implements AutoCloseable {
     private final Path root;
     private String clusterId = Uuids.random();
     private final List<QuorumVoter> voters;
-    private final Function<String, DecisionMaker> decisions;
+    private final BiFunction<String, Integer, DecisionMaker> decisions;
     private final NodeClock clock;
     private final UnaryOperator<QuorumSettings> adjust;
     private final QuorumRpc rpc;
@@ -100,6 +101,16 @@ public final class QuorumHarness implements AutoCloseable {
      */
     public static QuorumHarness withCore(Path root, int controllers, long sessionMs) {
         return new QuorumHarness(root, controllers, core(sessionMs));
+    }
+
+    /** Starts controllers that report these values of their files, by id. Each start asks for them anew. */
+    public static QuorumHarness withFiles(Path root, int controllers, IntFunction<Map<String, String>> files) {
+        BiFunction<String, Integer, DecisionMaker> decisions = (clusterId, id) -> new CoreDecisions(
+                new ControllerSettings(
+                        clusterId, 1, 3, 10_000, true, false, new ControllerSettings.File(id, files.apply(id))),
+                SESSION_MS,
+                250);
+        return new QuorumHarness(root, controllers, decisions, RPC, NodeClock.SYSTEM, UnaryOperator.identity());
     }
 
     /** Starts one controller that founds its cluster at an older metadata level, as an earlier release did. */
@@ -226,6 +237,16 @@ public final class QuorumHarness implements AutoCloseable {
             Path root,
             int controllers,
             Function<String, DecisionMaker> decisions,
+            QuorumRpc rpc,
+            NodeClock clock,
+            UnaryOperator<QuorumSettings> adjust) {
+        this(root, controllers, (clusterId, id) -> decisions.apply(clusterId), rpc, clock, adjust);
+    }
+
+    private QuorumHarness(
+            Path root,
+            int controllers,
+            BiFunction<String, Integer, DecisionMaker> decisions,
             QuorumRpc rpc,
             NodeClock clock,
             UnaryOperator<QuorumSettings> adjust) {
@@ -379,7 +400,7 @@ public final class QuorumHarness implements AutoCloseable {
     private QuorumServer start(int id, QuorumSettings settings) throws IOException {
         return QuorumServer.start(
                 settings,
-                decisions.apply(clusterId),
+                decisions.apply(clusterId, id),
                 clock,
                 (what, cause) -> failures.add("controller " + id + ": " + what + " " + cause));
     }

@@ -26,11 +26,12 @@ public final class BalanceCodec {
         return PlacingP.newBuilder()
                 .setPinned(placing.pinned())
                 .setMoveValue(placing.move().ordinal())
+                .setGrows(placing.grows())
                 .build();
     }
 
     static Placing placing(PlacingP stored) {
-        Placing placing = new Placing(stored.getPinned(), reason(stored.getMove()));
+        Placing placing = new Placing(stored.getPinned(), reason(stored.getMove()), stored.getGrows());
         return placing.moving() ? placing : placing.atRest();
     }
 

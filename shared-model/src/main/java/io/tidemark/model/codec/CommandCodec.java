@@ -182,6 +182,12 @@ public final class CommandCodec {
             builder.setFinalizeLevel(AdminCodec.of(raise));
         } else if (command instanceof QuorumCommand.NoteDifference note) {
             builder.setNoteDifference(StampCodec.of(note));
+        } else if (command instanceof QuorumCommand.NoteFile note) {
+            builder.setNoteFile(DefaultsCodec.of(note));
+        } else if (command instanceof QuorumCommand.SettleOrigins origins) {
+            builder.setSettleOrigins(DefaultsCodec.of(origins));
+        } else if (command instanceof QuorumCommand.AddReplicas add) {
+            builder.setAddReplicas(DefaultsCodec.of(add));
         } else if (command instanceof QuorumCommand.NoOp) {
             builder.setNoOp(DoneP.getDefaultInstance());
         } else {
@@ -257,6 +263,9 @@ public final class CommandCodec {
             case ELECT_FROM_REPORTS -> LogReportCodec.electFromReports(command.getElectFromReports());
             case DISMISS_LOSSES -> LossCodec.command(command.getDismissLosses());
             case FINALIZE_LEVEL -> AdminCodec.finalizeLevel(command.getFinalizeLevel());
+            case NOTE_FILE -> DefaultsCodec.note(command.getNoteFile());
+            case SETTLE_ORIGINS -> DefaultsCodec.origins(command.getSettleOrigins());
+            case ADD_REPLICAS -> DefaultsCodec.add(command.getAddReplicas());
             case NOTE_DIFFERENCE -> StampCodec.note(command.getNoteDifference());
             case NO_OP -> new QuorumCommand.NoOp();
             case KIND_NOT_SET -> throw new UnreadableException("a command of a kind that this version does not know");

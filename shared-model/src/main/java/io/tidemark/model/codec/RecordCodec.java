@@ -330,7 +330,7 @@ public final class RecordCodec {
                 .setWaivedMs(state.racks().waivedMs());
         state.unproven().forEach(report -> builder.addUnproven(Protos.of(report)));
         state.history().elections().forEach(election -> builder.addElections(Protos.of(election)));
-        if (state.placing().pinned() || state.placing().moving()) {
+        if (!state.placing().equals(Placing.FREE)) {
             builder.setPlacing(BalanceCodec.of(state.placing()));
         }
         if (!state.copy().isNone()) {
@@ -458,6 +458,7 @@ public final class RecordCodec {
             case TOPIC -> new ConfigResource(ConfigResource.Type.TOPIC, config.getName());
             case BROKER -> new ConfigResource(ConfigResource.Type.BROKER, config.getName());
             case CLIENT_METRICS -> new ConfigResource(ConfigResource.Type.CLIENT_METRICS, config.getName());
+            case FILE -> new ConfigResource(ConfigResource.Type.FILE, config.getName());
             case GROUP -> new ConfigResource(ConfigResource.Type.GROUP, config.getName());
             case UNRECOGNIZED ->
                 throw new UnreadableException("unknown kind of config resource " + config.getTypeValue());

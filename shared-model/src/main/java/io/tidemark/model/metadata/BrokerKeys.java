@@ -2,6 +2,7 @@ package io.tidemark.model.metadata;
 
 import io.tidemark.config.AddressCounts;
 import io.tidemark.config.CleanerConfig;
+import io.tidemark.config.ClusterValues;
 import io.tidemark.config.DiskConfig;
 import io.tidemark.config.GroupKeys;
 import io.tidemark.config.KafkaKeys;
@@ -9,6 +10,7 @@ import io.tidemark.config.Key;
 import io.tidemark.config.Keys;
 import io.tidemark.config.KnownKeys;
 import io.tidemark.model.WholeNumbers;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -51,6 +53,20 @@ public final class BrokerKeys {
     /** True if only the cluster as a whole can have a value, because the controllers act on it. */
     public static boolean forAllAlike(String key) {
         return COMMON.contains(key);
+    }
+
+    /** Returns the keys of {@link #forAllAlike}, in alphabetical order. */
+    public static List<String> ofWholeCluster() {
+        return COMMON.stream().sorted().toList();
+    }
+
+    public static String standard(String key) {
+        return Keys.get(key).standard();
+    }
+
+    /** True if a controller can report this value of its file. */
+    public static boolean legalInReport(String key, String value) {
+        return ClusterValues.isLegal(key, value);
     }
 
     /**
@@ -102,10 +118,13 @@ public final class BrokerKeys {
                 : null;
     }
 
-    /** Returns the broker's own value, else the cluster's default, else null: the value in its file applies then. */
+    /** Returns the broker's own value, else the cluster's default, else that of the {@link BrokerFiles}, else null: its file applies then. */
     public static String value(ClusterImage image, int brokerId, String key) {
         String own = image.configs(ConfigResource.broker(brokerId)).get(key);
-        return own != null ? own : image.configs(ConfigResource.CLUSTER_DEFAULT).get(key);
+        String requested = own != null
+                ? own
+                : image.configs(ConfigResource.CLUSTER_DEFAULT).get(key);
+        return requested != null ? requested : image.brokerFiles().instead(brokerId, key);
     }
 
     /** Like {@link #value}, but leaves out an illegal value: earlier versions stored values unchecked. */

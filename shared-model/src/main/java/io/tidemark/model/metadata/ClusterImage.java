@@ -80,6 +80,9 @@ public final class ClusterImage {
     /** Sum of the digests of all brokers, topics, partitions, configuration values and levels of other features. */
     private final long valueDigest;
 
+    /** Derived at its first use. Threads may race to that, and come to equal values. */
+    private BrokerFiles brokerFiles;
+
     ClusterImage(
             long index,
             long tip,
@@ -373,12 +376,28 @@ public final class ClusterImage {
 
     /**
      * The value that applies on broker {@code brokerId}: the topic's own, else that broker's, else the cluster's
-     * default, else null.
+     * default, else the safest of the brokers' files if these disagree. Otherwise null: the broker's own file applies.
      */
     public String topicConfig(String topic, String key, int brokerId) {
         String own = configs(ConfigResource.topic(topic)).get(key);
         String brokers = own != null ? own : brokerDefault(ConfigResource.broker(brokerId), key);
-        return brokers != null ? brokers : brokerDefault(ConfigResource.CLUSTER_DEFAULT, key);
+        String requested = brokers != null ? brokers : brokerDefault(ConfigResource.CLUSTER_DEFAULT, key);
+        return requested != null ? requested : brokerFiles().instead(brokerId, key);
+    }
+
+    public BrokerFiles brokerFiles() {
+        BrokerFiles files = brokerFiles;
+        if (files == null) {
+            files = BrokerFiles.of(this);
+            brokerFiles = files;
+        }
+        return files;
+    }
+
+    /** True if the brokers' files disagree as they did in that earlier image. */
+    public boolean hasBrokerFilesOf(ClusterImage earlier) {
+        return (brokers == earlier.brokers && level == earlier.level)
+                || brokerFiles().safest().equals(earlier.brokerFiles().safest());
     }
 
     private String brokerDefault(ConfigResource resource, String topicKey) {
@@ -386,13 +405,20 @@ public final class ClusterImage {
         return key == null ? null : configs(resource).get(key);
     }
 
-    /** The effective min ISR of a partition of that topic with {@code targetReplicas} target replicas (B3). */
-    public int effectiveMinIsr(String topic, int targetReplicas) {
-        return minIsr(topicConfig(topic, MIN_ISR_KEY), targetReplicas);
+    /**
+     * The effective min ISR of a partition of that topic (B3).
+     *
+     * @param formerReplicas those that no reassignment is adding
+     */
+    public int effectiveMinIsr(String topic, int targetReplicas, int formerReplicas) {
+        return minIsr(topicConfig(topic, MIN_ISR_KEY), level, targetReplicas, formerReplicas);
     }
 
-    static int minIsr(String configured, int targetReplicas) {
-        return Math.max(1, Math.min(configured == null ? 1 : Integer.parseInt(configured), targetReplicas));
+    /** The default rises only once a reassignment has added the third replica, so that writes go on during the copy. */
+    static int minIsr(String configured, int level, int targetReplicas, int formerReplicas) {
+        return configured == null
+                ? DefaultReplicas.minIsr(level, Math.min(targetReplicas, formerReplicas))
+                : Math.max(1, Math.min(Integer.parseInt(configured), targetReplicas));
     }
 
     /** Partitions with a replica on that broker. */

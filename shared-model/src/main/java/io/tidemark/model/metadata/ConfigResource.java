@@ -12,10 +12,26 @@ public record ConfigResource(Type type, String name) {
         /** A consumer group, whether it exists or not. */
         GROUP,
         /** A subscription to the metrics of clients. */
-        CLIENT_METRICS
+        CLIENT_METRICS,
+        /** What the controllers note about their files. Requests cannot name it. */
+        FILE
     }
 
     public static final ConfigResource CLUSTER_DEFAULT = new ConfigResource(Type.BROKER, "");
+
+    /** Has a key for the id of each controller that has reported its {@link #file}. */
+    public static final ConfigResource CONTROLLERS = new ConfigResource(Type.FILE, "controllers");
+
+    /** Has those values of {@link #CLUSTER_DEFAULT} that come from the nodes' files, and not from a request (R7.132). */
+    public static final ConfigResource FROM_FILES = new ConfigResource(Type.FILE, "followed");
+
+    /** Has those values of {@link #CLUSTER_DEFAULT} that are older than level 7, until their origin is looked up. */
+    public static final ConfigResource OF_UNKNOWN_ORIGIN = new ConfigResource(Type.FILE, "inherited");
+
+    /** Returns the resource with the values of a controller's file. */
+    public static ConfigResource file(int controllerId) {
+        return new ConfigResource(Type.FILE, Integer.toString(controllerId));
+    }
 
     public static ConfigResource broker(int id) {
         return new ConfigResource(Type.BROKER, Integer.toString(id));

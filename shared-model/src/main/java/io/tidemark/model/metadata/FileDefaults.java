@@ -4,11 +4,11 @@ import com.google.common.collect.ImmutableSortedMap;
 import java.util.Map;
 
 /**
- * The defaults for topics that a broker's file sets. The broker registers them, so that {@link ClusterDefaults} does
- * not depend on which brokers run.
+ * The values of a broker's file that requests can override, or with which records can be lost. The broker registers them, so that
+ * {@link ClusterDefaults} and {@link BrokerFiles} do not depend on which brokers run.
  *
  * @param known false if the broker has registered below {@link MetadataLevel#FILE_DEFAULTS}
- * @param values by the keys of topics
+ * @param values by the keys of topics, where topics have one
  */
 public record FileDefaults(boolean known, Map<String, String> values) {
     public static final FileDefaults UNKNOWN = new FileDefaults(false, Map.of());

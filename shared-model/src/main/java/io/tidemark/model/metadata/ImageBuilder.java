@@ -408,8 +408,9 @@ public final class ImageBuilder {
                 backups = backups.withCountedIds(nextProducerId);
             }
             level = newLevel;
-            // An earlier version may have stored the key, which it did not know.
-            if (clusterDefault(RackSettings.MIN) != null) {
+            // An earlier version may have stored the key, which it did not know. The default min ISR depends on the
+            // level.
+            if (clusterDefault(RackSettings.MIN) != null || level >= MetadataLevel.SAFE_REPLICAS) {
                 deriveAllMinimums();
             }
             return;
@@ -633,7 +634,11 @@ public final class ImageBuilder {
     }
 
     private int minIsrOf(PartitionState partition) {
-        return ClusterImage.minIsr(setting(partition, ClusterImage.MIN_ISR_KEY), partition.targetReplicas());
+        return ClusterImage.minIsr(
+                setting(partition, ClusterImage.MIN_ISR_KEY),
+                level,
+                partition.targetReplicas(),
+                partition.replicas().size() - partition.adding().size());
     }
 
     private RackRule racksOf(PartitionState partition) {

@@ -18,7 +18,7 @@ import java.util.Set;
  * @param eligibility partitions that this broker leads and whose own state is unchanged, but one of whose replicas was
  *     registered, fenced, unfenced or began to shut down (B14), or went offline with its disk (D5)
  * @param reconfigured partitions with a replica on this broker whose own state is unchanged, but not the configuration
- *     of their topic, of this broker or of the cluster
+ *     of their topic, of this broker or of the cluster, or the {@link BrokerFiles}
  * @param repointed partitions with a replica on this broker whose pointer into the cold tier is new or different
  */
 public record LocalChanges(
@@ -82,12 +82,12 @@ public record LocalChanges(
 
     private static List<PartitionState> configChanges(
             ClusterImage before, ClusterImage after, int brokerId, Set<PartitionId> touched) {
-        if (before.configMap() == after.configMap()) {
+        boolean all = !after.hasBrokerFilesOf(before);
+        if (before.configMap() == after.configMap() && !all) {
             return List.of();
         }
         ConfigResource own = ConfigResource.broker(brokerId);
         Set<TopicId> topics = new HashSet<>();
-        boolean all = false;
         // Only the older image has a resource that has lost its last value.
         for (ConfigResource resource : Iterables.concat(differing(after, before), differing(before, after))) {
             TopicState topic = resource.type() == ConfigResource.Type.TOPIC ? after.topic(resource.name()) : null;

@@ -150,6 +150,12 @@ public final class MetadataLevel {
     /** Entries with a {@link Stamp}, the comparison of digests between nodes, and the members in a status (R7.120). */
     public static final int STAMPS = 7;
 
+    /** Configurations of the type {@link ConfigResource.Type#FILE}, and one value for files that disagree. */
+    public static final int NODE_FILES = 7;
+
+    /** The {@link DefaultReplicas}, and partitions that grow to them. */
+    public static final int SAFE_REPLICAS = 7;
+
     private MetadataLevel() {}
 
     /** Explains why a cluster of that level has no settings about racks; null if it has. */

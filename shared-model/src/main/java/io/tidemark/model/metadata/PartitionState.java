@@ -336,8 +336,8 @@ public record PartitionState(
      *
      * @param configuredMinIsr the value of the topic or the cluster; null if neither has one
      */
-    public PartitionState withFirstSeats(String configuredMinIsr, RackRule rule) {
-        if (rule.isEnough(isr, ClusterImage.minIsr(configuredMinIsr, replicas.size()))) {
+    public PartitionState withFirstSeats(String configuredMinIsr, int level, RackRule rule) {
+        if (rule.isEnough(isr, ClusterImage.minIsr(configuredMinIsr, level, replicas.size(), replicas.size()))) {
             return this;
         }
         return new PartitionState(

@@ -6,10 +6,16 @@ package io.tidemark.model.metadata;
  *
  * @param pinned true if a client has chosen them (R7.113)
  * @param move NONE unless the reassignment in progress is the balancer's
+ * @param grows true if the partition began with fewer than its {@link DefaultReplicas}, for lack of brokers (R7.134)
  */
-public record Placing(boolean pinned, MoveReason move) {
+public record Placing(boolean pinned, MoveReason move, boolean grows) {
     public static final Placing FREE = new Placing(false, MoveReason.NONE);
     public static final Placing PINNED = new Placing(true, MoveReason.NONE);
+    public static final Placing GROWING = new Placing(false, MoveReason.NONE, true);
+
+    public Placing(boolean pinned, MoveReason move) {
+        this(pinned, move, false);
+    }
 
     /** Below {@link MetadataLevel#BALANCER} nothing records a client's choice. */
     public static Placing byClient(int level) {
@@ -21,6 +27,6 @@ public record Placing(boolean pinned, MoveReason move) {
     }
 
     public Placing atRest() {
-        return pinned ? PINNED : FREE;
+        return pinned ? PINNED : grows ? GROWING : FREE;
     }
 }

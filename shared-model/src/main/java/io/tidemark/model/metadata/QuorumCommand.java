@@ -572,6 +572,30 @@ public sealed interface QuorumCommand {
     /** Lets these partitions commit without the racks that they have lacked for their waiver's time (RK5). */
     record WaiveRacks(List<PartitionId> partitions) implements QuorumCommand, Duty {}
 
+    /** Gives each of these partitions a further replica, or takes back one that cannot catch up (R7.134). */
+    record AddReplicas(List<PartitionId> partitions) implements QuorumCommand, Duty {}
+
+    /**
+     * Reports the values of a controller's file that count for the whole cluster (R7.130).
+     *
+     * @param members the controllers whose files still count; empty if the sender does not know them
+     */
+    record NoteFile(int controllerId, Map<String, String> values, List<Integer> members) implements QuorumCommand {
+        @Override
+        public String toString() {
+            return "NoteFile[controllerId=" + controllerId + ", values=" + Secret.hideValues(values) + ", members="
+                    + members + "]";
+        }
+    }
+
+    /**
+     * Tells what the metadata log still says about the cluster's defaults that are older than level 7 (R7.132).
+     *
+     * @param copied the keys whose value the first entry has copied from a file
+     * @param requested the keys whose value a request has set
+     */
+    record SettleOrigins(List<String> copied, List<String> requested) implements QuorumCommand {}
+
     /** Reports the {@code broker.rack} of a controller; the rack is empty if it has none any more (RK7). */
     record PlaceController(int controllerId, String rack) implements QuorumCommand {}
 

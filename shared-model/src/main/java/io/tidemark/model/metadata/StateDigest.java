@@ -93,6 +93,9 @@ final class StateDigest {
             hasher.putBoolean(partition.placing().pinned())
                     .putInt(partition.placing().move().ordinal());
         }
+        if (partition.placing().grows()) {
+            hasher.putChar('G');
+        }
         CopyState copy = partition.copy();
         if (!copy.isNone()) {
             hasher.putByte((byte) copy.mode().ordinal())

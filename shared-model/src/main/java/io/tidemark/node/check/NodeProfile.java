@@ -9,6 +9,7 @@ import io.tidemark.config.Listeners;
 import io.tidemark.config.LogConfig;
 import io.tidemark.config.NodeConfig;
 import io.tidemark.model.codec.Json;
+import io.tidemark.model.metadata.DefaultReplicas;
 import io.tidemark.node.Versions;
 import io.tidemark.tls.Certificates;
 import java.util.ArrayList;
@@ -34,14 +35,6 @@ public record NodeProfile(
         Broker broker,
         Controller controller)
         implements Json.Output {
-    /** The keys for the replicas of the internal topics, by topic. */
-    public static final Map<String, String> FACTOR_KEYS = Map.of(
-            "__consumer_offsets", "offsets.topic.replication.factor",
-            "__transaction_state", "transaction.state.log.replication.factor",
-            "__share_group_state", "share.coordinator.state.topic.replication.factor");
-
-    private static final String USUAL_FACTOR = "3";
-
     /** @param problem the reason why the certificate cannot be used; empty if it can */
     public record Certificate(String listener, long expiresMs, String problem) implements Json.Output {}
 
@@ -50,6 +43,7 @@ public record NodeProfile(
      *
      * @param address that of the listener for other nodes
      * @param clientAddresses the advertised addresses for clients, by listener
+     * @param internalFactors the replicas of each internal topic whose key the file sets
      * @param store the location of the cold tier; empty if there is none
      */
     public record Broker(
@@ -92,8 +86,12 @@ public record NodeProfile(
             forClients.remove(listeners.interBrokerName());
         }
         Map<String, Integer> factors = new TreeMap<>();
-        FACTOR_KEYS.forEach((topic, key) ->
-                factors.put(topic, Integer.valueOf(config.shown().given().getOrDefault(key, USUAL_FACTOR))));
+        Map<String, String> given = config.shown().given();
+        DefaultReplicas.KEYS_OF_INTERNAL.forEach((topic, key) -> {
+            if (given.containsKey(key)) {
+                factors.put(topic, Integer.valueOf(given.get(key)));
+            }
+        });
         LogConfig log = config.log();
         return new Broker(
                 forNodes,

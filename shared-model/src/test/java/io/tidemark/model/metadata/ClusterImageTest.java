@@ -181,8 +181,8 @@ class ClusterImageTest {
                 .as("those that are added count before they are there")
                 .isEqualTo(3);
         assertThat(growing.partition(P0).floor()).isEqualTo(Floor.UNKNOWN);
-        assertThat(moved.effectiveMinIsr("t", 5)).isEqualTo(3);
-        assertThat(moved.effectiveMinIsr("t", 1)).isEqualTo(1);
+        assertThat(moved.effectiveMinIsr("t", 5, 5)).isEqualTo(3);
+        assertThat(moved.effectiveMinIsr("t", 1, 1)).isEqualTo(1);
     }
 
     private static MetadataRecord replicas(List<Integer> replicas, List<Integer> adding, List<Integer> removing) {

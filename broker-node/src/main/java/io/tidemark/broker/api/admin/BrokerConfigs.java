@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -71,7 +72,7 @@ final class BrokerConfigs {
         for (String name : names) {
             List<Origin> origins = setByRequests(name, image);
             List<String> units = units(name);
-            add(origins, units, given, ConfigSource.STATIC_BROKER_CONFIG);
+            add(origins, units, applied(name, image), ConfigSource.STATIC_BROKER_CONFIG);
             add(origins, units, standards, ConfigSource.DEFAULT_CONFIG);
             // As in Kafka, a value in another unit is listed after the key's own value but does not replace it.
             while (!origins.isEmpty() && !origins.get(0).key().equals(name)) {
@@ -83,6 +84,16 @@ final class BrokerConfigs {
             }
         }
         return values;
+    }
+
+    /** Returns this broker's file, or only the value that replaces its own for that key. */
+    private Map<String, String> applied(String name, ClusterImage image) {
+        Key key = keys.get(name);
+        String ofTopics = key == null ? null : key.topicKey();
+        Optional<String> safest = image.brokerFiles().safest().get(ofTopics == null ? name : ofTopics);
+        return safest == null
+                ? given
+                : safest.map(value -> Map.of(units(name).get(0), value)).orElse(Map.of());
     }
 
     /** Returns the values that requests have set for all brokers, ordered by name. */

@@ -202,7 +202,8 @@ final class CreateTopicsHandler implements ApiHandler {
                 result.setTopicConfigErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code());
             } else if (outcome.error() == Errors.NONE) {
                 result.setNumPartitions(outcome.partitions()).setReplicationFactor((short) outcome.replicationFactor());
-                for (TopicConfigs.Value value : topicConfigs.effective(configs.get(outcome.name()), image.get())) {
+                for (TopicConfigs.Value value :
+                        topicConfigs.effective(configs.get(outcome.name()), outcome.replicationFactor(), image.get())) {
                     result.configs()
                             .add(new CreatableTopicConfigs()
                                     .setName(value.key())

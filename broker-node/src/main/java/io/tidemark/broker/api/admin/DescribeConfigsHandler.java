@@ -100,7 +100,9 @@ final class DescribeConfigsHandler implements ApiHandler {
             return failed(Errors.UNKNOWN_TOPIC_OR_PARTITION, "the topic does not exist");
         }
         List<DescribeConfigsResourceResult> entries = new ArrayList<>();
-        for (TopicConfigs.Value value : topicConfigs.effective(now.configs(ConfigResource.topic(name)), now)) {
+        int replicas = now.topic(name).partition(0).targetReplicas();
+        for (TopicConfigs.Value value :
+                topicConfigs.effective(now.configs(ConfigResource.topic(name)), replicas, now)) {
             if (asked(resource, value.key())) {
                 entries.add(entry(
                                 value.key(),

@@ -201,7 +201,13 @@ public record PolicyGate(
     }
 
     private String ofCopy(String name, int partitions, int replicas, Map<String, String> configs) {
-        String why = policies.ofNew(name, partitions, replicas == -1 ? defaultReplicas : replicas, configs);
+        String why = policies.ofNew(
+                name,
+                partitions,
+                replicas == -1
+                        ? Math.min(defaultReplicas, images.get().brokers().size())
+                        : replicas,
+                configs);
         return why == null ? null : "the policy refuses the topic " + name + ": " + why;
     }
 

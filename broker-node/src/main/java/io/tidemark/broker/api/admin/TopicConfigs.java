@@ -10,7 +10,9 @@ import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ClusterDefaults;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ConfigResource;
+import io.tidemark.model.metadata.DefaultReplicas;
 import io.tidemark.model.metadata.Deletion;
+import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.Protection;
 import io.tidemark.model.metadata.RackSettings;
 import io.tidemark.model.metadata.Tiering;
@@ -18,7 +20,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.apache.kafka.common.config.ConfigDef;
@@ -33,7 +37,7 @@ import org.apache.kafka.storage.internals.log.LogConfig;
 /**
  * Adapts Kafka's log configuration classes: the configuration keys of topics with Kafka's types, defaults and rules,
  * and the source of each effective value. The sources are, in this order: the topic, a request for this broker, the
- * cluster-wide default, this broker's file, and Kafka's default.
+ * cluster-wide default, this broker's file or the safest of all files, and the default.
  */
 public final class TopicConfigs {
     /** The keys that Kafka's classes do not know. The controllers validate their values. */
@@ -138,8 +142,10 @@ public final class TopicConfigs {
     /**
      * Returns the keys of a topic with the configuration {@code own}, ordered by name. Kafka's internal keys, which are
      * meant for tests, are included only if they are set.
+     *
+     * @param replicas the topic's replication factor, on which its default min ISR depends
      */
-    List<Value> effective(Map<String, String> own, ClusterImage image) {
+    List<Value> effective(Map<String, String> own, int replicas, ClusterImage image) {
         Map<String, String> dynamic = image.configs(ConfigResource.broker(brokerId));
         Map<String, String> clusterDefault = image.configs(ConfigResource.CLUSTER_DEFAULT);
         List<Value> values = new ArrayList<>();
@@ -153,8 +159,16 @@ public final class TopicConfigs {
             }
             addBroker(origins, key, dynamic, ConfigSource.DYNAMIC_BROKER_CONFIG);
             addBroker(origins, key, clusterDefault, ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG);
-            addBroker(origins, key, brokerConfig, ConfigSource.STATIC_BROKER_CONFIG);
-            String fallback = ConfigDef.convertToString(definition.defaultValue, definition.type);
+            Optional<String> safest = image.brokerFiles().safest().get(key);
+            if (safest == null) {
+                addBroker(origins, key, brokerConfig, ConfigSource.STATIC_BROKER_CONFIG);
+            } else {
+                safest.ifPresent(
+                        value -> origins.add(new Origin(brokerKey(key), value, ConfigSource.STATIC_BROKER_CONFIG)));
+            }
+            String fallback = key.equals(ClusterImage.MIN_ISR_KEY)
+                    ? Integer.toString(DefaultReplicas.minIsr(image.level(), replicas))
+                    : ConfigDef.convertToString(definition.defaultValue, definition.type);
             origins.add(new Origin(brokerKey(key), fallback, ConfigSource.DEFAULT_CONFIG));
             values.add(new Value(key, definition.type, TopicKeys.documentation(key), origins));
         }
@@ -190,8 +204,13 @@ public final class TopicConfigs {
                 files.put(broker.id(), broker.fileDefaults().values());
             }
         }
-        return new ClusterDefaults(
-                TopicTerms.STANDARD, TopicTerms.of(image.configs(ConfigResource.CLUSTER_DEFAULT)), files, own);
+        files.replaceAll((id, file) -> image.brokerFiles().applied(file));
+        Map<String, String> standard = new TreeMap<>(TopicTerms.STANDARD);
+        if (image.level() >= MetadataLevel.SAFE_REPLICAS && image.topicConfig("", ClusterImage.MIN_ISR_KEY) == null) {
+            // It depends on each topic's replicas, so no copy of a topic may get one value as its own.
+            standard.remove(ClusterImage.MIN_ISR_KEY);
+        }
+        return new ClusterDefaults(standard, TopicTerms.of(image.configs(ConfigResource.CLUSTER_DEFAULT)), files, own);
     }
 
     private static void addBroker(

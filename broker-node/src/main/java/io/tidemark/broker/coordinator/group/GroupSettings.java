@@ -76,11 +76,13 @@ public final class GroupSettings {
     }
 
     /** The topic {@code __consumer_offsets}, as it is created. */
-    QuorumCommand.NewTopic offsetsTopic() {
+    QuorumCommand.NewTopic offsetsTopic(int usualReplicas) {
         return new QuorumCommand.NewTopic(
                 Groups.TOPIC,
                 coordinator.offsetsTopicPartitions(),
-                coordinator.offsetsTopicReplicationFactor(),
+                given.containsKey(ShareSettings.OFFSETS_REPLICAS)
+                        ? coordinator.offsetsTopicReplicationFactor()
+                        : usualReplicas,
                 List.of(),
                 Map.of(
                         TopicConfig.CLEANUP_POLICY_CONFIG,

@@ -120,8 +120,7 @@ public final class Groups implements AutoCloseable {
                 services.heapMegabytes(),
                 MonoClock.SYSTEM,
                 new RestingGroups(MonoClock.SYSTEM, this::restedBeforeMs, this::deleteResting));
-        InternalTopic topic = new InternalTopic(
-                quorum, brokerId, settings.offsetsTopic(), "offsets.topic.replication.factor", "groups");
+        InternalTopic topic = new InternalTopic(quorum, brokerId, settings::offsetsTopic, "groups");
         this.hosted = new HostedCoordinator<>(brokerId, new Kind(), topic, topicDefaults, image, partitions);
     }
 

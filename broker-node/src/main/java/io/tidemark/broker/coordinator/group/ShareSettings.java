@@ -1,7 +1,9 @@
 package io.tidemark.broker.coordinator.group;
 
+import io.tidemark.model.metadata.DefaultReplicas;
 import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.QuorumCommand;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -17,7 +19,8 @@ import org.apache.kafka.coordinator.share.ShareCoordinatorConfig;
 public final class ShareSettings {
     public static final String VERSION = "share.version";
     public static final int LATEST_VERSION = 2;
-    public static final String REPLICAS = "share.coordinator.state.topic.replication.factor";
+    static final String OFFSETS_REPLICAS = "offsets.topic.replication.factor";
+    private static final String REPLICAS = "share.coordinator.state.topic.replication.factor";
 
     /** The key of a group that names the topic of its dead letters. */
     public static final String LETTER_TOPIC = "errors.deadletterqueue.topic.name";
@@ -86,26 +89,26 @@ public final class ShareSettings {
     }
 
     /** Unless it has keys of its own, the topic is laid out like that of the offsets, which fits the cluster (Q3.2). */
-    public QuorumCommand.NewTopic stateTopic() {
+    public QuorumCommand.NewTopic stateTopic(int usualReplicas) {
         Set<String> given = parsed.originals().keySet();
         int partitions = parsed.getInt(given.contains(PARTITIONS) ? PARTITIONS : "offsets.topic.num.partitions");
-        int replicas = parsed.getShort(given.contains(REPLICAS) ? REPLICAS : "offsets.topic.replication.factor");
-        int minIsr = given.contains(MIN_ISR) || replicas > 2 ? coordinator.shareCoordinatorStateTopicMinIsr() : 1;
-        return new QuorumCommand.NewTopic(
-                Topic.SHARE_GROUP_STATE_TOPIC_NAME,
-                partitions,
-                replicas,
-                List.of(),
-                Map.of(
-                        TopicConfig.CLEANUP_POLICY_CONFIG,
-                        TopicConfig.CLEANUP_POLICY_DELETE,
-                        TopicConfig.COMPRESSION_TYPE_CONFIG,
-                        "producer",
-                        TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG,
-                        String.valueOf(minIsr),
-                        TopicConfig.RETENTION_MS_CONFIG,
-                        "-1",
-                        TopicConfig.SEGMENT_BYTES_CONFIG,
-                        String.valueOf(coordinator.shareCoordinatorStateTopicSegmentBytes())));
+        String key = given.contains(REPLICAS) ? REPLICAS : OFFSETS_REPLICAS;
+        int replicas = given.contains(key) ? parsed.getShort(key) : usualReplicas;
+        Map<String, String> configs = new HashMap<>(Map.of(
+                TopicConfig.CLEANUP_POLICY_CONFIG,
+                TopicConfig.CLEANUP_POLICY_DELETE,
+                TopicConfig.COMPRESSION_TYPE_CONFIG,
+                "producer",
+                TopicConfig.RETENTION_MS_CONFIG,
+                "-1",
+                TopicConfig.SEGMENT_BYTES_CONFIG,
+                String.valueOf(coordinator.shareCoordinatorStateTopicSegmentBytes())));
+        // With fewer replicas the topic has the cluster's min ISR, which rises when the topic grows.
+        if (given.contains(MIN_ISR) || replicas >= DefaultReplicas.FULL) {
+            configs.put(
+                    TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG,
+                    String.valueOf(coordinator.shareCoordinatorStateTopicMinIsr()));
+        }
+        return new QuorumCommand.NewTopic(Topic.SHARE_GROUP_STATE_TOPIC_NAME, partitions, replicas, List.of(), configs);
     }
 }

@@ -32,7 +32,7 @@ public final class KafkasCoordinator implements LocalCoordinator {
         this.hosted = new HostedCoordinator<>(
                 id,
                 new ShareKind(id, settings.coordinator()),
-                new InternalTopic(context.quorum(), id, settings.stateTopic(), ShareSettings.REPLICAS, "share groups"),
+                new InternalTopic(context.quorum(), id, settings::stateTopic, "share groups"),
                 context.topicDefaults(),
                 context.image(),
                 context.partitions());

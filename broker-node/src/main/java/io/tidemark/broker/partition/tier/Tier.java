@@ -81,7 +81,7 @@ public final class Tier {
     private void run() {
         ClusterImage image = tier.image;
         long nowMs = tier.nowMs();
-        if (!image.hasTopicsOf(applied) || image.configs() != applied.configs()) {
+        if (!image.hasTopicsOf(applied) || image.configs() != applied.configs() || !image.hasBrokerFilesOf(applied)) {
             applied = image;
             followLeadership(image);
             tier.configure(image);

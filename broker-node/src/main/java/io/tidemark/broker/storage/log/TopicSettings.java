@@ -170,7 +170,8 @@ public record TopicSettings(
                                 : -1);
         long flushRecords =
                 reader.number("flush.messages", defaults.log().disk().flush().records());
-        log = log.withSynced(log.disk().synced() || flushRecords == 1)
+        boolean othersSync = "fsync".equals(image.brokerFiles().instead(brokerId, "log.durability"));
+        log = log.withSynced(log.disk().synced() || othersSync || flushRecords == 1)
                 .withFlush(new LogSettings.Flush(
                         log.disk().flush().bytes(),
                         flushRecords,

@@ -1,0 +1,178 @@
+package io.tidemark.quorum.core;
+
+import io.tidemark.model.MonoTime;
+import io.tidemark.model.PartitionId;
+import io.tidemark.model.metadata.BrokerState;
+import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.DefaultReplicas;
+import io.tidemark.model.metadata.MetadataLevel;
+import io.tidemark.model.metadata.MetadataRecord;
+import io.tidemark.model.metadata.NodeValues;
+import io.tidemark.model.metadata.PartitionState;
+import io.tidemark.model.metadata.Placing;
+import io.tidemark.model.metadata.QuorumCommand;
+import io.tidemark.model.metadata.QuorumReply;
+import io.tidemark.model.metadata.TopicState;
+import io.tidemark.quorum.core.PartitionChange.Assignment;
+import io.tidemark.quorum.core.balance.FullDisks;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Adds replicas to the partitions that began with too few, as brokers join (R7.134). These are the partitions of topics with the
+ * {@link DefaultReplicas}, and those of internal topics. Each step is a reassignment that adds one replica. An instance finds the
+ * partitions for the active controller. Not thread-safe.
+ */
+public final class ReplicaGrowth {
+    /** Most partitions that are copied at a time. */
+    static final int AT_ONCE = 50;
+
+    /** Least time between two searches, milliseconds. */
+    static final long PAUSE_MS = 500;
+
+    private ClusterImage searched = ClusterImage.EMPTY;
+    private MonoTime searchedAt;
+
+    /** True if the last search has found a partition that lacks replicas, and a broker for it. */
+    private boolean unfinished;
+
+    /** Returns the next steps. While no partition can grow, it searches only after a change of brokers, settings or topics. */
+    public Optional<QuorumCommand> due(ClusterImage image, ControllerSettings settings, FullDisks full, MonoTime now) {
+        boolean news = unfinished
+                || image.brokers() != searched.brokers()
+                || image.configs() != searched.configs()
+                || image.topics().size() != searched.topics().size();
+        if (!news
+                || image.level() < MetadataLevel.SAFE_REPLICAS
+                || image.brokers().size() < 2
+                || (searchedAt != null && now.since(searchedAt) < PAUSE_MS)) {
+            return Optional.empty();
+        }
+        searched = image;
+        searchedAt = now;
+        List<PartitionState> copied = image.reassigning().stream()
+                .map(image::partition)
+                .filter(ReplicaGrowth::isGrowing)
+                .toList();
+        unfinished = !copied.isEmpty();
+        List<PartitionId> steps = copied.stream()
+                .filter(state -> isStuck(image, state))
+                .map(PartitionState::id)
+                .collect(Collectors.toCollection(ArrayList::new));
+        int usual = settings.chosenReplicas(image).orElse(DefaultReplicas.FULL);
+        for (TopicState topic : image.topics().values()) {
+            for (PartitionState state : topic.partitions()) {
+                if (state.replicas().size() < Math.min(image.brokers().size(), wanted(image, topic, state, usual))) {
+                    unfinished = true;
+                    if (copied.size() + steps.size() < AT_ONCE
+                            && !targets(image, state, full).isEmpty()) {
+                        steps.add(state.id());
+                    }
+                }
+            }
+        }
+        return steps.isEmpty() ? Optional.empty() : Optional.of(new QuorumCommand.AddReplicas(steps));
+    }
+
+    /** Returns the replicas to which a partition grows; 0 if a client has chosen them or their number. */
+    private static int wanted(ClusterImage image, TopicState topic, PartitionState state, int usual) {
+        String key = DefaultReplicas.KEYS_OF_INTERNAL.get(topic.name());
+        if (key == null || state.placing().pinned()) {
+            return state.placing().grows() ? usual : 0;
+        }
+        NodeValues files = image.brokerFiles().all();
+        // Unless it has a key of its own, the topic of queues is laid out like that of the offsets (Q3.2).
+        boolean likeOffsets = key.startsWith("share.") && files.votes(key).isEmpty();
+        String value = files.value(likeOffsets ? DefaultReplicas.KEYS_OF_INTERNAL.get("__consumer_offsets") : key);
+        return files.files().isEmpty() ? 0 : value == null ? DefaultReplicas.FULL : Integer.parseInt(value);
+    }
+
+    private static boolean isGrowing(PartitionState state) {
+        return state.placing().grows()
+                && !state.placing().moving()
+                && !state.adding().isEmpty();
+    }
+
+    /** True if the new replica's broker has left before it was in sync. A min ISR that somebody has set may wait for it. */
+    private static boolean isStuck(ClusterImage image, PartitionState state) {
+        int added = state.adding().get(0);
+        return !PartitionMoves.active(image, added)
+                && !state.isr().contains(added)
+                && !state.elr().contains(added);
+    }
+
+    /** Returns the brokers that can take a further replica of the partition now. */
+    private static List<BrokerState> targets(ClusterImage image, PartitionState state, FullDisks full) {
+        if (state.reassigning() || !state.hasLeader()) {
+            return List.of();
+        }
+        return image.brokers().values().stream()
+                .filter(broker -> broker.active()
+                        && !state.replicas().contains(broker.id())
+                        && !image.retiring().contains(broker.id())
+                        && !image.disks().isCordoned(broker.id())
+                        && !full.crowded().contains(broker.id())
+                        && RackChecks.ofLists(
+                                        image,
+                                        "",
+                                        0,
+                                        List.of(with(state, broker.id())),
+                                        state.racks().configured())
+                                == null)
+                .toList();
+    }
+
+    private static List<Integer> with(PartitionState state, int broker) {
+        return Stream.concat(state.replicas().stream(), Stream.of(broker)).toList();
+    }
+
+    static Decision decide(ClusterImage image, QuorumCommand.AddReplicas command, DecideContext context) {
+        List<MetadataRecord> records = new ArrayList<>();
+        Map<Integer, Integer> added = new HashMap<>();
+        int usual = context.settings().chosenReplicas(image).orElse(DefaultReplicas.FULL);
+        for (PartitionId id : new LinkedHashSet<>(command.partitions())) {
+            TopicState topic = image.level() < MetadataLevel.SAFE_REPLICAS ? null : image.topic(id.topicId());
+            PartitionState state = topic == null ? null : topic.partition(id.partition());
+            Optional<Assignment> next = Optional.empty();
+            if (state != null && isGrowing(state) && isStuck(image, state)) {
+                next = Optional.of(new Assignment(
+                        PartitionChange.without(state.replicas(), state.adding()), List.of(), List.of()));
+            } else if (state != null && state.replicas().size() < wanted(image, topic, state, usual)) {
+                next = targets(image, state, context.full()).stream()
+                        .min(Comparator.<BrokerState>comparingLong(broker -> inRackOf(image, state, broker))
+                                .thenComparingInt(broker ->
+                                        image.shares().of(broker.id()).replicas() + added.getOrDefault(broker.id(), 0))
+                                .thenComparingInt(BrokerState::id))
+                        .map(broker -> new Assignment(with(state, broker.id()), List.of(broker.id()), List.of()));
+            }
+            next.ifPresent(assignment -> {
+                assignment.adding().forEach(broker -> added.merge(broker, 1, Integer::sum));
+                int former = assignment.size() - assignment.adding().size();
+                new PartitionChange(
+                                state, image.level(), PartitionMoves.acceptable(image, context.outOfService(), state))
+                        .placing(Placing.GROWING)
+                        .assignment(assignment, image.effectiveMinIsr(topic.name(), assignment.size(), former))
+                        .build()
+                        .ifPresent(records::add);
+            });
+        }
+        return Decision.of(
+                records,
+                new QuorumReply.Done(),
+                Causes.controller("AddReplicas", "partitions that began with too few brokers get their replicas"));
+    }
+
+    private static long inRackOf(ClusterImage image, PartitionState state, BrokerState broker) {
+        return state.replicas().stream()
+                .map(image::broker)
+                .filter(other -> other != null && other.rack().equals(broker.rack()))
+                .count();
+    }
+}

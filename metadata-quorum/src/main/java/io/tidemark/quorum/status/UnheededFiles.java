@@ -1,0 +1,97 @@
+package io.tidemark.quorum.status;
+
+import com.google.common.base.Joiner;
+import com.google.common.collect.Maps;
+import io.tidemark.model.metadata.BrokerDefaults;
+import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.ConfigResource;
+import io.tidemark.model.metadata.NodeValues;
+import io.tidemark.model.metadata.SafestValue;
+import io.tidemark.quorum.core.FileSettings;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+
+/** Names the nodes whose files do not count as they are written (R7.131, R7.132). */
+public final class UnheededFiles {
+    private UnheededFiles() {}
+
+    /** Returns a sentence for each key on which files disagree, that a request overrides, or that cannot apply yet. */
+    public static List<String> of(ClusterImage image) {
+        List<NodeValues> roles =
+                List.of(NodeValues.ofControllers(image), image.brokerFiles().all());
+        Set<String> keys = new TreeSet<>();
+        roles.forEach(role -> keys.addAll(role.keys()));
+        List<String> warnings = new ArrayList<>();
+        for (String key : keys) {
+            String name = Objects.requireNonNullElse(BrokerDefaults.brokerKey(key), key);
+            if (FileSettings.isRequested(image, name)) {
+                String value = image.configs(ConfigResource.CLUSTER_DEFAULT).get(name);
+                roles.forEach(role -> overridden(role, key, name, value, any -> true, "--broker-defaults")
+                        .ifPresent(warnings::add));
+                continue;
+            }
+            for (int id : image.brokerFiles().all().files().keySet()) {
+                String own = image.configs(ConfigResource.broker(id)).get(name);
+                overridden(image.brokerFiles().all(), key, name, own, node -> node == id, "--broker " + id)
+                        .ifPresent(warnings::add);
+            }
+            if (FileSettings.KEYS.contains(key)) {
+                disagreement(roles, key, name, FileSettings.ofFiles(image, key)).ifPresent(warnings::add);
+                Optional.ofNullable(FileSettings.obstacle(image, key))
+                        .ifPresent(why -> warnings.add("the files' value does not apply yet: " + why));
+            } else if (SafestValue.keys().contains(key)) {
+                roles.forEach(role ->
+                        disagreement(List.of(role), key, name, role.value(key)).ifPresent(warnings::add));
+            }
+        }
+        return warnings;
+    }
+
+    /** @param requested null if no request has set the key */
+    private static Optional<String> overridden(
+            NodeValues role, String key, String name, String requested, Predicate<Integer> affected, String option) {
+        Set<Integer> ids = Maps.filterEntries(
+                        role.files(),
+                        file -> affected.test(file.getKey())
+                                && file.getValue().containsKey(key)
+                                && !file.getValue().get(key).equals(requested))
+                .keySet();
+        return requested == null || ids.isEmpty()
+                ? Optional.empty()
+                : Optional.of("a request has set " + name + "=" + requested + ", which overrides the file of "
+                        + nodes(role, ids)
+                        + "; change the file, or let it count with: tidemark kafka configs --alter " + option
+                        + " --delete-config " + name);
+    }
+
+    private static Optional<String> disagreement(List<NodeValues> roles, String key, String name, String applied) {
+        if (roles.stream().flatMap(role -> role.votes(key).stream()).distinct().count() < 2) {
+            return Optional.empty();
+        }
+        List<String> parts = new ArrayList<>();
+        for (NodeValues role : roles) {
+            role.votes(key).stream()
+                    .distinct()
+                    .forEach(value -> parts.add(words(value) + " on "
+                            + nodes(
+                                    role,
+                                    Maps.filterValues(role.files(), file -> Objects.equals(file.get(key), value))
+                                            .keySet())));
+        }
+        return Optional.of("the files disagree on " + name + " (" + String.join("; ", parts) + "), so it is "
+                + words(applied) + " on all; give them one value, and restart the nodes that change");
+    }
+
+    private static String words(String value) {
+        return value == null ? "unset" : value.isEmpty() ? "empty" : value;
+    }
+
+    private static String nodes(NodeValues role, Set<Integer> ids) {
+        return role.role() + (ids.size() == 1 ? " " : "s ") + Joiner.on(", ").join(ids);
+    }
+}
