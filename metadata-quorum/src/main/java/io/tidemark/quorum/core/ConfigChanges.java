@@ -163,11 +163,10 @@ final class ConfigChanges {
             problem = RackChecks.ofChange(image, resource, before, after, records);
         }
         if (problem == null) {
-            record(resource, before, after);
             if (ofCluster) {
-                written.addAll(differing(before, after));
-                takeOver(written);
+                noteOrigins(written, before, after);
             }
+            record(resource, before, after);
             if (ofTopic && Tiering.turnsOff(before, after)) {
                 records.add(new MetadataRecord.TierEmptied(
                         image.topic(resource.name()).id()));
@@ -176,13 +175,26 @@ final class ConfigChanges {
         return problem;
     }
 
-    /** Notes that these defaults of the cluster come from a request now, also if their values stay (R7.132). */
-    private void takeOver(Set<String> keys) {
-        for (ConfigResource origin : List.of(ConfigResource.FROM_FILES, ConfigResource.OF_UNKNOWN_ORIGIN)) {
-            keys.stream()
-                    .filter(image.configs(origin)::containsKey)
-                    .sorted()
-                    .forEach(key -> records.add(new ConfigSet(origin, key, null)));
+    /**
+     * Notes that the written defaults of the cluster come from a request now, also if their values stay (R7.132). A deleted one gets
+     * the value of the files at once, because each change of a minimum in between would empty the ELRs.
+     */
+    private void noteOrigins(Set<String> written, Map<String, String> before, Map<String, String> after) {
+        for (String key : FileSettings.KEYS) {
+            boolean deleted = before.containsKey(key) && !after.containsKey(key);
+            String ofFiles =
+                    deleted && FileSettings.obstacle(image, key) == null ? FileSettings.ofFiles(image, key) : null;
+            if (ofFiles != null) {
+                after.put(key, ofFiles);
+                records.add(new ConfigSet(ConfigResource.FROM_FILES, key, ofFiles));
+            } else if (written.contains(key)
+                    && image.configs(ConfigResource.FROM_FILES).containsKey(key)) {
+                records.add(new ConfigSet(ConfigResource.FROM_FILES, key, null));
+            }
+            if ((deleted || written.contains(key))
+                    && image.configs(ConfigResource.OF_UNKNOWN_ORIGIN).containsKey(key)) {
+                records.add(new ConfigSet(ConfigResource.OF_UNKNOWN_ORIGIN, key, null));
+            }
         }
     }
 
