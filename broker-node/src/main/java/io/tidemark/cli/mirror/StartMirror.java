@@ -49,7 +49,7 @@ final class StartMirror extends MirrorCommand {
     @Option(
             names = "--replication-factor",
             paramLabel = "N",
-            description = "that of new copies; else this cluster's default")
+            description = "that of new copies; else the source's, or this cluster's default if that is higher")
     private Integer replicas;
 
     @Option(names = "--no-acls", description = "copies no ACLs; --no-acls=false copies them again")

@@ -114,7 +114,7 @@ final class MirrorFollowing {
             grow(copy.id(), copy.partitions(), source.partitions(), replicas, epoch);
         }
         if (mirror.copiesSettings()) {
-            configure(source);
+            configure(source, copy);
         }
     }
 
@@ -124,10 +124,9 @@ final class MirrorFollowing {
         require(mirror.mayHave(name), "the mirror %s does not copy %s", mirror.name(), name);
         require(topics < MirrorChange.MAX_TOPICS, "the mirror has %s topics; start a second one", topics);
         Mirror.Settings settings = mirror.settings();
-        int replicas = settings.replicationFactor() == -1
-                ? change.context.settings().replicasIn(change.image)
-                : settings.replicationFactor();
-        Map<String, String> configs = settings.followed(Map.of(), source.configs());
+        int replicas =
+                settings.replicasOf(source, image, change.context.settings().replicasIn(image));
+        Map<String, String> configs = settings.followed(source, image, replicas);
         configs.putAll(settings.configs());
         MirrorChange.refuse(creation.problemOfCopy(
                 new QuorumCommand.NewTopic(name, source.partitions(), replicas, List.of(), configs)));
@@ -148,17 +147,18 @@ final class MirrorFollowing {
         }
     }
 
-    private void configure(SourceTopic source) {
+    private void configure(SourceTopic source, TopicState copy) {
         ConfigResource resource = ConfigResource.topic(source.name());
         Map<String, String> before = image.configs(resource);
-        Map<String, String> after = mirror.settings().followed(before, source.configs());
+        Map<String, String> after =
+                mirror.settings().followed(source, image, copy.partition(0).targetReplicas());
         String wrong = TopicConfigRules.problem(after);
         require(wrong == null, ErrorCode.INVALID_CONFIG, "%s", wrong);
         after.replaceAll(TopicConfigRules::stored);
         MirrorChange.refuse(ProtectionRules.problem(image, source.name(), before, after));
         ConfigChanges.differing(before, after)
                 .forEach(key -> change.records.add(new MetadataRecord.ConfigSet(resource, key, after.get(key))));
-        keepLate(change.mirrored(image.topic(source.name())), before.get(TOMBSTONES_MS), after.get(TOMBSTONES_MS));
+        keepLate(change.mirrored(copy), before.get(TOMBSTONES_MS), after.get(TOMBSTONES_MS));
     }
 
     /**

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.model.Settlement;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.WallTime;
+import io.tidemark.model.codec.CommandCodec;
 import io.tidemark.model.codec.SnapshotCodec;
 import io.tidemark.model.fuzz.TestSeed;
 import io.tidemark.model.metadata.Acl;
@@ -251,6 +252,49 @@ class MirrorDecisionsTest {
                         seal("a", "west", 1, true)))
                 .doesNotContain(NONE);
         assertThat(c.image.hasValuesOf(before)).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        // The mirror's replicas and min ISR; those of the source; those of the copy, among three brokers.
+        "-1, '', 3, 2, 3, 2",
+        "-1, '', 3, 3, 3, 3",
+        "-1, '', 2, 2, 2, 2",
+        "-1, '', 5, 4, 3, 3",
+        "-1, 1,  3, 2, 3, 1",
+        "1,  '', 3, 2, 1, 1",
+        "3,  '', 2, 3, 3, 3"
+    })
+    void m6_copyIsNoLessProtectedThanItsSourceUnlessTheUserSaysSo(
+            int replicas, String minIsr, int replicasOfSource, String minIsrOfSource, int expected, int expectedMin) {
+        Map<String, String> own = minIsr.isEmpty() ? Map.of() : Map.of("min.insync.replicas", minIsr);
+        give(new MirrorOrder.Start(OLD, version(), new Mirror.Settings("east", List.of("*"), 0, replicas, own, true)));
+        MirrorOrder order = new MirrorOrder.Follow(
+                OLD,
+                version(),
+                List.of(new SourceTopic(
+                        "b",
+                        new TopicId(3, 3).toString(),
+                        2,
+                        7,
+                        Map.of("min.insync.replicas", minIsrOfSource),
+                        replicasOfSource)));
+        assertThat(run(CommandCodec.decodeCommand(CommandCodec.encode(new QuorumCommand.OrderMirror(order, "me")))))
+                .isEqualTo(NONE);
+        assertThat(c.image.topic("b").partitions()).hasSize(2).allSatisfy(state -> {
+            assertThat(state.replicas()).hasSize(expected);
+            assertThat(state.minIsr()).isEqualTo(expectedMin);
+        });
+    }
+
+    @Test
+    void m6_copyWithoutAMinIsrOfItsOwnGetsAHigherOneOfItsSource() {
+        give(new MirrorOrder.Start(OLD, version(), new Mirror.Settings("east", List.of("*"), 0, 3, Map.of(), true)));
+        String id = new TopicId(3, 3).toString();
+        follow(new SourceTopic("b", id, 1, 7, Map.of("min.insync.replicas", "1")));
+        assertThat(c.image.configs(ConfigResource.topic("b"))).isEmpty();
+        follow(new SourceTopic("b", id, 1, 7, Map.of("min.insync.replicas", "3")));
+        assertThat(c.image.topic("b").partition(0).minIsr()).isEqualTo(3);
     }
 
     @Test

@@ -26,7 +26,8 @@ final class MirrorOrderCodec {
                             .setId(topic.id())
                             .setPartitions(topic.partitions())
                             .setLeaderEpoch(topic.leaderEpoch())
-                            .putAllConfigs(topic.configs()));
+                            .putAllConfigs(topic.configs())
+                            .setReplicas(topic.replicas()));
         } else if (order instanceof MirrorOrder.CaughtUp caughtUp) {
             caughtUp.topics()
                     .forEach(one -> out.addForksBuilder().setTopic(one.topic()).addAllOffsets(one.ends()));
@@ -117,7 +118,12 @@ final class MirrorOrderCodec {
 
     private static MirrorOrder.SourceTopic source(MirrorOrderP.SourceTopic in) {
         return new MirrorOrder.SourceTopic(
-                in.getName(), in.getId(), in.getPartitions(), in.getLeaderEpoch(), in.getConfigsMap());
+                in.getName(),
+                in.getId(),
+                in.getPartitions(),
+                in.getLeaderEpoch(),
+                in.getConfigsMap(),
+                in.getReplicas());
     }
 
     private static MirrorOrder.Reached reached(MirrorOrderP.Fork in) {

@@ -156,6 +156,9 @@ public final class MetadataLevel {
     /** The {@link DefaultReplicas}, and partitions that grow to them. */
     public static final int SAFE_REPLICAS = 7;
 
+    /** Orders of a mirror's driver with the replication factor of each source topic (M6). */
+    public static final int SOURCE_REPLICAS = 7;
+
     private MetadataLevel() {}
 
     /** Explains why a cluster of that level has no settings about racks; null if it has. */

@@ -2,6 +2,7 @@ package io.tidemark.model.metadata;
 
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.Maps;
+import com.google.common.primitives.Ints;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -84,7 +85,7 @@ public record Mirror(
      *
      * @param patterns names of topics, in which * stands for any text
      * @param rate the most bytes that each broker fetches in a second; 0 for no limit
-     * @param replicationFactor that of new copies; -1 for the cluster's default
+     * @param replicationFactor that of new copies; -1 for the source's or the cluster's default, whichever is higher
      * @param configs topic settings that new copies get in place of the source's
      * @param acls true if the source's ACLs are copied
      */
@@ -159,14 +160,37 @@ public record Mirror(
                     || (Protection.isIn(ofCopy) && Protection.PINNED.contains(key));
         }
 
-        /** Returns the settings of a copy that follows the source's. The source can set the protection, but not lift it. */
-        public Map<String, String> followed(Map<String, String> ofCopy, Map<String, String> ofSource) {
+        /** Returns the replication factor of a new copy. It reaches the source's as far as the brokers allow (M6). */
+        public int replicasOf(MirrorOrder.SourceTopic source, ClusterImage image, int byDefault) {
+            if (replicationFactor != -1) {
+                return replicationFactor;
+            }
+            long usable = image.brokers().keySet().stream()
+                    .filter(id ->
+                            !image.disks().isCordoned(id) && !image.retiring().contains(id))
+                    .count();
+            return Math.max(byDefault, (int) Math.min(source.replicas(), usable));
+        }
+
+        /**
+         * Returns the settings of a copy with that many replicas that follows its source. The source can set the
+         * protection, but not lift it. A copy without a min ISR of its own gets the source's, if the default is lower.
+         */
+        public Map<String, String> followed(MirrorOrder.SourceTopic source, ClusterImage image, int replicas) {
+            Map<String, String> ofCopy = image.configs(ConfigResource.topic(source.name()));
+            Map<String, String> ofSource = source.configs();
             Map<String, String> after = new TreeMap<>(ofCopy);
             after.keySet().removeIf(key -> !isLocal(key, ofCopy));
             after.putAll(Maps.filterKeys(ofSource, key -> !isLocal(key, ofCopy)));
             if (Protection.isIn(ofSource)) {
                 // A user who has lifted the protection here has left the value false.
                 after.putIfAbsent(Protection.KEY, "true");
+            }
+            Integer minIsr = Ints.tryParse(ofSource.getOrDefault(ClusterImage.MIN_ISR_KEY, ""));
+            if (minIsr != null
+                    && !configs.containsKey(ClusterImage.MIN_ISR_KEY)
+                    && Math.min(minIsr, replicas) > image.effectiveMinIsr(source.name(), replicas, replicas)) {
+                after.putIfAbsent(ClusterImage.MIN_ISR_KEY, String.valueOf(Math.min(minIsr, replicas)));
             }
             return after;
         }

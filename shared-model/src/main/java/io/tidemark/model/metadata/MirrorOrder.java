@@ -40,9 +40,15 @@ public sealed interface MirrorOrder {
      * A topic as the source has it.
      *
      * @param leaderEpoch the highest of its partitions
-     * @param configs all settings to copy; with the protection also {@link Protection#PINNED}
+     * @param configs all settings to copy, and the min ISR; with the protection also {@link Protection#PINNED}
+     * @param replicas its replication factor; 0 if it is not told
      */
-    record SourceTopic(String name, String id, int partitions, int leaderEpoch, Map<String, String> configs) {
+    record SourceTopic(
+            String name, String id, int partitions, int leaderEpoch, Map<String, String> configs, int replicas) {
+        public SourceTopic(String name, String id, int partitions, int leaderEpoch, Map<String, String> configs) {
+            this(name, id, partitions, leaderEpoch, configs, 0);
+        }
+
         /**
          * True if the leader epoch of a copied partition is less than half of {@link CopyState#EPOCH_LEAD} above the
          * source's, so that it must be raised (M11).

@@ -176,8 +176,7 @@ public record MirrorStatus(
     }
 
     /**
-     * Returns a note if copies have only one replica. A team that gives each topic its own replication factor may never
-     * have changed the default of 1.
+     * Returns a note if copies have only one replica, as those can that are older than the other brokers.
      */
     private static Optional<String> singleReplicas(ClusterImage image, Mirror mirror) {
         List<String> names = image.mirrors().topicsOf(mirror.name()).stream()

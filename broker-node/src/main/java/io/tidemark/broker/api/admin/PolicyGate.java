@@ -257,10 +257,14 @@ public record PolicyGate(
     private String ofMirrored(ClusterImage image, Mirror.Settings settings, SourceTopic source) {
         ConfigResource topic = ConfigResource.topic(source.name());
         Map<String, String> before = image.configs(topic);
-        Map<String, String> after = settings.followed(before, source.configs());
-        if (image.topic(source.name()) == null) {
+        TopicState copy = image.topic(source.name());
+        int replicas = copy == null
+                ? settings.replicasOf(source, image, defaultReplicas)
+                : copy.partition(0).targetReplicas();
+        Map<String, String> after = settings.followed(source, image, replicas);
+        if (copy == null) {
             after.putAll(settings.configs());
-            return ofCopy(source.name(), source.partitions(), settings.replicationFactor(), after);
+            return ofCopy(source.name(), source.partitions(), replicas, after);
         }
         before.forEach((key, value) -> {
             after.putIfAbsent(key, null);

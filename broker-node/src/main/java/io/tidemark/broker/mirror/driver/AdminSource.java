@@ -187,7 +187,11 @@ final class AdminSource implements SourceCluster, AutoCloseable {
                             IntStream.range(0, topic.partitions().size())
                                     .mapToObj(number -> new TopicPartition(topic.name(), number))
                                     .map(one -> led.containsKey(one) ? end(ends, one) : EpochAndOffset.UNDEFINED)
-                                    .toList()));
+                                    .toList(),
+                            topic.partitions().stream()
+                                    .mapToInt(one -> one.replicas().size())
+                                    .min()
+                                    .orElse(0)));
         }
         return topics;
     }

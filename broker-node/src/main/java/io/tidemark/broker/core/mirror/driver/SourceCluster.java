@@ -13,8 +13,13 @@ import java.util.function.Predicate;
 
 /** The source of a mirror, as the {@link Driver} reads it. Each call blocks, and may throw {@link CallFailed}. */
 public interface SourceCluster {
-    /** @param ends the high watermark and the leader epoch of each partition; offset -1 if its leader does not answer */
-    record Topic(TopicId id, List<EpochAndOffset> ends) {}
+    /**
+     * A topic of the source.
+     *
+     * @param ends the high watermark and the leader epoch of each partition; offset -1 if its leader does not answer
+     * @param replicas the fewest that a partition has, because one that is being moved lists its old and its new ones
+     */
+    record Topic(TopicId id, List<EpochAndOffset> ends, int replicas) {}
 
     /**
      * @param values the effective value of every key

@@ -1,7 +1,9 @@
 package io.tidemark.broker.core.mirror.driver;
 
 import io.tidemark.model.EpochAndOffset;
+import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ConfigResource;
+import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.Mirror;
 import io.tidemark.model.metadata.MirrorOrder;
 import io.tidemark.model.metadata.MirrorOrder.SourceTopic;
@@ -54,12 +56,15 @@ final class TopicCopier {
         for (var entry : snapshot.topics().entrySet()) {
             String name = entry.getKey();
             TopicState copy = round.copyOf(name, entry.getValue());
-            Map<String, String> own = new TreeMap<>(round.local().image().configs(ConfigResource.topic(name)));
-            SourceTopic topic = described(name, entry.getValue(), settings.getOrDefault(name, own));
+            ClusterImage image = round.local().image();
+            Map<String, String> own = new TreeMap<>(image.configs(ConfigResource.topic(name)));
+            SourceTopic topic = described(round, name, entry.getValue(), settings.getOrDefault(name, own));
             if (copy != null) {
                 if (topic.gainsOn(copy)
                         || (topic.partitions() > copy.partitions().size() && !refused.containsKey(name))
-                        || !mirror.settings().followed(own, topic.configs()).equals(own)) {
+                        || !mirror.settings()
+                                .followed(topic, image, copy.partition(0).targetReplicas())
+                                .equals(own)) {
                     changed.add(topic);
                 }
             } else if (thorough && !round.has(name)) {
@@ -77,9 +82,11 @@ final class TopicCopier {
                 .forEach((topic, reason) -> refused.put(topic.name(), reason));
     }
 
-    private static SourceTopic described(String name, SourceCluster.Topic topic, Map<String, String> settings) {
+    private static SourceTopic described(
+            SyncRound round, String name, SourceCluster.Topic topic, Map<String, String> settings) {
         int epoch = topic.ends().stream().mapToInt(EpochAndOffset::epoch).reduce(0, Math::max);
-        return new SourceTopic(name, topic.id().toString(), topic.ends().size(), epoch, settings);
+        int replicas = round.local().image().level() < MetadataLevel.SOURCE_REPLICAS ? 0 : topic.replicas();
+        return new SourceTopic(name, topic.id().toString(), topic.ends().size(), epoch, settings, replicas);
     }
 
     private Map<String, Map<String, String>> readSettings(SyncRound round, Set<String> topics) {
@@ -110,7 +117,7 @@ final class TopicCopier {
         return copied;
     }
 
-    /** Selects the topic's own settings, and those for which the default of a local broker differs. */
+    /** Selects the topic's own settings, its min ISR, and those for which the default of a local broker differs. */
     private static Map<String, String> wanted(
             SourceCluster.Settings topic, Map<String, String> defaults, Set<String> unequal, Mirror.Settings mirror) {
         Map<String, String> values = new TreeMap<>(topic.values());
@@ -121,6 +128,7 @@ final class TopicCopier {
                         && !unequal.contains(one.getKey())
                         && one.getValue().equals(defaults.getOrDefault(one.getKey(), one.getValue())));
         values.keySet().removeIf(key -> mirror.isLocal(key, Map.of()) && !key.equals(Protection.KEY));
+        values.compute(ClusterImage.MIN_ISR_KEY, (key, none) -> topic.values().get(key));
         return values;
     }
 

@@ -240,7 +240,7 @@ class DriverTest {
         source.clusterId = "other";
         assertThat(copied(5)).isNull();
         source.clusterId = ScriptedSource.ID;
-        source.topics.put("in", new SourceCluster.Topic(new TopicId(8, 8), List.of(new EpochAndOffset(0, 9))));
+        source.topics.put("in", new SourceCluster.Topic(new TopicId(8, 8), List.of(new EpochAndOffset(0, 9)), 1));
         assertThat(copied(5)).isNull();
     }
 
@@ -397,6 +397,17 @@ class DriverTest {
                 .contains("vendor.key=x", "in, out");
         assertThat(copy.image().configs(ConfigResource.topic("in")))
                 .isEqualTo(Map.of("retention.ms", "-1", "segment.ms", "1000"));
+    }
+
+    @Test
+    void newCopyGetsTheReplicasAndTheMinIsrOfItsSource() {
+        copy.start(2);
+        source.replicas = 2;
+        source.settings = new SourceCluster.Settings(Map.of("min.insync.replicas", "2"), Set.of());
+        source.ends("other", 0);
+        roundAfter(TIMES.settingsMs());
+        assertThat(copy.image().topic("other").partition(0).replicas()).hasSize(2);
+        assertThat(copy.image().topic("other").partition(0).minIsr()).isEqualTo(2);
     }
 
     @Test

@@ -51,11 +51,15 @@ final class ScriptedCopy implements LocalCluster {
 
     ScriptedCopy() {
         submit(new QuorumCommand.Bootstrap(MetadataLevel.LATEST, Map.of()));
+        start(1);
+    }
+
+    void start(int broker) {
         submit(new QuorumCommand.RegisterBroker(
                 "copy",
-                1,
+                broker,
                 "first",
-                List.of("disk"),
+                List.of("disk-" + broker),
                 List.of(),
                 "",
                 -1,
@@ -65,7 +69,8 @@ final class ScriptedCopy implements LocalCluster {
                 MetadataLevel.LATEST,
                 List.of(),
                 DirectoryState.UNKNOWN));
-        submit(new QuorumCommand.UnfenceBroker(new BrokerRef(1, image.broker(1).epoch())));
+        submit(new QuorumCommand.UnfenceBroker(
+                new BrokerRef(broker, image.broker(broker).epoch())));
     }
 
     @Override

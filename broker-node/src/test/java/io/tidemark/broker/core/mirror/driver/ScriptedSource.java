@@ -34,6 +34,7 @@ final class ScriptedSource implements SourceCluster {
     boolean groupsFail;
     boolean pending;
     int epoch = 3;
+    int replicas = 1;
     /** Null while the source does not answer. */
     String clusterId = ID;
 
@@ -46,7 +47,8 @@ final class ScriptedSource implements SourceCluster {
                         new TopicId(7, topic.hashCode()),
                         LongStream.of(ends)
                                 .mapToObj(end -> new EpochAndOffset(epoch, end))
-                                .toList()));
+                                .toList(),
+                        replicas));
     }
 
     @Override
