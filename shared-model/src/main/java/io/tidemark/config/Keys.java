@@ -426,11 +426,15 @@ public final class Keys {
                 integer("min.insync.racks", 1, 1, Short.MAX_VALUE)
                         .dynamicForAll()
                         .topics("min.insync.racks")
-                        .says("Racks that the in-sync replicas must span before a record commits."),
+                        .says(
+                                "Racks that the in-sync replicas must span before a record commits. If unset, 2 for a partition"
+                                        + " with two replicas in each of two racks."),
                 number("min.insync.racks.waive.ms", -1, -1, MAX_LONG)
                         .dynamicForAll()
                         .topics("min.insync.racks.waive.ms")
-                        .says("Milliseconds after which a partition commits without a lost rack; -1 for never."),
+                        .says(
+                                "Milliseconds after which a partition commits without a lost rack; -1 for never. If this and"
+                                        + " min.insync.racks are unset, 10000."),
                 list("preferred.leader.racks", "")
                         .dynamicForAll()
                         .topics("preferred.leader.racks")

@@ -49,39 +49,43 @@ final class RackWiring implements Part {
 
     private void look(String own) {
         ClusterImage image = broker.image().get();
-        Set<String> racks = areUsed(image) ? RackSettings.racksOfBrokers(image) : Set.of();
+        Set<String> racks = areUsed(image) ? image.racks().names() : Set.of();
         roundTrips.keep(racks);
         measured.keySet().retainAll(racks);
         MonoTime now = MonoClock.SYSTEM.now();
         for (BrokerState other : image.brokers().values()) {
-            MonoTime last = measured.get(other.rack());
-            if (racks.contains(other.rack())
-                    && !other.rack().equals(own)
+            String rack = image.racks().named(other.id());
+            MonoTime last = measured.get(rack);
+            if (racks.contains(rack)
+                    && !rack.equals(image.racks().spelled(own))
                     && other.active()
                     && other.interBrokerEndpoint() != null
                     && (last == null || now.since(last) >= EVERY_MS)) {
-                measured.put(other.rack(), now);
+                measured.put(rack, now);
                 Threads.daemon("broker-" + broker.id() + "-distance")
-                        .newThread(() -> measure(other))
+                        .newThread(() -> measure(other, rack))
                         .start();
             }
         }
     }
 
-    @SuppressWarnings("ReferenceEquality") // The map is the same instance until a setting changes.
+    @SuppressWarnings("ReferenceEquality") // Each map is the same instance until one of its values changes.
     private boolean areUsed(ClusterImage image) {
-        if (judged == null || judged.configs() != image.configs() || judged.level() != image.level()) {
+        if (judged == null
+                || judged.configs() != image.configs()
+                || judged.brokers() != image.brokers()
+                || judged.level() != image.level()) {
             used = RackSettings.areUsed(image);
         }
         judged = image;
         return used;
     }
 
-    private void measure(BrokerState other) {
+    private void measure(BrokerState other, String rack) {
         Endpoint at = other.interBrokerEndpoint();
         Reach reach = NetworkTrials.reach(new HostPort(at.host(), at.port()));
         if (reach.problem().isEmpty()) {
-            roundTrips.add(other.rack(), Math.round(reach.roundTripMs()));
+            roundTrips.add(rack, Math.round(reach.roundTripMs()));
         }
     }
 }

@@ -143,7 +143,10 @@ public final class NetworkRules {
     private static boolean toleratesDistance(ClusterImage image, NodeProfile from, NodeProfile to) {
         BrokerState one = image.broker(from.id());
         BrokerState other = image.broker(to.id());
-        return one != null && other != null && !one.rack().equals(other.rack()) && RackSettings.areUsed(image);
+        return one != null
+                && other != null
+                && !image.racks().named(one.id()).equals(image.racks().named(other.id()))
+                && RackSettings.areUsed(image);
     }
 
     private static Optional<Finding> roundTrip(String subject, NodeProfile from, Peer to, double ms) {

@@ -3,7 +3,6 @@ package io.tidemark.check.rules;
 import com.google.common.collect.Maps;
 import io.tidemark.check.Finding;
 import io.tidemark.model.metadata.ClusterImage;
-import io.tidemark.model.metadata.RackSettings;
 import io.tidemark.quorum.status.RackForecast;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,7 +13,7 @@ final class SiteRules {
 
     static List<Finding> judge(Survey survey) {
         ClusterImage image = survey.image();
-        if (RackSettings.racksOfBrokers(image).size() < 2) {
+        if (image.racks().names().size() < 2) {
             return List.of();
         }
         // A controller that does not answer has a finding of its own.

@@ -20,6 +20,8 @@ import java.util.stream.IntStream;
 final class Sites {
     private static final long LOOK_MICROS = 250_000;
     private static final int FAR_MS = 100;
+    /** A schedule with this waiver's time, the default one, sets no key. It needs four replicas in two racks (RK13). */
+    private static final int KEYS_UNSET_MS = 10_000;
 
     private final Simulation sim;
     private boolean moved;
@@ -101,7 +103,7 @@ final class Sites {
 
     /** Returns the defaults with which the cluster is founded. */
     Map<String, String> defaults() {
-        return !areWanted()
+        return !areWanted() || get(Setting.WAIVE_MS) == KEYS_UNSET_MS
                 ? Map.of()
                 : Map.of(
                         RackSettings.MIN, String.valueOf(get(Setting.MIN_RACKS)),

@@ -91,27 +91,31 @@ final class BalancerMoves {
             PartitionChange change, ClusterImage image, PartitionState state, ReplicaMove move) {
         List<Integer> replicas = RunningMoves.origin(state);
         if (move.reason() == MoveReason.NONE) {
-            return change.assignment(new PartitionChange.Assignment(replicas, List.of(), List.of()), state.minIsr());
+            return change.assignment(
+                    new PartitionChange.Assignment(replicas, List.of(), List.of()), state.minIsr(), image);
         } else if (move.reason() == MoveReason.LEADERS && state.reassigning()) {
             // The move goes on, and its end elects the first replica (R7.115).
             List<Integer> order = new ArrayList<>(state.replicas());
             Collections.swap(order, order.indexOf(move.from()), order.indexOf(move.to()));
             return change.assignment(
-                            new PartitionChange.Assignment(order, state.adding(), state.removing()), state.minIsr())
+                            new PartitionChange.Assignment(order, state.adding(), state.removing()),
+                            state.minIsr(),
+                            image)
                     .placing(state.placing());
         } else if (move.reason() == MoveReason.LEADERS) {
             Collections.swap(replicas, replicas.indexOf(move.from()), replicas.indexOf(move.to()));
             List<String> preferred = RackSettings.preferred(
                     image, image.anyTopic(state.id().topicId()).name());
             replicas.sort(RackSettings.order(image, preferred));
-            return change.assignment(new PartitionChange.Assignment(replicas, List.of(), List.of()), state.minIsr())
+            return change.assignment(
+                            new PartitionChange.Assignment(replicas, List.of(), List.of()), state.minIsr(), image)
                     .mode(LeaderElection.Mode.PREFERRED);
         }
         replicas.set(replicas.indexOf(move.from()), move.to());
         replicas.add(move.from());
         return change.assignment(
                         new PartitionChange.Assignment(replicas, List.of(move.to()), List.of(move.from())),
-                        state.minIsr())
+                        state.minIsr(), image)
                 .placing(new Placing(
                         state.placing().pinned(), move.reason(), state.placing().grows()));
     }

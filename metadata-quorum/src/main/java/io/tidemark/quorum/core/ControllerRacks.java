@@ -73,8 +73,7 @@ public final class ControllerRacks {
     public OptionalInt successor(ClusterImage image, String rack, Supplier<List<Integer>> able, MonoTime now) {
         if (rack.isEmpty()
                 || handedOver != null && now.since(handedOver) < PAUSE_MS
-                || image.brokers().values().stream()
-                        .anyMatch(broker -> broker.rack().equals(rack))
+                || image.racks().names().contains(image.racks().spelled(rack))
                 || !RackSettings.areUsed(image)) {
             return OptionalInt.empty();
         }
@@ -88,7 +87,7 @@ public final class ControllerRacks {
         Integer successor =
                 candidates.stream().filter(live::contains).findFirst().orElse(null);
         // With one live site there is no cut to decide, and a hand-over would begin the wait for a waiver anew.
-        long liveSites = RackSettings.racksOfBrokers(image).stream()
+        long liveSites = image.racks().names().stream()
                 .filter(site -> hasActiveBroker(image, site))
                 .count();
         if (successor == null || liveSites < 2) {
@@ -107,6 +106,7 @@ public final class ControllerRacks {
     private static boolean hasActiveBroker(ClusterImage image, String rack) {
         return !rack.isEmpty()
                 && image.brokers().values().stream()
-                        .anyMatch(broker -> broker.active() && broker.rack().equals(rack));
+                        .anyMatch(broker -> broker.active()
+                                && image.racks().named(broker.id()).equals(rack));
     }
 }

@@ -52,6 +52,12 @@ final class FeatureLevels {
                 return "the cluster's default " + unmet;
             }
         }
+        if (image.level() < MetadataLevel.SAFE_RACKS && command.level() >= MetadataLevel.SAFE_RACKS) {
+            String unmet = RackChecks.ofSpellings(image);
+            if (unmet != null) {
+                return unmet;
+            }
+        }
         List<String> behind = MetadataLevel.nodesBelow(command.level(), command.voters(), image);
         return behind.isEmpty()
                 ? null

@@ -1,10 +1,12 @@
 package io.tidemark.quorum.core;
 
+import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.Floor;
 import io.tidemark.model.metadata.MetadataRecord.PartitionChanged;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.Placing;
 import io.tidemark.model.metadata.RackRule;
+import io.tidemark.model.metadata.RackSettings;
 import io.tidemark.model.metadata.SeatReport;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -51,6 +53,13 @@ final class PartitionChange {
         /** Number of replicas after the reassignment. */
         int size() {
             return replicas.size() - removing.size();
+        }
+
+        /** Returns the rule of racks that the fold will derive for a partition that gets this assignment. */
+        RackRule racks(ClusterImage image, PartitionState state) {
+            int configured = RackSettings.configured(
+                    image, image.anyTopic(state.id().topicId()).name());
+            return state.racks().derived(configured, replicas, adding, removing, state.isr(), image.racks());
         }
 
         /**
@@ -119,10 +128,10 @@ final class PartitionChange {
     }
 
     /** @param effectiveMinIsr the effective min ISR with that assignment (B3) */
-    PartitionChange assignment(Assignment value, int effectiveMinIsr) {
+    PartitionChange assignment(Assignment value, int effectiveMinIsr, ClusterImage image) {
         target = value;
         minIsr = effectiveMinIsr;
-        racks = racks.following(before.isr(), value.size());
+        racks = value.racks(image, before);
         return this;
     }
 
@@ -185,6 +194,7 @@ final class PartitionChange {
         boolean waits = waitsForMinIsr(isr) || waitsForSecondCopy(isr) || waitsForRacks(isr);
         Assignment after = waits ? target : target.completed(isr);
         Placing placed = after.adding().isEmpty() ? placing.atRest() : placing;
+        racks = after.adding().isEmpty() ? racks.settled() : racks;
         isr = isr.stream().filter(after.replicas()::contains).toList();
         Seats.Beside beside = beside(isr, after);
         LeaderElection.Outcome elected =

@@ -1,6 +1,5 @@
 package io.tidemark.quorum.core;
 
-import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ConfigResource;
 import io.tidemark.model.metadata.ErrorCode;
@@ -10,6 +9,7 @@ import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.RackRule;
 import io.tidemark.model.metadata.RackSettings;
 import io.tidemark.model.metadata.RackText;
+import io.tidemark.model.metadata.Racks;
 import io.tidemark.model.metadata.TopicState;
 import java.util.Collections;
 import java.util.Comparator;
@@ -53,7 +53,7 @@ final class RackChecks {
         String unmet = value > min(image, before) ? ofTopic(image, topic, value) : null;
         String preferred = after.get(RackSettings.PREFERRED);
         if (unmet == null && !Objects.equals(preferred, before.get(RackSettings.PREFERRED))) {
-            unmet = ofPreferred(image, topic, RackSettings.preferred(preferred));
+            unmet = ofPreferred(image, topic, RackSettings.preferredIn(image, preferred));
         }
         return invalid(unmet);
     }
@@ -74,8 +74,8 @@ final class RackChecks {
         if (set.isEmpty() || image.level() < MetadataLevel.RACKS) {
             return set.isEmpty() ? null : invalid(MetadataLevel.racksProblem(image.level()));
         }
-        Set<String> known = RackSettings.racksOfBrokers(image);
-        return RackSettings.preferred(after.get(RackSettings.PREFERRED)).stream()
+        Set<String> known = image.racks().names();
+        return RackSettings.preferredIn(image, after.get(RackSettings.PREFERRED)).stream()
                 .filter(rack -> set.contains(RackSettings.PREFERRED) && !known.contains(rack))
                 .findFirst()
                 .map(rack -> invalid(RackSettings.PREFERRED + " names the rack " + rack + ", which has no broker; the"
@@ -84,7 +84,7 @@ final class RackChecks {
     }
 
     /** Returns the {@code min.insync.racks} of a topic with these settings of its own. */
-    static int min(ClusterImage image, Map<String, String> own) {
+    private static int min(ClusterImage image, Map<String, String> own) {
         String value = own.get(RackSettings.MIN);
         return value != null
                 ? RackSettings.min(TopicConfigRules.stored(RackSettings.MIN, value))
@@ -150,14 +150,38 @@ final class RackChecks {
     /** True if the partition is in as many of its wanted racks with these replicas as with its present target. */
     static boolean keepsRacks(ClusterImage image, PartitionState state, List<Integer> replicas) {
         RackRule rule = state.racks();
-        return !rule.applies() || racksOf(image, replicas).size() >= Math.min(rule.wanted(), rule.span(state.target()));
+        return !rule.applies()
+                || replicas.stream()
+                                .map(replica -> rule.configured() == RackRule.UNSET
+                                        ? image.racks().counted(replica)
+                                        : image.racks().named(replica))
+                                .filter(rack -> !rack.isEmpty())
+                                .distinct()
+                                .count()
+                        >= Math.min(rule.wanted(), rule.span(state.target()));
+    }
+
+    /** Names the first partition that has its racks only because one of them has two spellings (RK12). */
+    static String ofSpellings(ClusterImage image) {
+        for (TopicState topic : image.topics().values()) {
+            for (PartitionState state : topic.partitions()) {
+                RackRule rule = state.racks();
+                List<String> racks = rule.applies() ? rule.racksOf(state.target()) : List.of();
+                if (racks.stream().map(Racks::plain).distinct().count() < Math.min(rule.wanted(), racks.size())) {
+                    return topic.name() + "-" + state.id().partition() + " could not meet its " + RackSettings.MIN
+                            + ", because its racks " + RackText.names(racks)
+                            + " differ only in letter case or blanks; correct"
+                            + " broker.rack and reassign it, or lower the value";
+                }
+            }
+        }
+        return null;
     }
 
     private static List<String> racksOf(ClusterImage image, List<Integer> replicas) {
         return replicas.stream()
-                .map(image::broker)
-                .filter(broker -> broker != null && !broker.rack().isEmpty())
-                .map(BrokerState::rack)
+                .map(image.racks()::named)
+                .filter(rack -> !rack.isEmpty())
                 .distinct()
                 .sorted()
                 .toList();

@@ -140,10 +140,10 @@ final class Reassignments {
         return null;
     }
 
-    private static boolean leavesTooFewRacks(PartitionState state, List<Integer> isr, Assignment former) {
+    private boolean leavesTooFewRacks(PartitionState state, List<Integer> isr, Assignment former) {
         boolean drops = state.adding().stream()
                 .anyMatch(added -> state.isr().contains(added) || state.elr().contains(added));
-        return drops && state.racks().following(state.isr(), former.size()).isLackedBy(isr);
+        return drops && former.racks(image, state).isLackedBy(isr);
     }
 
     private boolean leavesOneCopy(PartitionState state, Assignment former) {
@@ -162,6 +162,6 @@ final class Reassignments {
     private PartitionChange change(PartitionState state, Assignment assignment) {
         return new PartitionChange(state, image.level(), PartitionMoves.acceptable(image, outOfService, state))
                 .placing(Placing.byClient(image.level()))
-                .assignment(assignment, minIsr(state, assignment));
+                .assignment(assignment, minIsr(state, assignment), image);
     }
 }

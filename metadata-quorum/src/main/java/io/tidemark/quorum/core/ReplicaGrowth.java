@@ -158,7 +158,7 @@ public final class ReplicaGrowth {
                 new PartitionChange(
                                 state, image.level(), PartitionMoves.acceptable(image, context.outOfService(), state))
                         .placing(Placing.GROWING)
-                        .assignment(assignment, image.effectiveMinIsr(topic.name(), assignment.size(), former))
+                        .assignment(assignment, image.effectiveMinIsr(topic.name(), assignment.size(), former), image)
                         .build()
                         .ifPresent(records::add);
             });
@@ -171,8 +171,8 @@ public final class ReplicaGrowth {
 
     private static long inRackOf(ClusterImage image, PartitionState state, BrokerState broker) {
         return state.replicas().stream()
-                .map(image::broker)
-                .filter(other -> other != null && other.rack().equals(broker.rack()))
+                .map(image.racks()::counted)
+                .filter(image.racks().counted(broker.id())::equals)
                 .count();
     }
 }

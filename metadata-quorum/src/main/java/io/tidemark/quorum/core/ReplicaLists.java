@@ -73,7 +73,7 @@ final class ReplicaLists {
                 .withPlacing(byClient ? Placing.byClient(image.level()) : Placing.FREE);
         return image.level() >= MetadataLevel.SEATS_AT_CREATION
                 ? first.withFirstSeats(
-                        wishes.minIsr(), image.level(), RackRule.NONE.derived(wishes.racks(), first, image.brokers()))
+                        wishes.minIsr(), image.level(), RackRule.NONE.derived(wishes.racks(), first, image.racks()))
                 : first;
     }
 

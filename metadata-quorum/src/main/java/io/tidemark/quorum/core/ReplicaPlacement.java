@@ -36,12 +36,13 @@ final class ReplicaPlacement {
 
     /** @param roomy the staying brokers that are not full */
     private record Pools(PlacementPool all, PlacementPool staying, PlacementPool roomy) {
-        private PlacementPool choice(int replicationFactor, int racks) {
+        private PlacementPool choice(int replicationFactor, TopicWishes wishes) {
+            int racks = wishes.racksFor(replicationFactor);
             if (roomy.unfenced() >= replicationFactor
                     && roomy.racks() >= Math.max(racks, Math.min(replicationFactor, staying.racks()))
                     // With three replicas in one site and one in the other, the loss of the first would stop the
                     // writes.
-                    && (racks == 1
+                    && (!wishes.spreadsEvenly(replicationFactor)
                             || roomy.mostInOneRack(replicationFactor) <= staying.mostInOneRack(replicationFactor))) {
                 return roomy;
             }
@@ -55,11 +56,12 @@ final class ReplicaPlacement {
             if (image.disks().isCordoned(state.id())) {
                 cordoned.add(state.id());
             } else {
-                racks.putIfAbsent(state.rack(), racks.size());
+                String rack = image.racks().counted(state.id());
+                racks.putIfAbsent(rack, racks.size());
                 Broker broker = new Broker(
                         state.id(),
-                        racks.get(state.rack()),
-                        state.rack(),
+                        racks.get(rack),
+                        image.racks().named(state.id()),
                         !state.active(),
                         image.retiring().contains(state.id()));
                 BrokerShares.Share share = image.shares().of(state.id());
@@ -159,7 +161,7 @@ final class ReplicaPlacement {
      */
     List<Integer> next(int replicationFactor, TopicWishes wishes) {
         int racks = wishes.racksFor(replicationFactor);
-        PlacementPool pool = (racks > 1 ? inRacks : anywhere).choice(replicationFactor, racks);
+        PlacementPool pool = (racks > 1 ? inRacks : anywhere).choice(replicationFactor, wishes);
         return chosen(pool.next(replicationFactor, left, wishes.preferred()).stream()
                 .map(broker -> broker.id)
                 .toList());

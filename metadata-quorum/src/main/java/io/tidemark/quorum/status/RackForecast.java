@@ -10,7 +10,9 @@ import io.tidemark.model.metadata.RackSettings;
 import io.tidemark.model.metadata.TopicState;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -67,14 +69,17 @@ public record RackForecast(List<Row> racks, List<String> notes) {
      */
     public static RackForecast of(
             ClusterImage image, Collection<TopicState> topics, Map<Integer, Boolean> controllers) {
-        Map<String, Loss> losses = new TreeMap<>();
+        Map<String, Loss> losses = new TreeMap<>(Comparator.comparing(image.racks()::key));
+        Map<Integer, Loss> ofBrokers = new HashMap<>();
         List<Integer> unplaced = new ArrayList<>();
         for (BrokerState broker : new TreeMap<>(image.brokers()).values()) {
-            if (broker.rack().isEmpty()) {
+            String rack = image.racks().named(broker.id());
+            if (rack.isEmpty()) {
                 unplaced.add(broker.id());
             } else {
-                Loss loss = losses.computeIfAbsent(broker.rack(), Loss::new);
+                Loss loss = losses.computeIfAbsent(rack, Loss::new);
                 loss.brokers.add(broker.id());
+                ofBrokers.put(broker.id(), loss);
                 loss.hasLiveBroker |= !broker.fenced();
             }
         }
@@ -89,9 +94,7 @@ public record RackForecast(List<Row> racks, List<String> notes) {
             long waiveMs = RackSettings.waiveMs(image, topic.name());
             for (PartitionState state : topic.partitions()) {
                 state.replicas().stream()
-                        .map(image::broker)
-                        .filter(Objects::nonNull)
-                        .map(broker -> losses.get(broker.rack()))
+                        .map(ofBrokers::get)
                         .filter(Objects::nonNull)
                         .distinct()
                         .forEach(loss -> loss.add(image, topic.name(), state, waiveMs));

@@ -75,6 +75,9 @@ final class TestCluster {
     /** The racks with which brokers register from now on. */
     final Map<Integer, String> racks = new HashMap<>();
 
+    /** The hosts of the brokers that are not on this machine. */
+    final Map<Integer, String> hosts = new HashMap<>();
+
     private final Map<Integer, Integer> incarnations = new HashMap<>();
     private long random = 1;
 
@@ -230,7 +233,8 @@ final class TestCluster {
                         how == Return.CLEAN ? epoch(id) : -1,
                         boot,
                         true,
-                        racks.getOrDefault(id, "")),
+                        racks.getOrDefault(id, ""),
+                        hosts.getOrDefault(id, "localhost")),
                 how == Return.UNCLEAN ? List.of() : whole(id),
                 new DirectoryState(epoch(id), List.of()));
     }
@@ -249,7 +253,7 @@ final class TestCluster {
 
     static QuorumCommand.RegisterBroker registration(
             int id, String incarnation, List<String> dirs, long previousEpoch, String boot, boolean nothingCut) {
-        return registration(id, incarnation, dirs, previousEpoch, boot, nothingCut, "");
+        return registration(id, incarnation, dirs, previousEpoch, boot, nothingCut, "", "localhost");
     }
 
     private static QuorumCommand.RegisterBroker registration(
@@ -259,13 +263,14 @@ final class TestCluster {
             long previousEpoch,
             String boot,
             boolean nothingCut,
-            String rack) {
+            String rack,
+            String host) {
         return new QuorumCommand.RegisterBroker(
                 CLUSTER_ID,
                 id,
                 incarnation,
                 dirs,
-                List.of(new Endpoint("PLAINTEXT", "localhost", 9000 + id)),
+                List.of(new Endpoint("PLAINTEXT", host, 9000 + id)),
                 rack,
                 previousEpoch,
                 boot,

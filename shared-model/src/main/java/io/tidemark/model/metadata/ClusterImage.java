@@ -59,6 +59,9 @@ public final class ClusterImage {
 
     private final long nextProducerId;
     private final ImMap<Integer, BrokerState> brokers;
+    /** Derived from the brokers at its first use. Threads that race to that come to equal values. */
+    private Racks racks;
+
     private final ImMap<TopicId, TopicState> topics;
     private final ImMap<String, TopicId> topicIds;
     private final ImMap<ConfigResource, ImMap<String, String>> configs;
@@ -275,6 +278,16 @@ public final class ClusterImage {
         return brokers.get(id);
     }
 
+    /** The brokers that can fail together. */
+    public Racks racks() {
+        Racks known = racks;
+        if (known == null) {
+            known = new Racks(level, brokers);
+            racks = known;
+        }
+        return known;
+    }
+
     /** The topics that clients see. Like both methods {@code topic}, this omits the hidden ones. */
     public Map<TopicId, TopicState> topics() {
         return topics;
@@ -343,8 +356,7 @@ public final class ClusterImage {
 
     /** Returns the rack of a controller, or an empty text. A node with both roles has the rack of its broker. */
     public String rackOfController(int id) {
-        BrokerState broker = brokers.get(id);
-        return controllerRacks.getOrElse(id, broker == null ? "" : broker.rack());
+        return racks().spelled(controllerRacks.getOrElse(id, racks().named(id)));
     }
 
     /** The brokers that the balancer empties. */

@@ -1,11 +1,13 @@
 package io.tidemark.model.metadata;
 
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Sets;
 import io.tidemark.model.Check;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
 import java.util.Collections;
 import java.util.Map;
+import java.util.Set;
 import org.organicdesign.fp.collections.ImMap;
 import org.organicdesign.fp.collections.ImSet;
 import org.organicdesign.fp.collections.PersistentHashMap;
@@ -20,6 +22,9 @@ public final class ImageBuilder {
     private ImMap<String, Integer> featureLevels;
     private long nextProducerId;
     private ImMap<Integer, BrokerState> brokers;
+    /** Those of {@link #brokers} at this level; null until they are needed. */
+    private Racks racksOfBrokers;
+
     private ImMap<TopicId, TopicState> topics;
     private ImMap<String, TopicId> topicIds;
     private ImMap<ConfigResource, ImMap<String, String>> configs;
@@ -392,8 +397,8 @@ public final class ImageBuilder {
             after = after.withCopy(copy.rewound(copy.rewoundEpoch(), CopyState.NO_TRUNCATION), after.leaderEpoch());
         }
         RackRule racks = after.racks();
-        if (changed.replicas() != null) {
-            racks = racks.derived(racks.configured(), after, brokers);
+        if (changed.replicas() != null || changed.adding() != null || changed.removing() != null) {
+            racks = racksOf(after);
         }
         if (changed.waivedTo() > 0) {
             Check.that(changed.waivedTo() < racks.required(), "a waiver lowers the required racks (RK5): %s", after);
@@ -408,8 +413,8 @@ public final class ImageBuilder {
                 backups = backups.withCountedIds(nextProducerId);
             }
             level = newLevel;
-            // An earlier version may have stored the key, which it did not know. The default min ISR depends on the
-            // level.
+            racksOfBrokers = null;
+            // An earlier version may have stored the key, which it did not know. Both defaults depend on the level.
             if (clusterDefault(RackSettings.MIN) != null || level >= MetadataLevel.SAFE_REPLICAS) {
                 deriveAllMinimums();
             }
@@ -423,6 +428,7 @@ public final class ImageBuilder {
     private void register(MetadataRecord.BrokerRegistered record) {
         boolean newIncarnation = record.epoch() == MetadataRecord.BrokerRegistered.THIS_INDEX;
         BrokerState old = brokers.get(record.brokerId());
+        Racks before = racks();
         put(new BrokerState(
                 record.brokerId(),
                 newIncarnation ? index : record.epoch(),
@@ -436,17 +442,17 @@ public final class ImageBuilder {
                 record.fenced(),
                 newIncarnation || old == null ? -1 : old.shutdownIndex(),
                 record.fileDefaults()));
-        if (!record.rack().equals(old == null ? "" : old.rack())) {
-            rackChanged(record.brokerId());
-        }
+        racksMayHaveChanged(before, record.brokerId());
     }
 
     private void unregister(BrokerState broker) {
         valueDigest -= StateDigest.of(broker);
+        Racks before = racks();
         brokers = brokers.without(broker.id());
+        racksOfBrokers = null;
         retire(broker.id(), false);
         disks = disks.without(broker.id());
-        rackChanged(broker.id());
+        racksMayHaveChanged(before, broker.id());
     }
 
     private void createTopic(String name, TopicId id) {
@@ -518,6 +524,7 @@ public final class ImageBuilder {
         BrokerState old = brokers.get(broker.id());
         valueDigest += StateDigest.of(broker) - (old == null ? 0 : StateDigest.of(old));
         brokers = brokers.assoc(broker.id(), broker);
+        racksOfBrokers = null;
     }
 
     private void put(PartitionState after) {
@@ -610,13 +617,20 @@ public final class ImageBuilder {
         }
     }
 
-    /** RK2: a partition that counts racks changes with the rack of each of its replicas. */
-    private void rackChanged(int broker) {
-        for (PartitionId id : partitionIndex.of(broker)) {
-            if (require(id).racks().configured() > 1) {
-                deriveMinimums(require(id));
+    /** RK2: a partition that counts racks changes with the rack of each of its replicas. One broker can change those of others (RK12). */
+    private void racksMayHaveChanged(Racks before, int cause) {
+        for (int broker : Sets.union(brokers.keySet(), Set.of(cause))) {
+            if (!racks().agreesOn(broker, before)) {
+                partitionIndex.of(broker).forEach(id -> deriveMinimums(require(id)));
             }
         }
+    }
+
+    private Racks racks() {
+        if (racksOfBrokers == null) {
+            racksOfBrokers = new Racks(level, brokers);
+        }
+        return racksOfBrokers;
     }
 
     private void deriveAllMinimums() {
@@ -642,8 +656,9 @@ public final class ImageBuilder {
     }
 
     private RackRule racksOf(PartitionState partition) {
-        int configured = level < MetadataLevel.RACKS ? 1 : RackSettings.min(setting(partition, RackSettings.MIN));
-        return partition.racks().derived(configured, partition, brokers);
+        int configured = RackSettings.configured(
+                level, setting(partition, RackSettings.MIN), setting(partition, ClusterImage.MIN_ISR_KEY));
+        return partition.racks().derived(configured, partition, racks());
     }
 
     /** Returns the value of the partition's topic, else the cluster's default, else null. */

@@ -159,6 +159,9 @@ public final class MetadataLevel {
     /** Orders of a mirror's driver with the replication factor of each source topic (M6). */
     public static final int SOURCE_REPLICAS = 7;
 
+    /** Racks whatever their spelling, hosts in place of racks, and the default of {@code min.insync.racks} (RK12, RK13). */
+    public static final int SAFE_RACKS = 7;
+
     private MetadataLevel() {}
 
     /** Explains why a cluster of that level has no settings about racks; null if it has. */

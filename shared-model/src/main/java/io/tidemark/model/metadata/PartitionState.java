@@ -244,6 +244,7 @@ public record PartitionState(
     public PartitionState with(MetadataRecord.PartitionChanged change) {
         int targets = orElse(change.replicas(), replicas).size()
                 - orElse(change.removing(), removing).size();
+        RackRule rule = orElse(change.adding(), adding).isEmpty() ? racks.settled() : racks;
         return new PartitionState(
                 id,
                 orElse(change.replicas(), replicas),
@@ -262,7 +263,7 @@ public record PartitionState(
                 history,
                 orElse(change.placing(), placing),
                 copy,
-                racks.following(orElse(change.isr(), isr), targets));
+                rule.following(orElse(change.isr(), isr), targets));
     }
 
     public PartitionState withPlacing(Placing value) {

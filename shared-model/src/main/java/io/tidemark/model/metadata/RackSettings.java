@@ -6,9 +6,6 @@ import com.google.common.primitives.Longs;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
-import java.util.SortedSet;
-import java.util.TreeSet;
-import java.util.stream.Collectors;
 
 /**
  * Reads the topic settings about racks from an image. They have no effect below {@link MetadataLevel#RACKS}. An earlier
@@ -23,7 +20,27 @@ public final class RackSettings {
     /** The value of {@link #WAIVE} with which a partition waits for a lost rack for ever. */
     public static final long NEVER = -1;
 
+    /** The milliseconds after which a topic that sets neither key goes on without a lost rack (RK13). */
+    private static final long WAIVE_IF_UNSET_MS = 10_000;
+
     private RackSettings() {}
+
+    /**
+     * Returns the {@link RackRule#configured} value for these values of {@link #MIN} and of the min ISR, which may be null.
+     * Whoever has set a min ISR of 1 wants a single replica to commit, so no rule of racks comes unasked.
+     */
+    public static int configured(int level, String value, String minIsr) {
+        if (level >= MetadataLevel.SAFE_RACKS && value == null && !"1".equals(minIsr)) {
+            return RackRule.UNSET;
+        }
+        return level < MetadataLevel.RACKS ? 1 : min(value);
+    }
+
+    /** @param topic empty for the cluster's default */
+    public static int configured(ClusterImage image, String topic) {
+        return configured(
+                image.level(), image.topicConfig(topic, MIN), image.topicConfig(topic, ClusterImage.MIN_ISR_KEY));
+    }
 
     /** Returns the number in a value of {@link #MIN}, which may be null. */
     public static int min(String value) {
@@ -39,7 +56,10 @@ public final class RackSettings {
     public static long waiveMs(ClusterImage image, String topic) {
         String value = value(image, topic, WAIVE);
         Long ms = value == null ? null : Longs.tryParse(value.strip());
-        return ms == null ? NEVER : Math.max(NEVER, ms);
+        if (ms != null) {
+            return Math.max(NEVER, ms);
+        }
+        return configured(image, topic) == RackRule.UNSET ? WAIVE_IF_UNSET_MS : NEVER;
     }
 
     /** Returns the racks in a value of {@link #PREFERRED}, which may be null. */
@@ -51,7 +71,14 @@ public final class RackSettings {
 
     /** @param topic empty for the cluster's default */
     public static List<String> preferred(ClusterImage image, String topic) {
-        return preferred(value(image, topic, PREFERRED));
+        return preferredIn(image, value(image, topic, PREFERRED));
+    }
+
+    /** Returns the racks in a value of {@link #PREFERRED} as the brokers spell them. */
+    public static List<String> preferredIn(ClusterImage image, String value) {
+        return value == null
+                ? List.of()
+                : preferred(value).stream().map(image.racks()::spelled).toList();
     }
 
     /** Returns the place of a rack among the preferred ones. All other racks, and null, share the place behind them. */
@@ -62,14 +89,14 @@ public final class RackSettings {
 
     /** Orders replicas by the {@link #rank} of their racks. */
     public static Comparator<Integer> order(ClusterImage image, List<String> preferred) {
-        return Comparator.comparingInt(id -> {
-            BrokerState broker = image.broker(id);
-            return rank(preferred, broker == null ? null : broker.rack());
-        });
+        return Comparator.comparingInt(id -> rank(preferred, image.racks().named(id)));
     }
 
-    /** True if the cluster or one of its topics asks for several racks, or prefers one. */
+    /** True if the cluster or one of its topics asks for several racks or prefers one, or can get such a rule unasked. */
     public static boolean areUsed(ClusterImage image) {
+        if (configured(image, "") == RackRule.UNSET && image.racks().haveTwoPairs()) {
+            return true;
+        }
         return image.level() >= MetadataLevel.RACKS
                 && image.configs().values().stream()
                         .anyMatch(values -> min(values.get(MIN)) > 1
@@ -79,18 +106,13 @@ public final class RackSettings {
     /** False if this setting needs more racks than these, or names another. True for every other key. */
     public static boolean canBeMet(String key, String value, Set<String> racks) {
         return switch (key) {
-            case MIN -> min(value) <= Math.max(1, racks.size());
+            case MIN ->
+                min(value)
+                        <= Math.max(
+                                1, racks.stream().map(Racks::plain).distinct().count());
             case PREFERRED -> racks.containsAll(preferred(value));
             default -> true;
         };
-    }
-
-    /** Returns the racks of the registered brokers, in alphabetical order. */
-    public static SortedSet<String> racksOfBrokers(ClusterImage image) {
-        return image.brokers().values().stream()
-                .map(BrokerState::rack)
-                .filter(rack -> !rack.isEmpty())
-                .collect(Collectors.toCollection(TreeSet::new));
     }
 
     private static String value(ClusterImage image, String topic, String key) {

@@ -107,7 +107,7 @@ final class StateDigest {
             hasher.putInt(copy.rewoundEpoch()).putLong(copy.cutAt()).putLong(copy.countedIds());
         }
         RackRule rule = partition.racks();
-        if (rule.configured() > 1) {
+        if (rule.configured() != 1) {
             hasher.putChar('r')
                     .putInt(rule.configured())
                     .putInt(rule.waivedTo())

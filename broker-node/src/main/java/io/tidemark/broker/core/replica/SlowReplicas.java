@@ -72,9 +72,9 @@ final class SlowReplicas {
         Set<String> racks = others.stream()
                 .map(brokers::get)
                 .filter(Objects::nonNull)
-                .map(BrokerView::rack)
+                .map(BrokerView::countedRack)
                 .collect(Collectors.toSet());
-        return racks.size() > 1 || racks.contains(own.rack());
+        return racks.size() > 1 || racks.contains(own.countedRack());
     }
 
     private List<Integer> others(int replica, PartitionState partition) {

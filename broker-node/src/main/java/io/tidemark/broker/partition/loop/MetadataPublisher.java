@@ -221,7 +221,14 @@ public final class MetadataPublisher implements MetadataWaiter {
             if (broker != null) {
                 // D5: the high watermark would wait for an offline replica as for one that is about to join.
                 boolean active = broker.active() && !image.disks().isOffline(id, state.id());
-                views.put(id, new BrokerView(id, broker.epoch(), active, broker.rack()));
+                views.put(
+                        id,
+                        new BrokerView(
+                                id,
+                                broker.epoch(),
+                                active,
+                                broker.rack(),
+                                image.racks().counted(id)));
             }
         }
         return Collections.unmodifiableMap(views);

@@ -2,7 +2,6 @@ package io.tidemark.broker.partition.traffic;
 
 import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ClusterImage;
-import io.tidemark.model.metadata.RackSettings;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
@@ -50,9 +49,11 @@ public final class RackBytes {
     private boolean hasRacks(ClusterImage image) {
         if (known != image.brokers()) {
             known = image.brokers();
-            for (String rack : RackSettings.racksOfBrokers(image)) {
-                racks.putIfAbsent(rack, new Sent());
-                racks.putIfAbsent(UNKNOWN, new Sent());
+            for (BrokerState broker : known.values()) {
+                if (!broker.rack().isEmpty()) {
+                    racks.putIfAbsent(broker.rack(), new Sent());
+                    racks.putIfAbsent(UNKNOWN, new Sent());
+                }
             }
         }
         return !racks.isEmpty();

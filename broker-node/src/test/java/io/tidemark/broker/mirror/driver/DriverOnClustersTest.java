@@ -142,7 +142,11 @@ class DriverOnClustersTest {
                 .containsExactlyElementsOf(there.acls().values());
         assertThat(here.access().quotas()).isEqualTo(there.quotas());
         assertThat(here.configs().values().stream().map(Map::copyOf))
-                .contains(Map.of("retention.ms", "12345678"), Map.of("share.auto.offset.reset", "earliest"));
+                .contains(Map.of("share.auto.offset.reset", "earliest"));
+        assertThat(here.topicConfig(JOBS, "retention.ms")).isEqualTo("12345678");
+        assertThat(here.topic(JOBS).partition(0).minIsr())
+                .as("as at the source")
+                .isEqualTo(2);
         assertThat(sync().driver().missingUsers()).containsExactly("alice");
     }
 

@@ -38,7 +38,7 @@ final class Node {
     Node(int id, ClusterImage image, Loads.OfBroker report) {
         BrokerState state = image.broker(id);
         this.id = id;
-        this.rack = state == null ? null : state.rack();
+        this.rack = state == null ? null : image.racks().counted(id);
         this.present = state != null && state.active();
         this.retiring = image.retiring().contains(id);
         this.report = report;
