@@ -115,7 +115,8 @@ final class BalancerMoves {
         replicas.add(move.from());
         return change.assignment(
                         new PartitionChange.Assignment(replicas, List.of(move.to()), List.of(move.from())),
-                        state.minIsr(), image)
+                        state.minIsr(),
+                        image)
                 .placing(new Placing(
                         state.placing().pinned(), move.reason(), state.placing().grows()));
     }

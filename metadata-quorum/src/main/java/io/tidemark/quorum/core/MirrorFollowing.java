@@ -19,6 +19,7 @@ import io.tidemark.model.metadata.MirrorOrder;
 import io.tidemark.model.metadata.MirrorOrder.SourceTopic;
 import io.tidemark.model.metadata.MirroredTopic;
 import io.tidemark.model.metadata.PartitionState;
+import io.tidemark.model.metadata.Placing;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumReply;
 import io.tidemark.model.metadata.QuorumReply.Rows.Row;
@@ -142,7 +143,11 @@ final class MirrorFollowing {
     private void grow(TopicId id, List<PartitionState> present, int wanted, int replicas, int epoch) {
         int count = Math.min(Math.max(1, room()), wanted - present.size());
         unfinished |= present.size() + count < wanted;
-        for (PartitionState first : creation.placed(id, present, count, replicas, List.of())) {
+        boolean grows = present.isEmpty()
+                ? mirror.settings().replicationFactor() == -1 && creation.growsFrom(replicas)
+                : present.get(0).placing().grows();
+        for (PartitionState placed : creation.placed(id, present, count, replicas, List.of())) {
+            PartitionState first = grows ? placed.withPlacing(Placing.GROWING) : placed;
             change.records.add(new MetadataRecord.PartitionCreated(first.withCopy(CopyState.MIRRORED, epoch)));
         }
     }

@@ -122,16 +122,19 @@ final class TopicCreation {
         addTopic(topic.name(), id, topic.configs());
         int count = TopicRows.count(topic, settings);
         int replicationFactor = replicationFactor(topic);
-        boolean grows = image.level() >= MetadataLevel.SAFE_REPLICAS
-                && topic.assignment().isEmpty()
-                && topic.replicationFactor() == -1
-                && replicationFactor < DefaultReplicas.FULL
-                && settings.chosenReplicas(image).isEmpty();
+        boolean grows = topic.assignment().isEmpty() && topic.replicationFactor() == -1 && growsFrom(replicationFactor);
         placed(id, List.of(), count, replicationFactor, topic.assignment())
                 .forEach(
                         state -> records.add(new PartitionCreated(grows ? state.withPlacing(Placing.GROWING) : state)));
         return new Topics.Result(
                 topic.name(), validateOnly ? TopicId.ZERO : id, count, replicationFactor, ErrorCode.NONE, "");
+    }
+
+    /** True if a topic whose creator names no number of replicas gets more than these as brokers join (R7.134). */
+    boolean growsFrom(int replicas) {
+        return image.level() >= MetadataLevel.SAFE_REPLICAS
+                && replicas < DefaultReplicas.FULL
+                && settings.chosenReplicas(image).isEmpty();
     }
 
     /** Adds the records of a topic that precede its partitions. */

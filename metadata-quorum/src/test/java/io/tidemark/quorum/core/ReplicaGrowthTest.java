@@ -3,11 +3,14 @@ package io.tidemark.quorum.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.model.PartitionId;
+import io.tidemark.model.TopicId;
 import io.tidemark.model.codec.SnapshotCodec;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.DefaultReplicas;
 import io.tidemark.model.metadata.Floor;
 import io.tidemark.model.metadata.MetadataLevel;
+import io.tidemark.model.metadata.Mirror;
+import io.tidemark.model.metadata.MirrorOrder;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumCommand.IsrMember;
@@ -143,5 +146,21 @@ class ReplicaGrowthTest {
         c.unfence(2);
         step();
         assertThat(state("t").adding()).containsExactly(2);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"-1, 3", "1, 1"})
+    void copyOfAMirrorGrowsUnlessTheUserHasChosenItsReplicas(int chosen, int expected) {
+        found(1, Map.of(), Map.of());
+        Mirror.Settings all = new Mirror.Settings("east", List.of("*"), 0, chosen, Map.of(), true);
+        c.run(new QuorumCommand.OrderMirror(new MirrorOrder.Start("old", Mirror.NO_VERSION, all), "test"));
+        MirrorOrder.SourceTopic source =
+                new MirrorOrder.SourceTopic("t", new TopicId(1, 1).toString(), 1, 0, Map.of(), 3);
+        long version = c.image.mirrors().named("old").version();
+        c.run(new QuorumCommand.OrderMirror(new MirrorOrder.Follow("old", version, List.of(source)), "test"));
+        c.start(2, Map.of());
+        c.start(3, Map.of());
+        grow();
+        assertThat(state("t").replicas()).hasSize(expected);
     }
 }

@@ -200,14 +200,12 @@ public record PolicyGate(
                 images.get().configs(ConfigResource.topic(topic.name())));
     }
 
+    private int usualReplicas() {
+        return Math.min(defaultReplicas, images.get().brokers().size());
+    }
+
     private String ofCopy(String name, int partitions, int replicas, Map<String, String> configs) {
-        String why = policies.ofNew(
-                name,
-                partitions,
-                replicas == -1
-                        ? Math.min(defaultReplicas, images.get().brokers().size())
-                        : replicas,
-                configs);
+        String why = policies.ofNew(name, partitions, replicas == -1 ? usualReplicas() : replicas, configs);
         return why == null ? null : "the policy refuses the topic " + name + ": " + why;
     }
 
@@ -259,7 +257,7 @@ public record PolicyGate(
         Map<String, String> before = image.configs(topic);
         TopicState copy = image.topic(source.name());
         int replicas = copy == null
-                ? settings.replicasOf(source, image, defaultReplicas)
+                ? settings.replicasOf(source, image, usualReplicas())
                 : copy.partition(0).targetReplicas();
         Map<String, String> after = settings.followed(source, image, replicas);
         if (copy == null) {
