@@ -141,7 +141,7 @@ class ClusterCheckTest {
                             "warning advertised-address broker 3, .* advertised.listeners.",
                             "danger store-access broker 2, .*unmounted.*",
                             "warning internal-topic __consumer_offsets .* offsets.topic.replication.factor=3.",
-                            "warning topic-defaults .* min.insync.replicas=2 .*"))
+                            "warning topic-defaults .* min.insync.replicas unset.*"))
                     .allSatisfy(defect -> assertThat(faults).anyMatch(line -> line.matches(defect)));
         }
     }

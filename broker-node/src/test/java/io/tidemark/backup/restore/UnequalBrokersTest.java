@@ -86,7 +86,9 @@ class UnequalBrokersTest {
             assertThat(Shell.of(source.brokers())
                             .run(0, "backup create --exclude cold,guarded*", folder)
                             .err())
-                    .contains("the brokers disagree on retention.ms", "broker 1 has 3600000");
+                    .contains("the brokers disagree on max.message.bytes", "broker 1 has 50000")
+                    .as("all brokers apply the longest retention of their files")
+                    .doesNotContain("disagree on retention.ms");
             Backups backups = new Backups(Store.open(folder.toString()));
             assertThat(backups.load(backups.catalogs().lastKey()).contents().topicDefaults())
                     .containsEntry("retention.ms", TWENTY_DAYS)

@@ -109,25 +109,18 @@ class KeysOfKafkaTest {
             "transaction.partition.verification.enable",
             "the verification cannot be turned off");
 
-    private static final Map<String, String> OTHER_DEFAULTS = Map.of(
-            "broker.heartbeat.interval.ms",
-            "a failed broker is replaced sooner",
-            "broker.session.timeout.ms",
-            "a failed broker is replaced sooner",
-            "broker.id",
-            "another name of node.id, which is required",
-            "controller.quorum.bootstrap.servers",
-            "none, and not an empty list",
-            "controller.quorum.voters",
-            "required here",
-            "listener.security.protocol.map",
-            "the same in another order",
-            "log.dir",
-            "no data in a directory for temporary files",
-            "metric.reporters",
-            "JMX needs no reporter",
-            "num.network.threads",
-            "as many as the machine's cores allow");
+    private static final Map<String, String> OTHER_DEFAULTS = Map.ofEntries(
+            Map.entry("broker.heartbeat.interval.ms", "a failed broker is replaced sooner"),
+            Map.entry("broker.id", "another name of node.id, which is required"),
+            Map.entry("broker.session.timeout.ms", "a failed broker is replaced sooner"),
+            Map.entry("controller.quorum.bootstrap.servers", "none, and not an empty list"),
+            Map.entry("controller.quorum.voters", "required here"),
+            Map.entry("default.replication.factor", "one copy loses records"),
+            Map.entry("listener.security.protocol.map", "the same in another order"),
+            Map.entry("log.dir", "no data in a directory for temporary files"),
+            Map.entry("metric.reporters", "JMX needs no reporter"),
+            Map.entry("min.insync.replicas", "one copy loses records"),
+            Map.entry("num.network.threads", "as many as the machine's cores allow"));
 
     private static Map<String, DescribedKey> tidemark;
     private static Map<String, DescribedKey> kafka;
