@@ -158,15 +158,19 @@ class TierUploadsTest {
     }
 
     @Test
-    void uploadedSegmentsLeaveTheDisksWhileTheStoreIsDown() throws Exception {
+    void uploadedSegmentsStayOnTheDisksWhileTheStoreIsDown() throws Exception {
         StoredPartition log = create("freed", KEEPS_LOCAL);
         log.upload(40);
-        assertThat(log.pointer().localStart()).isZero();
         cluster.storeDown();
-        cluster.produce(log.name(), 40);
         log.set(Map.of("local.retention.ms", "1"));
-        cluster.awaitCold(log.name(), 40);
-        cluster.assertReads(log.name(), 40, 80);
+        log.awaitStatus(status ->
+                status.problem() != null && status.problem().text().contains("keep the records from offset 0 on"));
+        assertThat(log.pointer().localStart()).isZero();
+        cluster.assertReads(log.name(), 0, 40);
+
+        cluster.storeUp();
+        awaitEmptyDisks(log);
+        log.awaitStatus(status -> status.problem() == null);
     }
 
     @Test

@@ -98,6 +98,7 @@ final class SimBucket {
         public CompletableFuture<ByteBuffer> get(
                 Lane lane, String name, long position, int length, IntFunction<ByteBuffer> buffers) {
             return call(OF_GETS, name, fate -> {
+                sim.tier().losses.read(name);
                 ByteBuffer bytes = visible(fate).get(name, position, length);
                 if (fate == Fate.FLIPS && bytes.hasRemaining()) {
                     int at = chance.between(0, bytes.limit() - 1);

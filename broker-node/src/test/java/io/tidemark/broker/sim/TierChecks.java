@@ -65,6 +65,7 @@ final class TierChecks {
                                             old.objects().keySet()),
                                     store);
                 }
+                sim.tier().losses.committed(id, content);
             } catch (IOException e) {
                 throw new Violation("store whole", id + " " + pointer + ": " + e.getMessage());
             }
@@ -132,6 +133,7 @@ final class TierChecks {
                         && pointer.remoteStart() > old.pointer().remoteStart(),
                 "objects dropped");
         boolean rewritten = pointer.remoteEnd() == old.pointer().remoteEnd()
+                && work.compacts(history)
                 && !old.objects().keySet().containsAll(content.objects().keySet());
         if (rewritten) {
             work.seen.add("objects compacted");
@@ -166,6 +168,11 @@ final class TierChecks {
             }
             sim.tier().sawIf(erased.containsKey(id.topicId()), "erased topic emptied");
         });
+        files.remove(path);
+    }
+
+    /** Notes that the store has lost a file. */
+    void vanished(String path) {
         files.remove(path);
     }
 

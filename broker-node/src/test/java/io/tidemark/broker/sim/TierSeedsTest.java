@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class TierSeedsTest {
     private static final int SEEDS = 150;
 
-    /** H3, H6 to H14, H16 to H22. */
+    /** H3, H6 to H14, H16 to H23, H25. */
     @Test
     void tieredTopicsKeepTheirPromises() {
         Set<String> seen = new TreeSet<>();
@@ -32,6 +32,7 @@ class TierSeedsTest {
                 .contains("retention by size", "retention by time", "tier turned off", "erased topic emptied")
                 .contains("follower starts over", "leader starts over", "timestamp found in the store")
                 .contains("cold read from a leader", "cold read from a follower")
+                .contains("object DELETED", "object SHORTENED", "object ZEROED", "lost object uploaded again")
                 .contains("restored topic tiered", "mirrored topic tiered");
     }
 

@@ -36,6 +36,7 @@ final class TierWork {
 
     final SimBucket bucket;
     final TierChecks checks;
+    final LostObjects losses;
     final TieredReplicaChecks replicas;
     final long sweepMs;
     /** The retention of tiered topics while the faults go on; -1 for no limit. */
@@ -58,6 +59,7 @@ final class TierWork {
         this.sweepMs = chance.between(2_000, 6_000);
         this.retentionMs = chance.oneIn(6) ? chance.between(3_000, 9_000) : -1;
         this.tiersFrom = chance.oneIn(3) ? chance.between(4, 12) * SECOND : 0;
+        this.losses = new LostObjects(sim, chance.fork());
     }
 
     void saw(String what, Object... details) {
@@ -109,6 +111,9 @@ final class TierWork {
     }
 
     private void step() {
+        if (!sim.faultsGoOn()) {
+            losses.putBack();
+        }
         for (TopicState topic : sim.topics()) {
             if (!topic.hidden()
                     && !Topic.isInternal(topic.name())

@@ -75,6 +75,23 @@ public record TierPointer(
         return remoteStart == remoteEnd;
     }
 
+    /** Returns a pointer to the same manifest, for a commit with this number and local start. */
+    public TierPointer with(long commit, long newLocalStart) {
+        return new TierPointer(
+                commit,
+                manifest,
+                remoteStart,
+                remoteEnd,
+                newLocalStart,
+                lastEpoch,
+                sizeBytes,
+                oldestMs,
+                newestMs,
+                settlement,
+                compactedTo,
+                droppedTo);
+    }
+
     /**
      * Returns the pointer after the tier was turned off (H14). It takes the next number, so that a round in flight cannot
      * commit objects that are dead by then.

@@ -49,27 +49,6 @@ public record LeaderView(
     }
 
     /**
-     * Returns a view in which local retention deletes nothing, if the store lacks an object whose records the disks may
-     * still have (H12). {@code missingTo} is the end offset of that object.
-     */
-    public LeaderView sparing(long missingTo) {
-        if (missingTo <= Math.max(pointer.localStart(), offsets.logStart)) {
-            return this;
-        }
-        Policy keeping = new Policy(policy.uploads, policy.copyLag, new RetentionLimit(-1, -1), policy.retention);
-        // The local start must not pass a damaged segment either, since all earlier ones would go with it.
-        Offsets kept = new Offsets(
-                offsets.logStart,
-                offsets.localStart,
-                offsets.decided,
-                offsets.undamaged,
-                0,
-                offsets.retentionLimit,
-                offsets.completeFrom);
-        return new LeaderView(pointer, keeping, kept, segments, logBytes, nowMs);
-    }
-
-    /**
      * True if the closed segments have the same records as a lost object had (H23). Compacted records differ between
      * the tiers, and a copy of them could bring a deleted key back.
      */
@@ -125,8 +104,8 @@ public record LeaderView(
     }
 
     /**
-     * Returns the local start for a pointer with this remote end (H9). It lies above all uploaded records that the
-     * leader's disk lacks (H8).
+     * Returns the local start that is due for a pointer with this remote end (H9). It lies above all uploaded records
+     * that the leader's disk lacks (H8). A check of the objects must precede its commit (H25).
      */
     public long localStart(long remoteEnd) {
         long lacking = Math.min(remoteEnd, Math.max(offsets.localStart, offsets.lostTo));
@@ -144,23 +123,6 @@ public record LeaderView(
                         ? new RetentionUnit(one.first(), one.end(), one.bytes(), -1)
                         : one)
                 .toList();
-    }
-
-    /** Returns the next pointer with the same manifest. Only its local start may differ. */
-    public TierPointer withSameManifest() {
-        return new TierPointer(
-                pointer.number() + 1,
-                pointer.manifest(),
-                pointer.remoteStart(),
-                pointer.remoteEnd(),
-                localStart(pointer.remoteEnd()),
-                pointer.lastEpoch(),
-                pointer.sizeBytes(),
-                pointer.oldestMs(),
-                pointer.newestMs(),
-                pointer.settlement(),
-                pointer.compactedTo(),
-                pointer.droppedTo());
     }
 
     /**

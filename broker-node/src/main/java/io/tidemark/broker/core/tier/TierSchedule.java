@@ -20,11 +20,10 @@ public final class TierSchedule {
         REUPLOAD,
         /** Commits objects that compaction has written, or the end of its round (H21). */
         REPLACE,
-        /**
-         * Commits the same manifest again: to raise the local start, or so that the files of a failed round may be
-         * deleted. Does not call the store.
-         */
-        COMMIT
+        /** Commits the same manifest again, so that the files of a failed round may be deleted. Does not call the store. */
+        COMMIT,
+        /** Checks the objects whose records are due to leave the disks, and commits a higher local start (H25). */
+        RELEASE
     }
 
     /**
@@ -39,12 +38,15 @@ public final class TierSchedule {
     /** The objects that the last sweep has missed. */
     private List<RetentionUnit> lost = List.of();
 
+    private long missingTo;
     private boolean sweepsAfterCommit;
     private boolean trusted;
     private boolean replaces;
     private boolean contradicted;
     private boolean undecidedFiles;
-    private boolean lastStepFailed;
+    /** The last step that has failed since the last commit. */
+    private Step lastFailed = Step.NONE;
+
     private long sweepAtMs = Long.MIN_VALUE;
     private long restUntilMs = Long.MIN_VALUE;
 
@@ -60,10 +62,33 @@ public final class TierSchedule {
             return Step.SWEEP;
         }
         Step inStore = inStore(view, nowMs);
-        TierPointer pointer = view.pointer();
-        boolean commits = undecidedFiles || view.localStart(pointer.remoteEnd()) > pointer.localStart();
-        // A round would commit the same, but a store that fails or hangs must not keep uploaded segments on the disks.
-        return commits && (inStore == Step.NONE || lastStepFailed || storeBusy) ? Step.COMMIT : inStore;
+        // A round would commit the same, but uploads that fail or queue must not keep uploaded segments on the disks.
+        boolean blocked = lastFailed != Step.NONE || storeBusy;
+        if (undecidedFiles && (inStore == Step.NONE || blocked)) {
+            return Step.COMMIT;
+        }
+        // A check that fails must not hold up the sweep that finds its cause, or new uploads.
+        boolean first = inStore == Step.NONE || (blocked && lastFailed != Step.RELEASE);
+        return first && needsRelease(view) ? Step.RELEASE : inStore;
+    }
+
+    public boolean needsRelease(LeaderView view) {
+        return releasable(view, view.pointer().remoteEnd()) > view.pointer().localStart();
+    }
+
+    /** Returns the local start that a pointer with this remote end gets if its objects pass their check. */
+    public long releasable(LeaderView view, long remoteEnd) {
+        return spares(view) ? view.pointer().localStart() : view.localStart(remoteEnd);
+    }
+
+    /** True if local retention rests, because the store lacks an object whose records the disks may still have (H12). */
+    public boolean spares(LeaderView view) {
+        return missingTo > Math.max(view.pointer().localStart(), view.offsets().logStart());
+    }
+
+    /** Notes the end offset of the last object or page that a sweep has missed; 0 if there is none. */
+    public void missingTo(long end) {
+        missingTo = end;
     }
 
     private Step inStore(LeaderView view, long nowMs) {
@@ -124,7 +149,7 @@ public final class TierSchedule {
 
     /** A failed round may leave garbage, so a sweep follows. Further rounds come before it, also if the sweep has failed. */
     public void failed(Step step, long nowMs) {
-        lastStepFailed = true;
+        lastFailed = step;
         restUntilMs = nowMs + limits.retryMs() * (contradicted ? CONTRADICTION_FACTOR : 1);
         long soonMs = restUntilMs + limits.retryMs() + limits.lookMs();
         sweepsAfterCommit = false;
@@ -132,6 +157,11 @@ public final class TierSchedule {
         if (step != Step.REUPLOAD) {
             sweepAtMs = step == Step.SWEEP ? soonMs : Math.min(sweepAtMs, soonMs);
         }
+    }
+
+    /** Notes that a check has failed. The next sweep tells a lost object from a failed call. */
+    public void checkFailed(long nowMs) {
+        sweepAtMs = Math.min(sweepAtMs, nowMs + limits.retryMs());
     }
 
     /** @param own false if this leader has not proposed the new pointer, and so does not know which files it drops */
@@ -142,7 +172,7 @@ public final class TierSchedule {
         }
         sweepsAfterCommit = false;
         undecidedFiles = false;
-        lastStepFailed = false;
+        lastFailed = Step.NONE;
         restUntilMs = Long.MIN_VALUE;
     }
 

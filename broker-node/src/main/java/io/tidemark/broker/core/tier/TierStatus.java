@@ -9,6 +9,7 @@ import java.util.List;
  * @param waitingBytes the size of the {@code waitingSegments}, which are closed and due for the store
  * @param problem null if there is none
  * @param missing the first of the files that the last sweep did not find, or found with a wrong size
+ * @param spares true if local retention rests, because the disks have records of missing files
  * @param deadBytes the size of the {@code deadFiles}, which are still to be deleted
  */
 public record TierStatus(
@@ -17,6 +18,7 @@ public record TierStatus(
         int waitingSegments,
         Problem problem,
         List<String> missing,
+        boolean spares,
         int deadFiles,
         long deadBytes) {
 

@@ -33,7 +33,7 @@ public record TieredReplica(
         TierStatus uploads,
         PartitionReads.StoreTrouble reads,
         long nowMs) {
-    private static final TierStatus IDLE = new TierStatus(-1, 0, 0, null, List.of(), 0, 0);
+    private static final TierStatus IDLE = new TierStatus(-1, 0, 0, null, List.of(), false, 0, 0);
 
     /** Single calls fail on a healthy store too, so a delay is reported only once it has lasted this long. */
     static final long LASTING_MS = 5_000;
@@ -73,8 +73,12 @@ public record TieredReplica(
             lines.add(waiting());
         }
         if (!uploads.missing().isEmpty()) {
+            String kept = uploads.spares()
+                    ? ", so the disks keep the records from offset " + pointer.localStart()
+                            + " on, and fill, until the leader has uploaded it again"
+                    : "";
             lines.add("the store of the cold tier lacks the file "
-                    + uploads.missing().get(0) + "; run 'tidemark tier verify'");
+                    + uploads.missing().get(0) + kept + "; run 'tidemark tier verify'");
         }
         if (reads != null && reads.error() == ErrorCode.CORRUPT_MESSAGE) {
             lines.add(unreadable());

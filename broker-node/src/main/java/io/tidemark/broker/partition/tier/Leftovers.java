@@ -68,6 +68,7 @@ final class Leftovers {
                                 tier,
                                 round.id,
                                 tier.image.tier().pointer(round.id),
+                                -1,
                                 listing -> {},
                                 end -> {},
                                 job.garbage)

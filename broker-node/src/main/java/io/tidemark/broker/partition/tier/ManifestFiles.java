@@ -3,7 +3,6 @@ package io.tidemark.broker.partition.tier;
 import io.tidemark.broker.core.tier.LeaderView;
 import io.tidemark.broker.core.tier.RetentionUnit;
 import io.tidemark.broker.core.tier.TierStatus;
-import io.tidemark.broker.storage.remote.DamagedFileException;
 import io.tidemark.broker.storage.remote.Manifest;
 import io.tidemark.broker.storage.remote.ManifestEdit;
 import io.tidemark.broker.storage.remote.ManifestPage;
@@ -17,20 +16,22 @@ import io.tidemark.model.metadata.ConfigResource;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.TierPointer;
 import io.tidemark.model.metadata.TopicState;
-import io.tidemark.store.StoreException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /** Reads and writes the manifests and pages of one partition, and remembers them for the length of one step. */
 final class ManifestFiles implements ManifestPage.Source {
@@ -72,17 +73,40 @@ final class ManifestFiles implements ManifestPage.Source {
         return TierContext.inOrder(unloaded(manifest, offset), this::load);
     }
 
+    /** Completes with the first {@code most} objects that have offsets of a range. Loads only the pages of these. */
+    CompletableFuture<List<RemoteObject>> objectsOf(Manifest manifest, long from, long to, int most) {
+        List<ManifestPage.Ref> refs = new ArrayList<>();
+        int count = 0;
+        for (ManifestPage.Ref ref : manifest.pages()) {
+            if (ref.end() > from && ref.first() < to && count < most) {
+                refs.add(ref);
+                count += ref.first() >= from ? ref.objects() : 0;
+            }
+        }
+        return TierContext.inOrder(refs, this::load)
+                .thenApply(loaded -> Stream.concat(
+                                refs.stream().flatMap(ref -> page(ref).objects().stream()), manifest.objects().stream())
+                        .filter(object -> object.end() > from && object.first() < to)
+                        .limit(most)
+                        .toList());
+    }
+
+    /** Returns the object with this offset among those that the files which were read list. */
+    Optional<RemoteObject> holding(long offset) {
+        return listed.values().stream()
+                .filter(object -> object.first() <= offset && offset < object.end())
+                .findAny();
+    }
+
     /** Like {@link #loadPages}, but leaves out those that are missing or damaged: they must not stop the uploads. */
     CompletableFuture<Void> loadReadablePages(Manifest manifest, long offset) {
         return TierContext.inOrder(
                 unloaded(manifest, offset),
                 ref -> load(ref).exceptionally(failure -> {
-                    Throwable cause = TierFailure.unwrapped(failure);
-                    if (cause instanceof DamagedFileException
-                            || (cause instanceof StoreException e && e.kind() == StoreException.Kind.NO_FILE)) {
+                    if (TierFailure.isLoss(failure)) {
                         return null;
                     }
-                    throw new CompletionException(cause);
+                    throw new CompletionException(TierFailure.unwrapped(failure));
                 }));
     }
 
@@ -163,8 +187,8 @@ final class ManifestFiles implements ManifestPage.Source {
                         TierContext.inOrder(result.pages(), page -> tier.put(folder.path(page.name()), page.write())))
                 .thenCompose(written -> tier.put(folder.path(manifest.name()), manifest.write()))
                 .thenCompose(tier.identity::confirm)
-                .thenApply(written -> new PendingPointer(
-                        manifest.pointer(view.localStart(manifest.end())), dropped, oldest(manifest)));
+                .thenApply(written ->
+                        new PendingPointer(manifest.pointer(view.pointer().localStart()), dropped, oldest(manifest)));
     }
 
     private Manifest.Topic topic() {

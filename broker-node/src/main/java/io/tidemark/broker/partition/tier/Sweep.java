@@ -1,5 +1,6 @@
 package io.tidemark.broker.partition.tier;
 
+import com.google.common.collect.Iterables;
 import io.tidemark.broker.core.tier.RetentionUnit;
 import io.tidemark.broker.core.tier.StoreListing;
 import io.tidemark.broker.storage.remote.Manifest;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.stream.Stream;
 
 /**
  * Lists the files of a partition in the store and compares them with a pointer, to find the dead and the missing ones
@@ -28,6 +30,7 @@ record Sweep(List<String> missing, List<RetentionUnit> lost, List<RetentionUnit>
     /**
      * Passes the dead files to {@code garbage}. Fails without that if the store contradicts the pointer (H15).
      *
+     * @param doubted the offset at which a check has failed, or -1. Its object is read, since a listing shows no damage
      * @param listed receives the listing, before the manifest and its pages are read
      * @param missingTo receives the end offset of the last missing object or 0, even if a lost page then fails the sweep
      */
@@ -35,6 +38,7 @@ record Sweep(List<String> missing, List<RetentionUnit> lost, List<RetentionUnit>
             TierContext tier,
             PartitionId id,
             TierPointer pointer,
+            long doubted,
             Consumer<StoreListing> listed,
             LongConsumer missingTo,
             Garbage garbage) {
@@ -48,12 +52,24 @@ record Sweep(List<String> missing, List<RetentionUnit> lost, List<RetentionUnit>
             });
             return live.manifest(pointer)
                     .thenCompose(manifest -> readPages(live, manifest, listing, missingTo))
-                    .thenApply(oldest -> {
-                        listing.dead(live.sizes().keySet())
-                                .forEach(file -> garbage.add(folder.path() + file.name(), file.bytes()));
-                        List<String> missing = listing.missing(live.sizes());
-                        return new Sweep(missing.stream().limit(MISSING_NAMED).toList(), live.objects(missing), oldest);
-                    });
+                    .thenCompose(oldest -> live.holding(doubted)
+                            .map(new ObjectCheck(tier, id)::lost)
+                            .orElse(CompletableFuture.completedFuture(List.of()))
+                            .thenApply(damaged -> {
+                                listing.dead(live.sizes().keySet())
+                                        .forEach(file -> garbage.add(folder.path() + file.name(), file.bytes()));
+                                List<String> missing = Stream.concat(
+                                                listing.missing(live.sizes()).stream(), damaged.stream())
+                                        .distinct()
+                                        .toList();
+                                List<RetentionUnit> lost = live.objects(missing);
+                                missingTo.accept(
+                                        lost.isEmpty()
+                                                ? 0
+                                                : Iterables.getLast(lost).end());
+                                return new Sweep(
+                                        missing.stream().limit(MISSING_NAMED).toList(), lost, oldest);
+                            }));
         });
     }
 

@@ -28,6 +28,8 @@ final class TierContext {
     final RemoteSizes sizes;
     /** The permits to call the store. A partition holds one while it uploads or sweeps. */
     final Permits turns;
+    /** The permits to check objects outside a round. They are no turns, because slow uploads hold those for long. */
+    final Permits checks;
     /** The permits for memory: one for each byte of the objects on the heap. */
     final Permits memory;
 
@@ -56,6 +58,7 @@ final class TierContext {
         this.sizes = sizes;
         this.turns = new Permits(ports.home(), limits.rounds());
         this.slowStart = new SlowStart(turns, limits.rounds());
+        this.checks = new Permits(ports.home(), limits.rounds());
         this.compactions = new Permits(ports.home(), 1);
         this.memory = new Permits(ports.home(), limits.memoryBytes());
         this.deletions = new Permits(ports.home(), limits.deletions());

@@ -1,6 +1,8 @@
 package io.tidemark.broker.partition.tier;
 
 import io.tidemark.broker.core.tier.TierStatus;
+import io.tidemark.broker.storage.remote.DamagedFileException;
+import io.tidemark.store.StoreException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Objects;
@@ -29,6 +31,15 @@ final class TierFailure extends RuntimeException {
                         + " if the store has lost a manifest, run tidemark tier rebuild");
     }
 
+    /** Returns the failure of a check that has ended at this offset (H25). */
+    static TierFailure unconfirmed(long offset, Throwable failure) {
+        return new TierFailure(
+                TierStatus.Reason.STORE,
+                "the disks keep the records from offset " + offset
+                        + " on, because their copy in the store cannot be read: "
+                        + of(failure, TierStatus.Reason.STORE).getMessage());
+    }
+
     /** Converts the failure of a future. An I/O error gets the given reason, and anything unexpected is logged. */
     static TierFailure of(Throwable failure, TierStatus.Reason ofIoError) {
         Throwable cause = unwrapped(failure);
@@ -39,6 +50,13 @@ final class TierFailure extends RuntimeException {
         }
         LOG.error("a step of the tier failed unexpectedly; the broker retries it", cause);
         return new TierFailure(ofIoError, cause.toString());
+    }
+
+    /** True if a read has failed because its file is missing or damaged. */
+    static boolean isLoss(Throwable failure) {
+        Throwable cause = unwrapped(failure);
+        return cause instanceof DamagedFileException
+                || (cause instanceof StoreException e && e.kind() == StoreException.Kind.NO_FILE);
     }
 
     static Throwable unwrapped(Throwable failure) {

@@ -47,8 +47,9 @@ final class TierLeader {
     private List<RetentionUnit> oldest = List.of();
 
     private List<String> missing = List.of();
-    /** The end offset of the last object that may be missing. Any may, until a sweep has read the manifest. */
-    private long missingTo = Long.MAX_VALUE;
+    private boolean spares;
+    /** The offset at which a check of objects has failed; -1 once a later one has passed it. */
+    private long doubted = -1;
 
     private long waitingOffset = -1;
     private long waitingBytes;
@@ -99,7 +100,14 @@ final class TierLeader {
         garbage.delete();
         Problem problem = problems().findFirst().orElse(turn == Turn.ASKED ? ofStore : null);
         led.show(new TierStatus(
-                waitingOffset, waitingBytes, waitingSegments, problem, missing, garbage.files(), garbage.bytes()));
+                waitingOffset,
+                waitingBytes,
+                waitingSegments,
+                problem,
+                missing,
+                spares,
+                garbage.files(),
+                garbage.bytes()));
     }
 
     Stream<Problem> problems() {
@@ -145,7 +153,7 @@ final class TierLeader {
             cleaner.stop();
             return led.supplyBase();
         }
-        LeaderView view = look.view().sparing(missingTo);
+        LeaderView view = look.view();
         long nowMs = tier.nowMs();
         if (!view.pointer().equals(pointer)) {
             committed(view.pointer());
@@ -162,9 +170,7 @@ final class TierLeader {
         if (running.isDone() && proposal == null) {
             cleaner.beginIfDue();
             schedule.replaces(cleaner.waiting() != null);
-            begin(
-                    schedule.next(view, turn != Turn.GRANTED && tier.turns.exhausted(), nowMs),
-                    new LogTier.Look(look.log(), view, look.segments(), look.compaction()));
+            begin(schedule.next(view, turn != Turn.GRANTED && tier.turns.exhausted(), nowMs), look);
         }
         return CompletableFuture.completedFuture(null);
     }
@@ -212,13 +218,19 @@ final class TierLeader {
         if (!schedule.needsRound(view)) {
             problems.remove(Step.ROUND);
         }
+        if (!schedule.needsRelease(view)) {
+            problems.remove(Step.RELEASE);
+        }
+        spares = schedule.spares(view);
     }
 
     private void begin(Step step, LogTier.Look look) {
         boolean first = keepsPlace;
-        keepsPlace &= step == Step.COMMIT;
+        keepsPlace &= step == Step.COMMIT || step == Step.RELEASE;
         if (step == Step.COMMIT) {
-            propose(new PendingPointer(look.view().withSameManifest(), Map.of(), oldest));
+            propose(unchanged());
+        } else if (step == Step.RELEASE) {
+            release(look.view());
         } else if (step != Step.NONE && turn == Turn.NONE) {
             turn = Turn.ASKED;
             (first ? tier.turns.takeNext() : tier.turns.take(1)).thenRun(() -> {
@@ -227,13 +239,19 @@ final class TierLeader {
             });
         } else if (step == Step.SWEEP && turn == Turn.GRANTED) {
             boolean untrusted = !schedule.trusted();
-            run(step, Sweep.run(tier, led.id, pointer, schedule::listed, end -> missingTo = end, garbage), sweep -> {
-                keepsPlace = untrusted;
-                swept(sweep);
-            });
+            run(
+                    step,
+                    Sweep.run(tier, led.id, pointer, doubted, schedule::listed, schedule::missingTo, garbage),
+                    sweep -> {
+                        keepsPlace = untrusted;
+                        swept(sweep);
+                    });
         } else if (step == Step.ROUND && turn == Turn.GRANTED) {
             aimedAt = pointer.number() + 1;
-            run(step, new UploadRound(tier, led, look).run(), this::propose);
+            run(
+                    step,
+                    new UploadRound(tier, led, look).run().thenCompose(next -> released(next, look.view())),
+                    this::propose);
         } else if (step == Step.REUPLOAD && turn == Turn.GRANTED) {
             aimedAt = pointer.number() + 1;
             run(step, new Reupload(tier, led, look).run(schedule.takeLost(look.view())), this::propose);
@@ -241,6 +259,43 @@ final class TierLeader {
             aimedAt = pointer.number() + 1;
             run(step, cleaner.waiting().write(look.view()), this::propose);
         }
+    }
+
+    private PendingPointer unchanged() {
+        return new PendingPointer(pointer.with(pointer.number() + 1, pointer.localStart()), Map.of(), oldest);
+    }
+
+    private void release(LeaderView view) {
+        PendingPointer same = unchanged();
+        running = tier.checks
+                .with(1, () -> led.ended() ? CompletableFuture.completedFuture(same) : released(same, view))
+                .thenAccept(next -> {
+                    if (next.equals(same)) {
+                        schedule.failed(Step.RELEASE, tier.nowMs());
+                    } else if (view.pointer().equals(pointer)) {
+                        propose(next);
+                    }
+                    lookAtMs = proposal == null ? Long.MIN_VALUE : lookAtMs;
+                });
+    }
+
+    /** Raises the local start of a proposal as far as that is due, and the store has the objects (H25). */
+    private CompletableFuture<PendingPointer> released(PendingPointer next, LeaderView view) {
+        TierPointer to = next.pointer();
+        long due = Math.max(to.localStart(), schedule.releasable(view, to.remoteEnd()));
+        return new ObjectCheck(tier, led.id)
+                .run(to, view.offsets().logStart(), due)
+                .thenApply(check -> {
+                    if (check.failure() == null) {
+                        doubted = check.soundTo() > doubted ? -1 : doubted;
+                        problems.remove(Step.RELEASE);
+                    } else {
+                        doubted = check.soundTo();
+                        schedule.checkFailed(tier.nowMs());
+                        note(Step.RELEASE, TierFailure.unconfirmed(check.soundTo(), check.failure()));
+                    }
+                    return new PendingPointer(to.with(to.number(), check.soundTo()), next.dropped(), next.oldest());
+                });
     }
 
     /** Passes the turn to a step. Its result is void if the pointer changes meanwhile, as when the tier is turned off. */

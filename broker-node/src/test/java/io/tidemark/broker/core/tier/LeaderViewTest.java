@@ -62,7 +62,9 @@ class LeaderViewTest {
         log.local = new RetentionLimit(0, 0);
         log.logStart = logStart;
         log.lostTo = 40;
-        assertThat(log.view().sparing(missingTo).localStart(40)).isEqualTo(localStart);
+        TierSchedule schedule = new TierSchedule(LIMITS);
+        schedule.missingTo(missingTo);
+        assertThat(schedule.releasable(log.view(), 40)).isEqualTo(localStart);
     }
 
     @ParameterizedTest
@@ -110,7 +112,7 @@ class LeaderViewTest {
         log.nowMs = nowMs;
         log.localStart = onDisk;
         log.lostTo = lostTo;
-        assertThat(log.view().withSameManifest().localStart()).as(name).isEqualTo(expected);
+        assertThat(log.view().localStart(40)).as(name).isEqualTo(expected);
     }
 
     @Test

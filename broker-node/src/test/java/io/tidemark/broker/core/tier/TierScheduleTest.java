@@ -62,13 +62,34 @@ class TierScheduleTest {
     }
 
     @Test
-    void localStartDoesNotWaitForAStoreThatFailsOrIsBusy() {
+    void localStartDoesNotWaitForUploadsThatFailOrQueue() {
         swept("m7");
         log.local = new RetentionLimit(0, 0);
         assertThat(at(0)).isEqualTo(Step.ROUND);
-        assertThat(schedule.next(log.view(), true, 0)).isEqualTo(Step.COMMIT);
+        assertThat(schedule.next(log.view(), true, 0)).isEqualTo(Step.RELEASE);
         schedule.failed(Step.ROUND, 0);
-        assertThat(at(5)).isEqualTo(Step.COMMIT);
+        assertThat(at(5)).isEqualTo(Step.RELEASE);
+    }
+
+    @Test
+    void checkThatFailsHoldsUpNeitherUploadsNorTheSweepThatFindsItsCause() {
+        swept("m7");
+        log.local = new RetentionLimit(0, 0);
+        schedule.failed(Step.RELEASE, 0);
+        assertThat(schedule.next(log.view(), true, 5)).isEqualTo(Step.ROUND);
+        schedule.checkFailed(5);
+        assertThat(schedule.next(log.view(), true, 10)).isEqualTo(Step.SWEEP);
+    }
+
+    @Test
+    void missingObjectStopsTheChecksUntilASweepFindsItAgain() {
+        swept("m7");
+        log.uploads = false;
+        log.local = new RetentionLimit(0, 0);
+        schedule.missingTo(30);
+        assertThat(at(0)).isEqualTo(Step.NONE);
+        schedule.missingTo(0);
+        assertThat(at(0)).isEqualTo(Step.RELEASE);
     }
 
     @Test
