@@ -1,6 +1,5 @@
 package io.tidemark.broker.app;
 
-import com.google.common.base.Splitter;
 import io.tidemark.config.CancelledSafeguards;
 import io.tidemark.config.ConfigException;
 import io.tidemark.config.ConfigReader;
@@ -9,7 +8,6 @@ import io.tidemark.config.NodeConfig;
 import io.tidemark.config.References;
 import io.tidemark.config.Safeguards;
 import io.tidemark.config.SavedText;
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -33,10 +31,6 @@ record ContainerSettings(
         Map<String, String> values, Map<String, String> variables, List<String> problems, List<String> warnings) {
     static final String MOUNTED = "mnt/shared/config/server.properties";
     private static final String SECRETS = "etc/kafka/secrets";
-    private static final String DATA = "var/lib/kafka/data";
-    private static final String DATA_OF_BITNAMI = "bitnami/kafka";
-    /** Kafka's defaults. The image lacks these folders, so one that exists is a volume for the data. */
-    private static final List<String> DATA_OF_KAFKA = List.of("tmp/kafka-logs", "tmp/kraft-combined-logs");
 
     private static final Pattern ON_LOOPBACK = Pattern.compile("(?i)([\\w-]+)://(localhost:|127\\.|\\[::1])");
     private static final Pattern SECRET =
@@ -67,8 +61,8 @@ record ContainerSettings(
             }
         });
         byKey.forEach((key, given) -> settings.take(key, given.variable(), given.value(), root.resolve(SECRETS)));
-        settings.complete(root, standalone);
-        settings.checkVolumes(root);
+        settings.placeData(new ContainerVolumes(root));
+        settings.complete(standalone);
         settings.placeConsole();
         return settings;
     }
@@ -137,10 +131,7 @@ record ContainerSettings(
         variables.put(key, variable);
     }
 
-    private void complete(Path root, Path standalone) {
-        if (!values.containsKey("log.dirs") && !values.containsKey("log.dir")) {
-            values.put("log.dirs", usualData(root).toString());
-        }
+    private void complete(Path standalone) {
         if (values.containsKey("advertised.listeners")) {
             values.putIfAbsent("listeners", values.get("advertised.listeners").replaceAll("://[^,]*:", "://0.0.0.0:"));
         }
@@ -162,38 +153,16 @@ record ContainerSettings(
         }
     }
 
-    /**
-     * Refuses a start on blank directories while the node has data elsewhere, and warns of a volume that stays unused.
-     */
-    private void checkVolumes(Path root) {
+    /** Chooses the data directory unless a setting names it, and refuses a start that would hide data. */
+    private void placeData(ContainerVolumes volumes) {
         String key = values.containsKey("log.dirs") ? "log.dirs" : "log.dir";
-        String variable = variables.getOrDefault(key, "");
-        Path usual = usualData(root);
-        if (variable.startsWith(ContainerVariables.BITNAMI)
-                && isFormatted(usual.toString())
-                && Splitter.on(',')
-                        .trimResults()
-                        .splitToStream(values.get(key))
-                        .noneMatch(ContainerSettings::isFormatted)) {
-            problems.add(variable + " names blank directories, but this node has its data in " + usual
-                    + "; remove the variable, or move the data there");
-        } else if (Files.isDirectory(root.resolve(DATA_OF_BITNAMI))
-                && values.get(key).equals(usual.toString())) {
-            warnings.add("the data is in " + usual + ", and not in the volume at /" + DATA_OF_BITNAMI
-                    + "; mount the volume there, or set KAFKA_LOG_DIRS");
+        if (values.containsKey(key)) {
+            volumes.problemOf(variables.getOrDefault(key, ""), values.get(key)).ifPresent(problems::add);
+            volumes.warningOf(values.get(key)).ifPresent(warnings::add);
+        } else {
+            values.put("log.dirs", volumes.usual().toString());
+            volumes.problemOfUsual().ifPresent(problems::add);
         }
-    }
-
-    private static boolean isFormatted(String directory) {
-        return new File(directory, "meta.properties").exists();
-    }
-
-    private static Path usualData(Path root) {
-        return DATA_OF_KAFKA.stream()
-                .map(root::resolve)
-                .filter(Files::isDirectory)
-                .findFirst()
-                .orElse(root.resolve(DATA));
     }
 
     /** Nobody outside a container reaches its loopback address, so the console listens where its listener does. */

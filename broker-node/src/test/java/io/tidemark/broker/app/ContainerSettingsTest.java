@@ -10,6 +10,9 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks how the variables and mounts of Kafka's and Bitnami's container images become a node's settings. */
 @Tag("core")
@@ -124,7 +127,69 @@ class ContainerSettingsTest {
         assertThat(settings(environment).problems()).singleElement().asString().contains("has its data in");
         mount("bitnami/kafka/data/meta.properties", "");
         assertThat(settings(environment).problems()).isEmpty();
-        assertThat(settings(Map.of()).warnings()).singleElement().asString().contains("not in the volume");
+    }
+
+    /** The image has Bitnami's folders, so only the kernel's table shows a volume. */
+    private void volumeAt(String point) throws IOException {
+        Files.createDirectories(root.resolve("bitnami/kafka/data"));
+        mount(
+                "proc/self/mountinfo",
+                "1 0 0:50 / / rw - overlay overlay rw\n2 1 8:1 /volumes/a " + point + " rw - ext4 /dev/sda1 rw\n");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "/bitnami, /bitnami/kafka/data",
+        "/bitnami/kafka, /bitnami/kafka/data",
+        "/bitnami/kafka/data, /bitnami/kafka/data",
+        "/bitnami/kafka/config, /var/lib/kafka/data",
+        "/var/lib/kafka/data, /var/lib/kafka/data"
+    })
+    void bitnamisVolumeGetsTheData(String point, String data) throws IOException {
+        volumeAt(point);
+        Files.createDirectories(root.resolve("var/lib/kafka/data/lost+found"));
+        assertThat(read(Map.of())).containsEntry("log.dirs", root + data);
+
+        mount(data.substring(1) + "/meta.properties", "");
+        assertThat(read(Map.of())).containsEntry("log.dirs", root + data);
+        assertThat(settings(Map.of()).problems()).isEmpty();
+        assertThat(settings(Map.of()).warnings()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/bitnami", "/tmp/kafka-logs"})
+    void volumeDoesNotHideTheDataOfAnEarlierStart(String point) throws IOException {
+        volumeAt(point);
+        Files.createDirectories(root.resolve(point.substring(1)));
+        mount("var/lib/kafka/data/orders-0/00000000000000000000.log", "");
+
+        assertThat(settings(Map.of()).problems())
+                .singleElement()
+                .asString()
+                .contains("has data in " + root + "/var/lib/kafka/data", point, "KAFKA_LOG_DIRS");
+    }
+
+    @Test
+    void onlyAVariableChoosesBetweenBitnamisVolumeAndTheUsualDirectory() throws IOException {
+        volumeAt("/bitnami");
+        mount("var/lib/kafka/data/meta.properties", "");
+        mount("bitnami/kafka/data/meta.properties", "");
+        assertThat(settings(Map.of()).problems()).hasSize(1);
+
+        ContainerSettings moved = settings(Map.of("KAFKA_LOG_DIRS", root + "/bitnami/kafka/data"));
+        assertThat(moved.problems()).isEmpty();
+        assertThat(moved.warnings()).isEmpty();
+        ContainerSettings stayed = settings(Map.of("KAFKA_LOG_DIRS", root + "/var/lib/kafka/data"));
+        assertThat(stayed.problems()).isEmpty();
+        assertThat(stayed.warnings()).singleElement().asString().contains("not in the volume");
+    }
+
+    @Test
+    void volumeAtKafkasDefaultKeepsItsDataBesideBitnamis() throws IOException {
+        volumeAt("/bitnami");
+        mount("tmp/kafka-logs/meta.properties", "");
+        assertThat(read(Map.of())).containsEntry("log.dirs", root + "/tmp/kafka-logs");
+        assertThat(settings(Map.of()).problems()).isEmpty();
     }
 
     @Test

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
  * @param source a device's path, or a server's export
  * @param options those of the mount, followed by those of its file system
  */
-record Mount(Path point, String number, String type, String source, List<String> options) {
+public record Mount(Path point, String number, String type, String source, List<String> options) {
     static final Mount UNKNOWN = new Mount(Path.of("/"), "", "unknown", "", List.of());
 
     private static final Pattern LINE =
@@ -22,7 +22,7 @@ record Mount(Path point, String number, String type, String source, List<String>
     private static final Pattern OCTAL = Pattern.compile("\\\\([0-7]{3})");
 
     /** Returns the mount that holds a path without links. Of mounts at the same point, the last one hides the others. */
-    static Mount of(Path real, String table) {
+    public static Mount of(Path real, String table) {
         Mount found = UNKNOWN;
         for (String line : table.lines().toList()) {
             Matcher fields = LINE.matcher(line);
