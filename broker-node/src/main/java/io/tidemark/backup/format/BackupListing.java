@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.IntUnaryOperator;
 import java.util.function.Predicate;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -29,6 +30,7 @@ public final class BackupListing {
     static final String RUN = "[0-9a-f]{16}";
 
     private static final Pattern CATALOG = Pattern.compile(CATALOGS + "(\\d{8}-" + RUN + ")\\.(full|delta)");
+    private static final Pattern PART = Pattern.compile(CATALOG.pattern() + "\\.\\d{1,9}");
 
     /** Follows the name of a pack in that of the empty file with which {@code verify} marks it as damaged. */
     private static final String MARK = ".damaged";
@@ -41,7 +43,8 @@ public final class BackupListing {
 
     private final PackFiles packs;
     private final Set<String> marked = new HashSet<>();
-    private final List<String> replaced = new ArrayList<>();
+    private final List<String> obsolete = new ArrayList<>();
+    private final List<MatchResult> parts = new ArrayList<>();
     private final List<String> strangers = new ArrayList<>();
 
     BackupListing(Store store, String folder) throws StoreException {
@@ -52,6 +55,7 @@ public final class BackupListing {
             }
         });
         packs = found.build();
+        parts.stream().filter(this::isUnused).map(MatchResult::group).forEach(obsolete::add);
         strangers.removeIf(name -> isLock(name)
                 || name.startsWith(Store.CHECKS)
                 || LITTER.matcher(name).matches());
@@ -59,15 +63,28 @@ public final class BackupListing {
 
     private void add(String name) {
         Matcher catalog = CATALOG.matcher(name);
+        Matcher part = PART.matcher(name);
         String unmarked = name.endsWith(MARK) ? name.substring(0, name.length() - MARK.length()) : "";
         if (PackFiles.isName(unmarked)) {
             marked.add(unmarked);
+        } else if (part.matches()) {
+            parts.add(part.toMatchResult());
         } else if (!catalog.matches()) {
             strangers.add(name);
         } else if (catalogs.put(catalog.group(1), name) != null) {
             catalogs.put(catalog.group(1), catalog(catalog.group(1), true));
-            replaced.add(catalog(catalog.group(1), false));
+            obsolete.add(catalog(catalog.group(1), false));
         }
+    }
+
+    /**
+     * The parts of a full file stay even while only the delta exists. A command that has lost its lock may still write
+     * that file, which then counts.
+     */
+    private boolean isUnused(MatchResult part) {
+        String counting = catalogs.get(part.group(1));
+        return counting == null
+                || (part.group(2).equals("delta") && !part.group().startsWith(counting));
     }
 
     public static String lock(String process, String random) {
@@ -89,6 +106,11 @@ public final class BackupListing {
 
     public static String catalog(String id, boolean full) {
         return CATALOGS + id + (full ? ".full" : ".delta");
+    }
+
+    /** Returns the file of a catalog's part. The first has the number 1. */
+    static String part(String catalog, int number) {
+        return catalog + "." + number;
     }
 
     /** Returns the id of a run's catalog with that number. */
@@ -115,9 +137,9 @@ public final class BackupListing {
         return marked;
     }
 
-    /** Returns the files of catalogs that a full file has replaced. */
-    public List<String> replaced() {
-        return replaced;
+    /** Returns the files of catalogs that a full file has replaced, and the parts that no catalog needs. */
+    public List<String> obsolete() {
+        return obsolete;
     }
 
     /** Returns the files that are no part of a backup. */

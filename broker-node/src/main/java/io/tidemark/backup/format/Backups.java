@@ -33,19 +33,26 @@ public final class Backups implements Archive {
 
     private final Store store;
     private final int heapBytes;
+    private final int fileBytes;
     /** Has weak references, so that the file of an unused catalog is closed even without {@link #forgetCatalogs}. */
     private final Set<ScratchFile> scratchFiles = Collections.newSetFromMap(new WeakHashMap<>());
     /** Keeps the small heads by file name. Files never change, and a repeated backup would read thousands each time. */
     private final Map<String, Head> heads = new HashMap<>();
 
     public Backups(Store store) {
-        this(store, HEAP_BYTES);
+        this(store, HEAP_BYTES, Integer.MAX_VALUE);
     }
 
-    /** @param heapBytes the largest list of pieces that stays on the heap */
-    public Backups(Store store, int heapBytes) {
+    /**
+     * Takes other limits, so that a test reaches them with few pieces.
+     *
+     * @param heapBytes the largest list of pieces that stays on the heap
+     * @param fileBytes a larger catalog is written in parts
+     */
+    public Backups(Store store, int heapBytes, int fileBytes) {
         this.store = store;
         this.heapBytes = heapBytes;
+        this.fileBytes = fileBytes;
     }
 
     public Store store() {
@@ -78,7 +85,7 @@ public final class Backups implements Archive {
         for (String file : catalogs().values()) {
             try {
                 Head head = sizes.containsKey(file)
-                        ? new CatalogFile(store, file).within(sizes.get(file)).head()
+                        ? new CatalogFile(store, file).within(sizes).head()
                         : head(file);
                 found.add(head.summary());
             } catch (BackupException.Damaged e) {
@@ -239,7 +246,12 @@ public final class Backups implements Archive {
      * @param parent the catalog whose pieces need not be listed again; null to list all
      */
     public void write(Catalog catalog, Catalog parent) throws IOException {
-        store.put(BackupListing.catalog(catalog.summary().id(), parent == null), CatalogFile.encode(catalog, parent));
+        String file = BackupListing.catalog(catalog.summary().id(), parent == null);
+        CatalogFile.Encoded encoded = CatalogFile.encode(catalog, parent, fileBytes);
+        for (int i = 0; i < encoded.parts().size(); i++) {
+            store.put(BackupListing.part(file, i + 1), encoded.parts().get(i));
+        }
+        store.put(file, encoded.file());
     }
 
     /** Reads between {@code least} and {@code most} bytes of a file that a backup needs. */

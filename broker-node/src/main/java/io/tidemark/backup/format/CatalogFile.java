@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.util.ByteBufferBackedInputStream;
+import com.google.common.collect.Iterables;
 import com.google.common.io.ByteSource;
 import com.google.common.io.ByteStreams;
 import io.tidemark.model.Check;
@@ -34,15 +35,20 @@ import java.util.zip.GZIPOutputStream;
 
 /**
  * Encodes a catalog, and reads the sections of its file one by one: the head, the contents and the pieces. A
- * checksummed prefix has the length and the checksum of each, so no damaged length is ever believed.
+ * checksummed prefix has the length and the checksum of each, so no damaged length is ever believed. Pieces that
+ * do not fit into the file lie in <em>parts</em>, and their section then has the length and the checksum of each part.
  */
 final class CatalogFile {
     private static final long MAGIC =
             ByteBuffer.wrap("TMBACKUP".getBytes(StandardCharsets.US_ASCII)).getLong();
-    private static final int VERSION = 1;
+    /** Releases up to 0.5 read only this version, so every catalog that fits into one file has it. */
+    private static final int ONE_FILE = 1;
+
+    private static final int WITH_PARTS = 2;
     private static final int SECTIONS_AT = 12;
     private static final int CHECKSUM_AT = 36;
     private static final int PREFIX_BYTES = 40;
+    private static final int ENTRY_BYTES = 8;
     private static final int ROW_BYTES = 48;
     private static final int HEAD = 0;
     private static final int CONTENTS = 1;
@@ -50,8 +56,8 @@ final class CatalogFile {
     /** The first read takes this much, which is enough for most heads. */
     private static final int FIRST_READ = 4096;
 
-    /** A section that goes into a scratch file is read in parts of this size. */
-    private static final int PART_BYTES = 8 << 20;
+    /** A section that goes into a scratch file is read in chunks of this size. */
+    private static final int CHUNK_BYTES = 8 << 20;
 
     private static final long MAX_JSON_BYTES = 1L << 30;
     private static final ObjectMapper JSON = JsonMapper.builder()
@@ -61,9 +67,16 @@ final class CatalogFile {
             .enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)
             .build();
 
+    /** The content of a catalog's file, and that of its parts, which must be written first. */
+    record Encoded(ByteSource file, List<ByteSource> parts) {}
+
+    /** A section, or a whole part. */
+    private record Range(String file, long position, int length, int checksum) {}
+
     private final Store store;
     private final String name;
     private final ByteBuffer beginning;
+    private final int version;
 
     /** Reads and checks the prefix. */
     CatalogFile(Store store, String name) throws IOException {
@@ -74,15 +87,21 @@ final class CatalogFile {
                 beginning.getLong(0) == MAGIC
                         && beginning.getInt(CHECKSUM_AT) == PackBlock.checksum(beginning.slice(0, CHECKSUM_AT)),
                 "it does not begin as a catalog does");
-        int version = beginning.getInt(Long.BYTES);
-        if (version != VERSION) {
+        this.version = beginning.getInt(Long.BYTES);
+        if (version != ONE_FILE && version != WITH_PARTS) {
             throw new BackupException(name + " in " + store.location() + " has version " + version
-                    + " of the backup format, and this Tidemark reads version " + VERSION + "; use a newer Tidemark");
+                    + " of the backup format, and this Tidemark reads up to version " + WITH_PARTS
+                    + "; use a newer Tidemark");
         }
     }
 
-    /** @param parent null to list all pieces */
-    static ByteSource encode(Catalog catalog, Catalog parent) throws IOException {
+    /**
+     * Encodes a catalog without copying its pieces.
+     *
+     * @param parent null to list all pieces
+     * @param fileBytes the size of the largest file. Only a part with a single row may exceed it
+     */
+    static Encoded encode(Catalog catalog, Catalog parent, int fileBytes) throws IOException {
         Map<PartitionId, PackRanges> listed = new TreeMap<>();
         BitSet numbers = new BitSet();
         catalog.pieces().forEach((partition, all) -> {
@@ -99,17 +118,31 @@ final class CatalogFile {
         Map<String, int[]> packs = new HashMap<>();
         byRun.forEach((run, own) -> packs.put(run, own.build().toArray()));
         List<ByteSource> rows = new ArrayList<>();
-        listed.forEach((partition, own) -> {
-            rows.add(row(partition, catalog.piecesOf(partition), own));
-            rows.add(own.encoded.source());
-        });
-        return file(List.of(
-                packed(new Head(
-                        catalog.summary(),
-                        parent == null ? "" : parent.summary().id(),
-                        packs)),
-                packed(catalog.contents()),
-                ByteSource.concat(rows)));
+        listed.forEach((partition, own) ->
+                rows.add(ByteSource.concat(row(partition, catalog.piecesOf(partition), own), own.encoded.source())));
+        ByteSource head = packed(new Head(
+                catalog.summary(), parent == null ? "" : parent.summary().id(), packs));
+        ByteSource contents = packed(catalog.contents());
+        ByteSource pieces = ByteSource.concat(rows);
+        if (PREFIX_BYTES + head.size() + contents.size() + pieces.size() <= fileBytes) {
+            return new Encoded(file(ONE_FILE, List.of(head, contents, pieces)), List.of());
+        }
+        List<ByteSource> parts = split(rows, fileBytes);
+        return new Encoded(file(WITH_PARTS, List.of(head, contents, ByteSource.wrap(table(parts)))), parts);
+    }
+
+    private static List<ByteSource> split(List<ByteSource> rows, int fileBytes) throws IOException {
+        List<List<ByteSource>> parts = new ArrayList<>();
+        long room = 0;
+        for (ByteSource row : rows) {
+            if (row.size() > room) {
+                parts.add(new ArrayList<>());
+                room = fileBytes;
+            }
+            Iterables.getLast(parts).add(row);
+            room -= row.size();
+        }
+        return parts.stream().map(ByteSource::concat).toList();
     }
 
     private static ByteSource row(PartitionId partition, PackRanges all, PackRanges own) {
@@ -121,21 +154,22 @@ final class CatalogFile {
         return ByteSource.wrap(row.putInt(own.encoded.size()).array());
     }
 
-    private static ByteSource file(List<ByteSource> sections) throws IOException {
-        ByteBuffer prefix = ByteBuffer.allocate(PREFIX_BYTES).putLong(MAGIC).putInt(VERSION);
-        long size = PREFIX_BYTES;
-        for (ByteSource section : sections) {
-            CRC32C checksum = new CRC32C();
-            long length = section.copyTo(new CheckedOutputStream(OutputStream.nullOutputStream(), checksum));
-            prefix.putInt((int) length).putInt((int) checksum.getValue());
-            size += length;
-        }
-        if (size > Integer.MAX_VALUE) {
-            throw new BackupException(
-                    "the catalog would be larger than 2 GiB; begin a new folder, and back up less often");
-        }
+    private static ByteSource file(int version, List<ByteSource> sections) throws IOException {
+        ByteBuffer prefix =
+                ByteBuffer.allocate(PREFIX_BYTES).putLong(MAGIC).putInt(version).put(table(sections));
         prefix.putInt(PackBlock.checksum(prefix.slice(0, CHECKSUM_AT)));
         return ByteSource.concat(ByteSource.wrap(prefix.array()), ByteSource.concat(sections));
+    }
+
+    /** Returns the length and the checksum of each section or part. */
+    private static byte[] table(List<ByteSource> ranges) throws IOException {
+        ByteBuffer table = ByteBuffer.allocate(ranges.size() * ENTRY_BYTES);
+        for (ByteSource range : ranges) {
+            CRC32C checksum = new CRC32C();
+            long length = range.copyTo(new CheckedOutputStream(OutputStream.nullOutputStream(), checksum));
+            table.putInt(Math.toIntExact(length)).putInt((int) checksum.getValue());
+        }
+        return table.array();
     }
 
     private static ByteSource packed(Object value) throws IOException {
@@ -144,13 +178,13 @@ final class CatalogFile {
         return ByteSource.wrap(bytes.toByteArray());
     }
 
-    /** Fails if the sections do not fit into a file of this size. */
-    CatalogFile within(long size) throws BackupException {
-        long end = PREFIX_BYTES;
-        for (int i = HEAD; i <= PIECES; i++) {
-            end += length(i);
+    /** Fails if the sections and the parts do not fit into the files with these sizes. */
+    CatalogFile within(Map<String, Long> sizes) throws IOException {
+        for (Range range : Iterables.concat(List.of(section(PIECES)), rows())) {
+            if (range.position + range.length > sizes.getOrDefault(range.file, 0L)) {
+                throw damaged(range.file, sizes.containsKey(range.file) ? "it is too short" : "it is missing");
+            }
         }
-        require(end <= size, "it is too short");
         return this;
     }
 
@@ -186,13 +220,25 @@ final class CatalogFile {
         return contents;
     }
 
-    /** Returns the size of the section with the pieces. */
-    int piecesBytes() {
-        return length(PIECES);
+    /** Returns the size of the rows with the pieces. */
+    long piecesBytes() throws IOException {
+        return rows().stream().mapToLong(Range::length).sum();
     }
 
-    private int length(int section) {
-        return beginning.getInt(SECTIONS_AT + section * Long.BYTES);
+    /** Returns the places of the rows: the last section, or the parts that it lists. */
+    private List<Range> rows() throws IOException {
+        if (version == ONE_FILE) {
+            return List.of(section(PIECES));
+        }
+        ByteBuffer table = read(section(PIECES));
+        require(table.remaining() % ENTRY_BYTES == 0, "its list of parts has a wrong length");
+        List<Range> parts = new ArrayList<>();
+        while (table.hasRemaining()) {
+            Range part = new Range(BackupListing.part(name, parts.size() + 1), 0, table.getInt(), table.getInt());
+            require(part.length > 0, "a part has a wrong length");
+            parts.add(part);
+        }
+        return parts;
     }
 
     /**
@@ -203,9 +249,18 @@ final class CatalogFile {
     Map<PartitionId, PackRanges> pieces(
             Map<PartitionId, PackRanges> ofParent, NavigableMap<Integer, String> runs, ScratchFile scratch)
             throws IOException {
-        PieceBytes rows = scratch == null ? PieceBytes.of(section(PIECES)) : copyPieces(scratch);
         int firstPack = runs.isEmpty() ? Integer.MAX_VALUE : runs.firstKey();
         Map<PartitionId, PackRanges> all = new HashMap<>();
+        for (Range range : rows()) {
+            parse(scratch == null ? PieceBytes.of(read(range)) : copy(range, scratch), firstPack, ofParent, all);
+        }
+        all.values().removeIf(PackRanges::isEmpty);
+        return all;
+    }
+
+    private void parse(
+            PieceBytes rows, int firstPack, Map<PartitionId, PackRanges> ofParent, Map<PartitionId, PackRanges> all)
+            throws BackupException {
         try {
             for (int at = 0; at < rows.size(); ) {
                 require(ROW_BYTES <= rows.size() - at, "its pieces cannot be read");
@@ -229,8 +284,6 @@ final class CatalogFile {
         } catch (BufferUnderflowException | IllegalArgumentException | Check.Violation e) {
             throw damaged("its pieces cannot be read");
         }
-        all.values().removeIf(PackRanges::isEmpty);
-        return all;
     }
 
     private PackRanges checked(long first, long end, PieceBytes encoded, int firstPack) throws BackupException {
@@ -250,7 +303,7 @@ final class CatalogFile {
     }
 
     private <T> T unpacked(int section, Class<T> type) throws IOException {
-        InputStream packed = new ByteBufferBackedInputStream(section(section));
+        InputStream packed = new ByteBufferBackedInputStream(read(section(section)));
         T value;
         try (InputStream text = new GZIPInputStream(packed)) {
             value = JSON.readValue(ByteStreams.limit(text, MAX_JSON_BYTES), type);
@@ -261,47 +314,46 @@ final class CatalogFile {
         return value;
     }
 
-    private PieceBytes copyPieces(ScratchFile scratch) throws IOException {
-        long position = position(PIECES);
+    private PieceBytes copy(Range range, ScratchFile scratch) throws IOException {
+        long start = scratch.size();
         CRC32C checksum = new CRC32C();
-        for (int done = 0; done < piecesBytes(); ) {
-            int length = Math.min(PART_BYTES, piecesBytes() - done);
-            ByteBuffer part = Backups.get(store, name, position + done, length, length);
-            checksum.update(part.duplicate());
-            scratch.append(part);
+        for (int done = 0; done < range.length; ) {
+            int length = Math.min(CHUNK_BYTES, range.length - done);
+            ByteBuffer chunk = Backups.get(store, range.file, range.position + done, length, length);
+            checksum.update(chunk.duplicate());
+            scratch.append(chunk);
             done += length;
         }
-        requireChecksum(PIECES, (int) checksum.getValue());
-        return PieceBytes.in(scratch, piecesBytes());
+        requireChecksum(range, (int) checksum.getValue());
+        return PieceBytes.in(scratch, start, range.length);
     }
 
-    private long position(int section) throws BackupException {
-        long position = PREFIX_BYTES;
-        for (int i = 0; i <= section; i++) {
-            int length = length(i);
-            require(length >= 0, "a section has a wrong length");
-            position += i < section ? length : 0;
+    private Range section(int index) throws BackupException {
+        Range range = new Range(name, PREFIX_BYTES, 0, 0);
+        for (int i = 0; i <= index; i++) {
+            int at = SECTIONS_AT + i * ENTRY_BYTES;
+            range = new Range(
+                    name, range.position + range.length, beginning.getInt(at), beginning.getInt(at + Integer.BYTES));
+            require(range.length >= 0, "a section has a wrong length");
         }
-        return position;
+        return range;
     }
 
-    private ByteBuffer section(int index) throws IOException {
-        long position = position(index);
-        int length = length(index);
-        if (length == 0) {
+    private ByteBuffer read(Range range) throws IOException {
+        if (range.length == 0) {
             return ByteBuffer.allocate(0);
         }
-        ByteBuffer bytes = position + length <= beginning.limit()
-                ? beginning.slice((int) position, length)
-                : Backups.get(store, name, position, length, length);
-        requireChecksum(index, PackBlock.checksum(bytes));
+        ByteBuffer bytes = range.file.equals(name) && range.position + range.length <= beginning.limit()
+                ? beginning.slice((int) range.position, range.length)
+                : Backups.get(store, range.file, range.position, range.length, range.length);
+        requireChecksum(range, PackBlock.checksum(bytes));
         return bytes;
     }
 
-    private void requireChecksum(int section, int checksum) throws BackupException {
-        require(
-                checksum == beginning.getInt(SECTIONS_AT + section * Long.BYTES + Integer.BYTES),
-                "a section has a wrong checksum");
+    private static void requireChecksum(Range range, int checksum) throws BackupException {
+        if (checksum != range.checksum) {
+            throw damaged(range.file, "a section has a wrong checksum");
+        }
     }
 
     private void require(boolean condition, String otherwise) throws BackupException {
@@ -311,6 +363,10 @@ final class CatalogFile {
     }
 
     private BackupException damaged(String reason) {
-        return new BackupException.Damaged(name, "is damaged: " + reason);
+        return damaged(name, reason);
+    }
+
+    private static BackupException damaged(String file, String reason) {
+        return new BackupException.Damaged(file, "is damaged: " + reason);
     }
 }

@@ -21,8 +21,8 @@ record PieceBytes(ScratchFile file, long position, int inFile, ByteBuffer newer)
         return new PieceBytes(null, 0, 0, bytes.slice());
     }
 
-    static PieceBytes in(ScratchFile file, int length) {
-        return new PieceBytes(file, 0, length, NONE.newer);
+    static PieceBytes in(ScratchFile file, long position, int length) {
+        return new PieceBytes(file, position, length, NONE.newer);
     }
 
     int size() {

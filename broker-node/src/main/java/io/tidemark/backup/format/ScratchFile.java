@@ -27,6 +27,10 @@ final class ScratchFile implements AutoCloseable {
         }
     }
 
+    long size() throws IOException {
+        return channel.size();
+    }
+
     void append(ByteBuffer bytes) throws IOException {
         try {
             while (bytes.hasRemaining()) {

@@ -163,7 +163,7 @@ public final class Pruner {
                 backups.write(backups.load(file.getKey()), null);
             }
         }
-        delete(backups.files().replaced(), lock);
+        delete(backups.files().obsolete(), lock);
         delete(doomed.descendingMap().values(), lock);
     }
 
@@ -176,7 +176,7 @@ public final class Pruner {
             lock.keep();
             unused.remove(head(file));
         }
-        delete(files.replaced(), lock);
+        delete(files.obsolete(), lock);
         delete(unused.names(), lock);
         delete(
                 files.marked().stream()

@@ -162,6 +162,7 @@ public final class ScriptedCluster implements BackupSource, Brokers, BackupHost 
 
     Runnable beforeCuts = () -> {};
     Sizes sizes = new Sizes(200, 400, 600, 1_000, 1_000, 4, 60_000, 2_000);
+    int catalogBytes = Integer.MAX_VALUE;
     long bytesPerSecond = Long.MAX_VALUE;
     String clusterId = "cluster";
     List<Cut.GroupOffsets> offsets = List.of();
@@ -197,7 +198,7 @@ public final class ScriptedCluster implements BackupSource, Brokers, BackupHost 
 
     /** Returns the store as a new process sees it. All but the shortest lists of pieces go into scratch files. */
     public Backups backups() {
-        return new Backups(store, 100);
+        return new Backups(store, 100, catalogBytes);
     }
 
     public Summary backUp() throws IOException {

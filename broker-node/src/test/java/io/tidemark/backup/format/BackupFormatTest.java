@@ -106,12 +106,12 @@ class BackupFormatTest {
 
     @Test
     void newerFormatIsLeftAlone() throws IOException {
-        ByteBuffer file = cluster.store.get(catalog).putInt(8, 2);
+        ByteBuffer file = cluster.store.get(catalog).putInt(8, 3);
         cluster.store.put(catalog, file.putInt(36, PackBlock.checksum(file.slice(0, 36))));
         cluster.store.before((call, name) -> assertThat(call).isIn(MemoryStore.Call.GET, MemoryStore.Call.LIST));
-        assertThatThrownBy(cluster::backUp).hasMessageContainingAll("version 2", "use a newer Tidemark");
+        assertThatThrownBy(cluster::backUp).hasMessageContainingAll("version 3", "use a newer Tidemark");
         assertThatThrownBy(() -> new Pruner(cluster.backups(), cluster, cluster.notes::add).prune(0))
-                .hasMessageContaining("version 2");
+                .hasMessageContaining("version 3");
     }
 
     @Test

@@ -92,10 +92,13 @@ class CatalogFuzzTest {
     }
 
     static Stream<byte[]> catalogs() throws IOException {
-        String full = input(ByteBuffer.wrap(CatalogFile.encode(filled(), null).read()));
+        String full = input(ByteBuffer.wrap(
+                CatalogFile.encode(filled(), null, Integer.MAX_VALUE).file().read()));
         return Stream.of(
                         full,
-                        input(ByteBuffer.wrap(CatalogFile.encode(second, first).read())),
+                        input(ByteBuffer.wrap(CatalogFile.encode(second, first, Integer.MAX_VALUE)
+                                .file()
+                                .read())),
                         full.replaceFirst(".*", "null"),
                         full.replaceFirst("\n.*", "\nnull"),
                         full.replace("[1]", "[null]"),
