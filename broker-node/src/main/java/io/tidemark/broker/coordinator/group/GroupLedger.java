@@ -127,10 +127,16 @@ final class GroupLedger {
         return growth;
     }
 
-    synchronized void claim(GroupDemand demand, long nowMs) {
+    /** Returns false, and claims nothing, while the group is being deleted. */
+    synchronized boolean claim(GroupDemand demand, long nowMs) {
+        Entry entry = groups.get(demand.group);
+        if (entry != null && entry.leaving) {
+            return false;
+        }
         claim(demand.group, GroupItem.GROUP, GroupItem.weightOfGroup(demand.group), nowMs + EMPTY_GROUP_MS);
         demand.items.forEach((item, weight) -> claim(demand.group, item, weight, nowMs + demand.claimMs));
         groups.get(demand.group).busyUntilMs = nowMs + ASKED_MS;
+        return true;
     }
 
     /** Passes the claim of a joining member to the id that it has received; null if it has not joined. */
@@ -197,11 +203,6 @@ final class GroupLedger {
         }
         entry.leaving = true;
         return true;
-    }
-
-    synchronized boolean isLeaving(String group) {
-        Entry entry = groups.get(group);
-        return entry != null && entry.leaving;
     }
 
     /** Ends a deletion. A group that is still there does not rest for a while, so that others are tried. */

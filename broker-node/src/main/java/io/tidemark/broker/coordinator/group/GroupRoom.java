@@ -38,6 +38,9 @@ public final class GroupRoom {
     /** Has an entry for each partition that this broker leads. */
     private final Map<Integer, GroupLedger> ledgers = new ConcurrentHashMap<>();
 
+    /** Requests for different partitions must not take the same room. */
+    private final Object admissions = new Object();
+
     private volatile int partitions;
     private volatile long replicas;
 
@@ -91,10 +94,7 @@ public final class GroupRoom {
         long nowMs = clock.now().ms();
         ClientLimit reached = null;
         ClientLimit refusing = null;
-        synchronized (ledger) {
-            if (ledger.isLeaving(demand.group)) {
-                return Optional.of(Errors.COORDINATOR_LOAD_IN_PROGRESS.exception());
-            }
+        synchronized (admissions) {
             ledger.sweep(nowMs);
             for (ClientLimit limit : LIMITS) {
                 long growth = growth(ledger, demand, limit);
@@ -103,8 +103,8 @@ public final class GroupRoom {
                     refusing = fitsReserve(ledger, demand.group, limit, growth) ? null : limit;
                 }
             }
-            if (refusing == null) {
-                ledger.claim(demand, nowMs);
+            if (refusing == null && !ledger.claim(demand, nowMs)) {
+                return Optional.of(Errors.COORDINATOR_LOAD_IN_PROGRESS.exception());
             }
         }
         boolean roomComes = reached != null && makeRoom(reached, ledger, demand, nowMs);
@@ -178,14 +178,15 @@ public final class GroupRoom {
     long used(ClientLimit limit) {
         long used = 0;
         for (GroupLedger ledger : ledgers.values()) {
-            used += ledger.used(limit);
+            used += ledger.loaded ? ledger.used(limit) : 0;
         }
         return used;
     }
 
-    /** The rest of a limit stays free for the partitions that this broker follows, and may have to take over. */
+    /** The rest of a limit stays free for the partitions that this broker loads, or follows and may have to take over. */
     private long allowed(ClientLimit limit) {
-        double share = Math.min(1, (double) ledgers.size() / Math.max(1, replicas));
+        long loaded = ledgers.values().stream().filter(ledger -> ledger.loaded).count();
+        double share = Math.min(1, (double) loaded / Math.max(1, replicas));
         return (long) Math.ceil(limit.forHeap(heapMegabytes) * Math.max(LEAST_SHARE, share));
     }
 }

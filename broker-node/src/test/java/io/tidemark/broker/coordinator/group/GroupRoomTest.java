@@ -161,6 +161,10 @@ class GroupRoomTest {
         assertThat(commit("new", 0)).isEqualTo(POLICY_VIOLATION);
 
         room.leads(1, true);
+        GroupLedger takenOver = room.load(1);
+        assertThat(commit("new", 0)).as("during the load").isEqualTo(POLICY_VIOLATION);
+
+        takenOver.loaded = true;
         assertThat(commit("new", 0)).isEqualTo(NONE);
     }
 

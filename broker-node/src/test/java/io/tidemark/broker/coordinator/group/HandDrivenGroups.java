@@ -55,10 +55,10 @@ abstract class HandDrivenGroups {
     final FakeQuorum quorum = new FakeQuorum();
     PartitionLoop loop;
     Groups groups;
-    ApiDispatcher apis;
+    private ApiDispatcher apis;
 
     @TempDir
-    Path root;
+    private Path root;
 
     private DataDirectory directory;
     private MetadataPublisher publisher;
