@@ -11,6 +11,7 @@ import io.tidemark.broker.controllers.QuorumPort;
 import io.tidemark.broker.controllers.link.QuorumLink;
 import io.tidemark.config.BrokerConfig;
 import io.tidemark.model.metadata.OwnResource;
+import java.util.function.LongSupplier;
 
 /**
  * The {@link Part} of a broker that registers the handlers of the admin APIs, which describe and change the cluster.
@@ -44,7 +45,7 @@ record AdminWiring(
                         threads.blocking()),
                 disks.requests(),
                 registry.resources());
-        long offsetsMs = coordinators.groupConfigs().offsetsRetentionMs();
+        LongSupplier offsetsMs = coordinators.groupConfigs()::offsetsRetentionMs;
         registry.resources().register(OwnResource.DELETED, new DeletedTopicsHandler(broker.image(), offsetsMs));
         boolean hasStore = broker.config().tier().url().isPresent();
         registry.resources().register(OwnResource.BACKUP, new BackupHandler(broker.image(), offsetsMs, hasStore));

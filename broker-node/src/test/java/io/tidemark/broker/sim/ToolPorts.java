@@ -224,7 +224,8 @@ final class ToolPorts implements BackupHost, Brokers, BackupSource, Destination.
             process.sleep(chance.between(100_000, 2_000_000));
         }
         Process broker = anyBroker();
-        QuorumCommand command = new BackupHandler(broker::image, BackupOrder.REST_MS, true).command(order, "tool");
+        QuorumCommand command =
+                new BackupHandler(broker::image, () -> BackupOrder.REST_MS, true).command(order, "tool");
         QuorumReply.Answer answer = await(
                         quorum.submit(command).exceptionally(unknown -> null).toCompletableFuture(),
                         broker,

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.Errors;
@@ -28,9 +29,10 @@ import org.apache.kafka.common.protocol.Errors;
  * Serves the resource {@link OwnResource#BACKUP}: passes the {@link BackupOrder}s of the backup tool to the controllers,
  * and tells a restore the ids and leaders of its topics, which Metadata omits while they are hidden (W9).
  *
- * @param offsetsMs how long the saved offsets stay after a restore
+ * @param offsetsMs returns how long the saved offsets stay after a restore
  */
-public record BackupHandler(Supplier<ClusterImage> images, long offsetsMs, boolean hasStore) implements OwnHandler {
+public record BackupHandler(Supplier<ClusterImage> images, LongSupplier offsetsMs, boolean hasStore)
+        implements OwnHandler {
     /** The most rows that a node sends in one command. */
     private static final int MAX_ROWS = 10_000;
 
@@ -98,7 +100,7 @@ public record BackupHandler(Supplier<ClusterImage> images, long offsetsMs, boole
             checkRows(name.epochSums().size());
             Map<TopicId, Long> sums = new TreeMap<>();
             name.epochSums().forEach((id, sum) -> sums.put(TopicId.parse(id), sum));
-            return new QuorumCommand.NameTopics(sums, name.replace(), offsetsMs, client);
+            return new QuorumCommand.NameTopics(sums, name.replace(), offsetsMs.getAsLong(), client);
         } else if (order instanceof BackupOrder.User user) {
             checkText(user.name());
             return new QuorumCommand.RestoreUser(user.credential(), ScramSecrets.random(), client);

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
@@ -26,9 +27,9 @@ import org.apache.kafka.common.resource.ResourceType;
  * Serves the resource {@link OwnResource#DELETED}: lists the deleted topics that a client may see, and checks its rights
  * to restore or purge one (R7.85).
  *
- * @param offsetsMs how long the saved offsets stay after a restore
+ * @param offsetsMs returns how long the saved offsets stay after a restore
  */
-public record DeletedTopicsHandler(Supplier<ClusterImage> images, long offsetsMs) implements OwnHandler {
+public record DeletedTopicsHandler(Supplier<ClusterImage> images, LongSupplier offsetsMs) implements OwnHandler {
     /** Admits every client, because the rights are checked for each topic. */
     @Override
     public void authorize(Rights rights, AclOperation operation) {}
@@ -127,7 +128,7 @@ public record DeletedTopicsHandler(Supplier<ClusterImage> images, long offsetsMs
                         && may(rights, AclOperation.CREATE, deletion.name()),
                 rights,
                 "restoring " + deletion.name() + " needs the user who deleted it, its own free name and CREATE on it");
-        return new QuorumCommand.RestoreTopic(deletion.ref(), words[1], replaces, offsetsMs, client);
+        return new QuorumCommand.RestoreTopic(deletion.ref(), words[1], replaces, offsetsMs.getAsLong(), client);
     }
 
     private static boolean may(Rights rights, AclOperation operation, String topic) {

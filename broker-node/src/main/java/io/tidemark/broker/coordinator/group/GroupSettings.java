@@ -3,6 +3,7 @@ package io.tidemark.broker.coordinator.group;
 import io.tidemark.config.GroupKeys;
 import io.tidemark.config.Key;
 import io.tidemark.config.NodeRole;
+import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.QuorumCommand;
 import java.util.List;
@@ -27,7 +28,7 @@ public final class GroupSettings {
     private final GroupCoordinatorConfig coordinator;
     private final ShareSettings share;
     private final ChangingDefaults parsed;
-    private final OffsetRetention retention;
+    private volatile OffsetRetention retention;
     private final boolean consumerProtocol;
     private final boolean streamsProtocol;
 
@@ -38,7 +39,7 @@ public final class GroupSettings {
     public GroupSettings(Map<String, String> given) {
         this.given = Map.copyOf(given);
         this.parsed = new ChangingDefaults(KEYS, given);
-        this.retention = OffsetRetention.of(given.get(OffsetRetention.KEY));
+        this.retention = OffsetRetention.of(given.get(OffsetRetention.KEY), List.of());
         this.coordinator = new GroupCoordinatorConfig(parsed) {
             @Override
             public long offsetsRetentionMs() {
@@ -54,12 +55,15 @@ public final class GroupSettings {
         this.streamsProtocol = protocols.contains("streams");
     }
 
-    OffsetRetention retention() {
-        return retention;
+    /** Receives each image before the coordinator does. */
+    void follow(ClusterImage image, int brokerId) {
+        parsed.follow(image, brokerId);
+        retention = OffsetRetention.of(
+                given.get(OffsetRetention.KEY), image.brokerFiles().all().votes(OffsetRetention.KEY));
     }
 
-    ChangingDefaults defaults() {
-        return parsed;
+    OffsetRetention retention() {
+        return retention;
     }
 
     /** Q1.5: says why this broker serves no streams groups at that metadata level; empty if it does. */

@@ -271,7 +271,7 @@ public final class Groups implements AutoCloseable {
 
     /** Called after the image was passed to the partitions. Blocks only when it starts the coordinator. */
     public synchronized void published(ClusterImage newer) {
-        settings.defaults().follow(newer, brokerId);
+        settings.follow(newer, brokerId);
         configs.follow(newer);
         TopicState topic = newer.topic(TOPIC);
         List<PartitionState> all = topic == null ? List.of() : topic.partitions();

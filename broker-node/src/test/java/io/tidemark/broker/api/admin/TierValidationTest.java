@@ -55,9 +55,9 @@ class TierValidationTest {
     void brokerWithoutAStoreRefusesTieredRestoresAndMirrors() throws Exception {
         BackupOrder restore =
                 new BackupOrder.Begin("k", List.of(new BackupOrder.NewCopy("t", 1, 1, pairs("ON"), 0, 0)), false, true);
-        assertThat(new BackupHandler(() -> ClusterImage.EMPTY, 0, true).command(restore, ""))
+        assertThat(new BackupHandler(() -> ClusterImage.EMPTY, () -> 0, true).command(restore, ""))
                 .isInstanceOf(QuorumCommand.BeginRestore.class);
-        assertThatThrownBy(() -> new BackupHandler(() -> ClusterImage.EMPTY, 0, false).command(restore, ""))
+        assertThatThrownBy(() -> new BackupHandler(() -> ClusterImage.EMPTY, () -> 0, false).command(restore, ""))
                 .hasMessageContaining("the topic t needs the cold tier");
 
         String start = new ObjectMapper()

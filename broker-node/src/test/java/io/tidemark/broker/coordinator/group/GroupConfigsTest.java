@@ -79,11 +79,11 @@ class GroupConfigsTest {
         String key = "group.streams.assignment.interval.ms";
         GroupSettings settings = new GroupSettings(Map.of(key, "700"));
         set(ConfigResource.CLUSTER_DEFAULT, key, "1");
-        settings.defaults().follow(image, 1);
+        settings.follow(image, 1);
         set(ConfigResource.CLUSTER_DEFAULT, key, ofAll);
         set(ConfigResource.broker(1), key, ofThis);
 
-        settings.defaults().follow(image, 1);
+        settings.follow(image, 1);
 
         assertThat(settings.coordinator().streamsGroupAssignmentIntervalMs()).isEqualTo(effective);
     }
@@ -102,7 +102,7 @@ class GroupConfigsTest {
         GroupSettings settings = new GroupSettings(Map.of());
         set(ConfigResource.CLUSTER_DEFAULT, "group.consumer.assignor.offload.enable", String.valueOf(on));
 
-        settings.defaults().follow(image, 1);
+        settings.follow(image, 1);
 
         assertThat(settings.coordinator().consumerGroupAssignorOffloadEnable()).isEqualTo(on);
     }

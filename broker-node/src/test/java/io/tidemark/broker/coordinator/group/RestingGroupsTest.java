@@ -9,6 +9,10 @@ import io.tidemark.broker.app.PassingClients;
 import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.storage.log.BatchHeader;
 import io.tidemark.config.ClientLimit;
+import io.tidemark.model.metadata.Endpoint;
+import io.tidemark.model.metadata.FileDefaults;
+import io.tidemark.model.metadata.MetadataLevel;
+import io.tidemark.model.metadata.MetadataRecord;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -33,10 +37,13 @@ class RestingGroupsTest extends HandDrivenGroups {
         return System.currentTimeMillis() - Duration.ofDays(days).toMillis();
     }
 
-    private void load(Map<String, String> keys, List<SimpleRecord> records) throws IOException {
+    private void start(Map<String, String> keys) throws IOException {
         Map<String, String> all = new HashMap<>(keys);
         all.put("offsets.retention.check.interval.ms", "50");
         start(all, 1);
+    }
+
+    private void load(List<SimpleRecord> records) {
         serve(1);
         PartitionHost host = loop.host(ID);
         ByteBuffer batch =
@@ -48,36 +55,85 @@ class RestingGroupsTest extends HandDrivenGroups {
     }
 
     /** The group without offsets shows when the coordinator's cleanup has run. */
-    private List<String> oldGroupsAfterCleanup(Map<String, String> keys) throws IOException {
-        load(
-                keys,
-                List.of(
-                        offset(daysAgo(400), "year", 0),
-                        offset(daysAgo(8), "week", 0),
-                        classicGroup(daysAgo(8), "without offsets")));
+    private List<String> oldGroupsAfterCleanup() {
+        load(List.of(
+                offset(daysAgo(400), "year", 0),
+                offset(daysAgo(8), "week", 0),
+                classicGroup(daysAgo(8), "without offsets")));
         turnUntil(() -> !listed().isEmpty() && !listed().contains("without offsets"));
         return listed();
     }
 
     /** Fills the limit of groups with two that have rested for over seven days, and others that have not. */
-    private void loadToTheLimit(Map<String, String> keys) throws IOException {
+    private void loadToTheLimit() {
         List<SimpleRecord> records =
                 new ArrayList<>(List.of(offset(daysAgo(8), "old", 0), offset(daysAgo(9), "oldest", 0)));
         while (records.size() < MOST_GROUPS) {
             records.add(offset(daysAgo(6), "young-" + records.size(), 0));
         }
-        load(keys, records);
+        load(records);
         turnUntil(() -> listed().size() == MOST_GROUPS);
     }
 
     @Test
     void b40_offsetsStayWhileNobodyHasSetTheirRetention() throws IOException {
-        assertThat(oldGroupsAfterCleanup(Map.of())).containsExactlyInAnyOrder("year", "week");
+        start(Map.of());
+
+        assertThat(oldGroupsAfterCleanup()).containsExactlyInAnyOrder("year", "week");
     }
 
     @Test
     void b40_retentionThatWasSetCounts() throws IOException {
-        assertThat(oldGroupsAfterCleanup(days(30))).containsExactly("week");
+        start(days(30));
+
+        assertThat(oldGroupsAfterCleanup()).containsExactly("week");
+    }
+
+    /** Registers both brokers with their files. */
+    private void files(Map<String, String> own, Map<String, String> other) {
+        quorum.apply(new MetadataRecord.LevelFinalized(MetadataLevel.LATEST));
+        Map.of(1, own, 2, other).forEach((id, file) -> {
+            List<Endpoint> endpoints = List.of(new Endpoint("PLAINTEXT", "127.0.0.1", id));
+            long epoch = quorum.get().index() + 1;
+            quorum.apply(new MetadataRecord.BrokerRegistered(
+                    id,
+                    -1,
+                    "with file",
+                    List.of("dir"),
+                    endpoints,
+                    "",
+                    "",
+                    1,
+                    MetadataLevel.LATEST,
+                    true,
+                    new FileDefaults(true, file)));
+            quorum.apply(new MetadataRecord.BrokerUnfenced(id, epoch));
+        });
+    }
+
+    @Test
+    void b40_longestRetentionOfTheFilesCounts() throws IOException {
+        start(days(1));
+        files(days(1), days(30));
+
+        assertThat(oldGroupsAfterCleanup()).containsExactly("week");
+    }
+
+    @Test
+    void b40_offsetsStayWhileOneFileHasNoRetention() throws IOException {
+        start(days(1));
+        files(days(1), Map.of());
+
+        assertThat(oldGroupsAfterCleanup()).containsExactlyInAnyOrder("year", "week");
+    }
+
+    @Test
+    void b43_noGroupGoesBeforeTheRetentionOfAnotherFile() throws IOException {
+        start(Map.of());
+        files(Map.of(), days(30));
+        loadToTheLimit();
+
+        assertThat(commit("new")).containsExactly(Errors.POLICY_VIOLATION);
     }
 
     private static Map<String, String> days(int days) {
@@ -86,7 +142,8 @@ class RestingGroupsTest extends HandDrivenGroups {
 
     @Test
     void b43_onlyGroupsThatHaveRestedForSevenDaysMakeRoom() throws IOException {
-        loadToTheLimit(Map.of());
+        start(Map.of());
+        loadToTheLimit();
 
         assertThat(commit("first")).isEmpty();
         assertThat(listed()).contains("old").doesNotContain("oldest");
@@ -98,7 +155,8 @@ class RestingGroupsTest extends HandDrivenGroups {
 
     @Test
     void b43_noGroupGoesBeforeARetentionThatWasSet() throws IOException {
-        loadToTheLimit(days(30));
+        start(days(30));
+        loadToTheLimit();
 
         assertThat(commit("new")).containsExactly(Errors.POLICY_VIOLATION);
         assertThat(listed()).hasSize(MOST_GROUPS);
@@ -106,7 +164,8 @@ class RestingGroupsTest extends HandDrivenGroups {
 
     @Test
     void b42_onlyMembersOfNewGroupsAreRefusedAtTheLimit() throws IOException {
-        loadToTheLimit(days(30));
+        start(days(30));
+        loadToTheLimit();
 
         ConsumerGroupHeartbeatResponseData refusal = (ConsumerGroupHeartbeatResponseData)
                 call(PassingClients.joinOf("new", 1, TOPIC)).data();
