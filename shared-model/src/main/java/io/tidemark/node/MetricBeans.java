@@ -1,5 +1,6 @@
 package io.tidemark.node;
 
+import io.tidemark.config.ClientLimit;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -30,6 +31,9 @@ final class MetricBeans implements AutoCloseable {
 
     /** Beyond this many, the MBeans of single partitions wait for a possible reader: they double the heap of a partition. */
     static final int MOST_UNWATCHED = 20_000;
+
+    /** The most MBeans of single topics and partitions. Each takes almost 1 KB, and a small heap needs its room for the logs. */
+    private static final long MOST_OF_TOPICS = Math.max(5_000, 400 * (ClientLimit.heapMegabytes() - 200));
 
     private static final long NO_VERSION = -1;
 
@@ -96,6 +100,8 @@ final class MetricBeans implements AutoCloseable {
     private boolean watched;
     /** True while {@link #partitionBeans} is not kept up to date; see {@link #MOST_UNWATCHED}. */
     private boolean dormant;
+
+    private boolean warnedOfLimit;
 
     /** @param partitions true if the metrics of single partitions are registered too */
     MetricBeans(MBeanServer server, Metrics metrics, boolean partitions) {
@@ -196,6 +202,17 @@ final class MetricBeans implements AutoCloseable {
     private void register(Metric metric) {
         if (!watched && partitionBeans.size() >= MOST_UNWATCHED && ofPartition(metric.name())) {
             dormant = true;
+            return;
+        }
+        if (beans.size() + partitionBeans.size() >= MOST_OF_TOPICS
+                && metric.name().tags().containsKey("topic")) {
+            if (!warnedOfLimit) {
+                warnedOfLimit = true;
+                LOG.warn(
+                        "this heap allows {} MBeans, so further topics and partitions get none; read their metrics at"
+                                + " /metrics, or give the broker a larger heap",
+                        MOST_OF_TOPICS);
+            }
             return;
         }
         MetricBean bean = new MetricBean(metric, () -> current(metric));

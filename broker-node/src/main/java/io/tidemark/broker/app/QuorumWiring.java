@@ -14,6 +14,7 @@ import io.tidemark.model.metadata.BrokerKeys;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.Endpoint;
 import io.tidemark.model.metadata.FileDefaults;
+import io.tidemark.model.metadata.HeapLimit;
 import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumCommand.NoteDifference;
@@ -147,7 +148,7 @@ final class QuorumWiring implements Part {
                 values.put(key, value.strip());
             }
         });
-        return values;
+        return HeapLimit.withOwnHeap(values);
     }
 
     /** Returns the metadata level, and throws IOException if that is too low for the broker's directories. */

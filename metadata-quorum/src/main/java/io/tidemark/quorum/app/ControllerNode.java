@@ -7,6 +7,7 @@ import io.tidemark.config.NodeRole;
 import io.tidemark.config.OpenPorts;
 import io.tidemark.config.QuorumVoter;
 import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.HeapLimit;
 import io.tidemark.node.DirectoryException;
 import io.tidemark.node.Founders;
 import io.tidemark.node.HealthServer;
@@ -131,7 +132,8 @@ public final class ControllerNode implements AutoCloseable {
                 config.topicDeletion(),
                 leadership.isolationFailover(),
                 new ControllerSettings.File(
-                        config.nodeId(), config.clusterValues().byKey()));
+                        config.nodeId(),
+                        HeapLimit.withOwnHeap(config.clusterValues().byKey())));
         Supplier<DecisionMaker> decisions = () -> new CoreDecisions(
                 rules,
                 config.session().sessionTimeoutMs(),

@@ -71,10 +71,12 @@ final class ConfigChanges {
 
     private final ClusterImage image;
     private final List<MetadataRecord> records = new ArrayList<>();
+    private final HeapRoom room;
     private boolean uncleanAllowed;
 
     private ConfigChanges(ClusterImage image) {
         this.image = image;
+        this.room = new HeapRoom(image);
     }
 
     static Decision decide(ClusterImage image, AlterConfigs command, OutOfService outOfService) {
@@ -163,6 +165,7 @@ final class ConfigChanges {
             problem = RackChecks.ofChange(image, resource, before, after, records);
         }
         if (problem == null) {
+            int first = records.size();
             if (ofCluster) {
                 noteOrigins(written, before, after);
             }
@@ -171,6 +174,7 @@ final class ConfigChanges {
                 records.add(new MetadataRecord.TierEmptied(
                         image.topic(resource.name()).id()));
             }
+            problem = room.admit(records, first);
         }
         return problem;
     }

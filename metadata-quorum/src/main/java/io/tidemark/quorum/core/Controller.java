@@ -46,6 +46,9 @@ public final class Controller {
 
     private static Decision completed(ClusterImage pending, QuorumCommand command, DecideContext context) {
         Decision decision = decided(pending, command, context);
+        if (command instanceof QuorumCommand.AccessChange || command instanceof QuorumCommand.OfBackup) {
+            decision = HeapRoom.checked(pending, decision);
+        }
         Map<PartitionId, UncleanElectionFacts> unclean = UncleanElectionFacts.in(pending, command, decision);
         decision = LossRules.noted(pending, unclean, UncleanRecovery.told(pending, unclean.values(), decision));
         return DiskPlacement.placed(pending, command, decision, context);

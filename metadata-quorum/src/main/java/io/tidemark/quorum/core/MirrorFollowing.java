@@ -41,6 +41,7 @@ final class MirrorFollowing {
     private final ClusterImage image;
     private final Mirror mirror;
     private final TopicCreation creation;
+    private final HeapRoom heapRoom;
     private final TopicNameRules names = new TopicNameRules();
 
     /** The topics that the mirror has, with those of this entry. */
@@ -52,6 +53,7 @@ final class MirrorFollowing {
     MirrorFollowing(MirrorChange change) {
         this.change = change;
         this.image = change.image;
+        this.heapRoom = new HeapRoom(image);
         this.mirror = change.mirror;
         this.creation = new TopicCreation(image, change.context, change.records);
         this.topics = change.topics().size();
@@ -112,7 +114,7 @@ final class MirrorFollowing {
         if (source.partitions() > copy.partitions().size()) {
             int replicas = copy.partition(0).targetReplicas();
             MirrorChange.refuse(creation.placementProblem(copy, copy.name(), replicas));
-            grow(copy.id(), copy.partitions(), source.partitions(), replicas, epoch);
+            grow(copy.id(), copy.partitions(), source.partitions(), replicas, epoch, change.records.size());
         }
         if (mirror.copiesSettings()) {
             configure(source, copy);
@@ -133,16 +135,17 @@ final class MirrorFollowing {
                 new QuorumCommand.NewTopic(name, source.partitions(), replicas, List.of(), configs)));
         MirrorChange.refuse(Undo.nameProblem(image, names, name, false, change.context.settings()));
         TopicId id = creation.unusedId();
-        topics++;
+        int first = change.records.size();
         creation.addTopic(name, id, configs);
         change.set(new MirroredTopic(
                 id, mirror.name(), sourceId, change.context.now().ms(), List.of()));
-        grow(id, List.of(), source.partitions(), replicas, epoch);
+        grow(id, List.of(), source.partitions(), replicas, epoch, first);
+        topics++;
     }
 
-    private void grow(TopicId id, List<PartitionState> present, int wanted, int replicas, int epoch) {
+    /** @param from the index of the first record that is dropped if the partitions do not fit into the heaps */
+    private void grow(TopicId id, List<PartitionState> present, int wanted, int replicas, int epoch, int from) {
         int count = Math.min(Math.max(1, room()), wanted - present.size());
-        unfinished |= present.size() + count < wanted;
         boolean grows = present.isEmpty()
                 ? mirror.settings().replicationFactor() == -1 && creation.growsFrom(replicas)
                 : present.get(0).placing().grows();
@@ -150,6 +153,8 @@ final class MirrorFollowing {
             PartitionState first = grows ? placed.withPlacing(Placing.GROWING) : placed;
             change.records.add(new MetadataRecord.PartitionCreated(first.withCopy(CopyState.MIRRORED, epoch)));
         }
+        MirrorChange.refuse(heapRoom.admit(change.records, from));
+        unfinished |= present.size() + count < wanted;
     }
 
     private void configure(SourceTopic source, TopicState copy) {
@@ -161,8 +166,10 @@ final class MirrorFollowing {
         require(wrong == null, ErrorCode.INVALID_CONFIG, "%s", wrong);
         after.replaceAll(TopicConfigRules::stored);
         MirrorChange.refuse(ProtectionRules.problem(image, source.name(), before, after));
+        int first = change.records.size();
         ConfigChanges.differing(before, after)
                 .forEach(key -> change.records.add(new MetadataRecord.ConfigSet(resource, key, after.get(key))));
+        MirrorChange.refuse(heapRoom.admit(change.records, first));
         keepLate(change.mirrored(copy), before.get(TOMBSTONES_MS), after.get(TOMBSTONES_MS));
     }
 
@@ -229,5 +236,6 @@ final class MirrorFollowing {
         mirror.aclsIn(access).stream()
                 .filter(new HashSet<>(order.delete())::contains)
                 .forEach(acl -> change.records.add(access.removalOf(acl)));
+        MirrorChange.refuse(new HeapRoom(change.image).admit(change.records, 0));
     }
 }

@@ -31,10 +31,12 @@ final class PartitionGrowth {
     private final ControllerSettings settings;
     private final ReplicaPlacement placement;
     private final List<MetadataRecord> records = new ArrayList<>();
+    private final HeapRoom room;
     private long added;
 
     private PartitionGrowth(ClusterImage image, DecideContext context) {
         this.image = image;
+        this.room = new HeapRoom(image);
         this.settings = context.settings();
         this.placement = ReplicaPlacement.over(image, context.full(), new Seeded(context.random()));
     }
@@ -106,6 +108,7 @@ final class PartitionGrowth {
         int present = topic.partitions().size();
         int replicationFactor = replicationFactor(topic);
         TopicWishes wishes = TopicWishes.of(image, topic);
+        int from = records.size();
         placement.beginTopic(topic.partitions(), wanted.count() - present);
         for (int number = present; number < wanted.count(); number++) {
             List<Integer> replicas = wanted.assignment().isEmpty()
@@ -120,6 +123,10 @@ final class PartitionGrowth {
             boolean grows =
                     topic.partition(0).placing().grows() && !first.placing().pinned();
             records.add(new PartitionCreated(grows ? first.withPlacing(Placing.GROWING) : first));
+        }
+        Problem full = room.admit(records, from);
+        if (full != null) {
+            return full.row(wanted.name(), TopicId.ZERO);
         }
         added += wanted.count() - present;
         return new Topics.Result(wanted.name(), topic.id(), wanted.count(), replicationFactor, ErrorCode.NONE, "");

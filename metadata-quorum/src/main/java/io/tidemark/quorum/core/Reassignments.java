@@ -26,9 +26,11 @@ final class Reassignments {
     private final OutOfService outOfService;
     private final boolean allowReplicationFactorChange;
     private final List<MetadataRecord> records = new ArrayList<>();
+    private final HeapRoom room;
 
     private Reassignments(ClusterImage image, OutOfService outOfService, boolean allowReplicationFactorChange) {
         this.image = image;
+        this.room = new HeapRoom(image);
         this.outOfService = outOfService;
         this.allowReplicationFactorChange = allowReplicationFactorChange;
     }
@@ -70,10 +72,11 @@ final class Reassignments {
         target.forEach(removing::remove);
         List<Integer> replicas = new ArrayList<>(target);
         replicas.addAll(removing);
+        int first = records.size();
         change(state, new Assignment(replicas, List.copyOf(adding), List.copyOf(removing)))
                 .build()
                 .ifPresent(records::add);
-        return null;
+        return room.admit(records, first);
     }
 
     private Problem problem(PartitionState state, List<Integer> target) {

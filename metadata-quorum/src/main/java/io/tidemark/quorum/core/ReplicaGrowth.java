@@ -5,6 +5,7 @@ import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.DefaultReplicas;
+import io.tidemark.model.metadata.HeapLimit;
 import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.NodeValues;
@@ -113,8 +114,11 @@ public final class ReplicaGrowth {
         if (state.reassigning() || !state.hasLeader()) {
             return List.of();
         }
+        boolean internal = PartitionGrowth.INTERNAL.contains(
+                image.anyTopic(state.id().topicId()).name());
         return image.brokers().values().stream()
                 .filter(broker -> broker.active()
+                        && (internal || HeapLimit.takesReplicas(image, broker.id()))
                         && !state.replicas().contains(broker.id())
                         && !image.retiring().contains(broker.id())
                         && !image.disks().isCordoned(broker.id())

@@ -6,6 +6,7 @@ import io.tidemark.model.metadata.BrokerShares;
 import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ErrorCode;
+import io.tidemark.model.metadata.HeapLimit;
 import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.MoveReason;
 import io.tidemark.model.metadata.PartitionState;
@@ -72,17 +73,18 @@ final class ReplicaPlacement {
             }
         }
         boolean avoidsGaps = avoidsGaps(image);
-        this.anywhere = pools(broker -> true, full, avoidsGaps, chance);
-        this.inRacks = pools(broker -> !broker.rackName.isEmpty(), full, avoidsGaps, chance);
+        Predicate<Broker> roomy =
+                broker -> !full.crowded().contains(broker.id) && HeapLimit.takesReplicas(image, broker.id);
+        this.anywhere = pools(broker -> true, roomy, avoidsGaps, chance);
+        this.inRacks = pools(broker -> !broker.rackName.isEmpty(), roomy, avoidsGaps, chance);
     }
 
-    private Pools pools(Predicate<Broker> wanted, FullDisks full, boolean avoidsGaps, Seeded chance) {
+    private Pools pools(Predicate<Broker> wanted, Predicate<Broker> roomy, boolean avoidsGaps, Seeded chance) {
         Predicate<Broker> staying = wanted.and(broker -> !broker.retiring);
         return new Pools(
                 new PlacementPool(those(wanted), avoidsGaps, chance),
                 new PlacementPool(those(staying), avoidsGaps, chance),
-                new PlacementPool(
-                        those(staying.and(broker -> !full.crowded().contains(broker.id))), avoidsGaps, chance));
+                new PlacementPool(those(staying.and(roomy)), avoidsGaps, chance));
     }
 
     /**

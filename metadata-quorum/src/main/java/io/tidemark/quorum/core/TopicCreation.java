@@ -36,6 +36,7 @@ final class TopicCreation {
     private final ReplicaPlacement placement;
     private final TopicNameRules names = new TopicNameRules();
     private final List<MetadataRecord> records;
+    private final HeapRoom room;
 
     /** The settings of each topic that this command creates. */
     private final Map<TopicId, TopicWishes> created = new HashMap<>();
@@ -45,6 +46,7 @@ final class TopicCreation {
         Seeded chance = new Seeded(context.random());
         this.records = records;
         this.image = image;
+        this.room = new HeapRoom(image);
         this.settings = context.settings();
         this.ids = chance.split();
         this.placement = ReplicaPlacement.over(image, context.full(), chance.split());
@@ -118,7 +120,7 @@ final class TopicCreation {
 
     private Topics.Result create(NewTopic topic, boolean validateOnly) {
         TopicId id = unusedId();
-        names.claim(topic.name());
+        int first = records.size();
         addTopic(topic.name(), id, topic.configs());
         int count = TopicRows.count(topic, settings);
         int replicationFactor = replicationFactor(topic);
@@ -126,6 +128,13 @@ final class TopicCreation {
         placed(id, List.of(), count, replicationFactor, topic.assignment())
                 .forEach(
                         state -> records.add(new PartitionCreated(grows ? state.withPlacing(Placing.GROWING) : state)));
+        // Groups, transactions and queues must be able to begin in a cluster that is full.
+        Problem full = PartitionGrowth.INTERNAL.contains(topic.name()) ? null : room.admit(records, first);
+        if (full != null) {
+            return new Problem(full.error(), "topic " + topic.name() + " does not fit: " + full.message())
+                    .row(topic.name(), TopicId.ZERO);
+        }
+        names.claim(topic.name());
         return new Topics.Result(
                 topic.name(), validateOnly ? TopicId.ZERO : id, count, replicationFactor, ErrorCode.NONE, "");
     }

@@ -7,6 +7,7 @@ import io.tidemark.model.metadata.ConfigResource;
 import io.tidemark.model.metadata.Departure;
 import io.tidemark.model.metadata.Departures;
 import io.tidemark.model.metadata.DiskProblems;
+import io.tidemark.model.metadata.HeapLimit;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.PossibleLoss;
 import io.tidemark.model.metadata.QuorumQuery.StatusAnswer;
@@ -361,6 +362,7 @@ public record ClusterStatus(
                     controllers.stream().map(Controller::id).toList()));
             warnings.addAll(IdleSettings.warnings(image, any -> true));
             warnings.addAll(UnheededFiles.of(image));
+            warnings.addAll(HeapLimit.warnings(image));
         }
         warnings.addAll(backups().warnings());
         nodes.forEach(node -> node.warnings().forEach(warning -> warnings.add("node " + node.id() + ": " + warning)));

@@ -152,6 +152,9 @@ final class MetadataHandler implements ApiHandler {
                     missing.add(name);
                 }
                 Errors error = valid ? Errors.UNKNOWN_TOPIC_OR_PARTITION : Errors.INVALID_TOPIC_EXCEPTION;
+                if (creates && autoCreation.isForbidden(name)) {
+                    error = Errors.POLICY_VIOLATION;
+                }
                 response.topics().add(withOperations(unknown(name, Uuid.ZERO_UUID, error), request, rights));
             }
         }

@@ -35,7 +35,7 @@ final class TopicAutoCreation {
     private final AutoTopicCreation config;
     private final Set<String> inFlight = ConcurrentHashMap.newKeySet();
 
-    /** The names that a policy has refused lately. A producer would ask for them several times a second. */
+    /** The names that a policy or a limit has refused lately. A producer would ask for them several times a second. */
     private final Cache<String, Boolean> forbidden = CacheBuilder.newBuilder()
             .maximumSize(MAX_IN_FLIGHT)
             .expireAfterWrite(Duration.ofSeconds(10))
@@ -50,6 +50,11 @@ final class TopicAutoCreation {
         return config.enabled();
     }
 
+    /** True if a policy or a limit of the cluster has refused that topic within the last seconds. */
+    boolean isForbidden(String name) {
+        return forbidden.getIfPresent(name) != null;
+    }
+
     /**
      * Creates the topics that are not being created yet. Requires {@link #enabled} and valid names. The result appears
      * in the cluster's image.
@@ -57,7 +62,7 @@ final class TopicAutoCreation {
     void create(List<String> names, String client, Allowance allowance, Rights rights) {
         List<QuorumCommand.NewTopic> topics = new ArrayList<>();
         for (String name : names) {
-            if (forbidden.getIfPresent(name) == null && inFlight.size() < MAX_IN_FLIGHT && inFlight.add(name)) {
+            if (!isForbidden(name) && inFlight.size() < MAX_IN_FLIGHT && inFlight.add(name)) {
                 if (!allowance.takePartitions(config.partitions())) { // U5.7; the client asks for the topic again
                     inFlight.remove(name);
                     break;
@@ -78,7 +83,7 @@ final class TopicAutoCreation {
                         some(topics),
                         failure.toString());
             } else if (answer.reply() instanceof QuorumReply.Topics results) {
-                results.results().forEach(this::report);
+                report(results.results());
                 results.results()
                         .forEach(one -> note(
                                 rights, one.name(), Errors.forCode(one.error().clientCode())));
@@ -101,12 +106,15 @@ final class TopicAutoCreation {
         return topics.size() == 1 ? first : first + " and " + (topics.size() - 1) + " more topics";
     }
 
-    private void report(QuorumReply.Topics.Result result) {
-        if (result.error() == ErrorCode.POLICY_VIOLATION) {
-            forbidden.put(result.name(), true);
-        }
-        if (result.error() != ErrorCode.NONE && result.error() != ErrorCode.TOPIC_ALREADY_EXISTS) {
-            LOG.warn("cannot create topic {} automatically: {} {}", result.name(), result.error(), result.message());
-        }
+    /** Logs only the first refusal, for the same reason. */
+    private void report(List<QuorumReply.Topics.Result> results) {
+        results.stream()
+                .filter(one -> one.error() == ErrorCode.POLICY_VIOLATION)
+                .forEach(one -> forbidden.put(one.name(), true));
+        results.stream()
+                .filter(one -> one.error() != ErrorCode.NONE && one.error() != ErrorCode.TOPIC_ALREADY_EXISTS)
+                .findFirst()
+                .ifPresent(one -> LOG.warn(
+                        "cannot create topic {} automatically: {} {}", one.name(), one.error(), one.message()));
     }
 }

@@ -97,6 +97,9 @@ final class Evacuation {
             return Optional.of("all other live brokers have a replica of it; add a broker");
         } else if (allowed.isEmpty()) {
             return Optional.of("it would be in fewer racks; add a broker to the rack " + from.rack);
+        } else if (allowed.stream().noneMatch(to -> to.hasHeapFor(part))) {
+            return Optional.of(
+                    "the heaps of the other brokers allow no further replica; add a broker, or enlarge them");
         }
         return Optional.of(
                 allowed.stream().anyMatch(to -> to.hasRoom(part, BRIM))

@@ -221,7 +221,9 @@ final class LoadEqualizer {
         List<PlannedPartition> fitting =
                 gap.high().parts.stream().filter(part -> fits(part, gap)).toList();
         String why;
-        if (reason == MoveReason.EVEN
+        if (reason == MoveReason.EVEN && gap.low().heapRoom <= 0) {
+            why = "the heap of broker " + gap.low().id + " allows no further replica";
+        } else if (reason == MoveReason.EVEN
                 && fitting.stream().noneMatch(part -> gap.low().hasRoom(part, Evacuation.ROOMY))) {
             why = "any disk of broker " + gap.low().id + " would be filled beyond 80 % or into its reserve";
         } else if (fitting.stream().anyMatch(part -> part.state.placing().pinned())) {

@@ -2,6 +2,7 @@ package io.tidemark.quorum.core.balance;
 
 import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.HeapLimit;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -35,6 +36,9 @@ final class Node {
     /** Bytes of replicas that move away, and take their room until then. */
     long leaving;
 
+    /** The replicas that its heap still has room for (R7.140). One that moves away keeps its room during the pass. */
+    long heapRoom;
+
     Node(int id, ClusterImage image, Loads.OfBroker report) {
         BrokerState state = image.broker(id);
         this.id = id;
@@ -42,6 +46,7 @@ final class Node {
         this.present = state != null && state.active();
         this.retiring = image.retiring().contains(id);
         this.report = report;
+        this.heapRoom = HeapLimit.REPLICAS.most(image, id);
         this.room = new Room(image.disks().of(id), report == null ? null : report.disk(), image.timestampMs());
         this.used = report == null ? 0 : capacity() - report.disk().free() - report.logBytes();
     }
@@ -60,11 +65,16 @@ final class Node {
      * the replica has to leave its own broker: a large full disk must not keep it from a small empty one.
      */
     boolean hasRoom(PlannedPartition part, double limit) {
-        return room.takes(part, limit)
+        return hasHeapFor(part)
+                && room.takes(part, limit)
                 && (capacity() <= 0
                         || limit >= Evacuation.BRIM
                                 && report.disk().directories().size() > 1
                         || !report.disk().lacksReserve() && used + leaving + part.bytes < limit * capacity());
+    }
+
+    boolean hasHeapFor(PlannedPartition part) {
+        return heapRoom >= HeapLimit.weightOfReplica(part.topic.name());
     }
 
     /** The bytes of that partition which it has reported. */

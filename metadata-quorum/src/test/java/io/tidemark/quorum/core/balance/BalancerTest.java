@@ -12,6 +12,8 @@ import io.tidemark.model.metadata.ConfigResource;
 import io.tidemark.model.metadata.Deletion;
 import io.tidemark.model.metadata.DiskReport;
 import io.tidemark.model.metadata.DiskState;
+import io.tidemark.model.metadata.FileDefaults;
+import io.tidemark.model.metadata.HeapLimit;
 import io.tidemark.model.metadata.MoveReason;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.Placing;
@@ -297,6 +299,19 @@ class BalancerTest {
         c.settle();
         assertThat(c.bytes(1)).isEqualTo(80 * GIB);
         assertThat(c.replicas().get(0)).isEqualTo(80);
+    }
+
+    /** R7.140. */
+    @Test
+    void noTargetGetsMoreReplicasThanItsHeapAllows() {
+        brokers("a");
+        c.file = new FileDefaults(true, Map.of(HeapLimit.KEY, "1"));
+        brokers("a");
+        c.topic("t", 50, 0, 1);
+        retire(1);
+        c.settle();
+        assertThat(c.image.partitionsOf(2)).hasSize(40);
+        assertObstacle("allow no further replica");
     }
 
     @Test

@@ -14,6 +14,7 @@ import io.tidemark.model.metadata.Deletion;
 import io.tidemark.model.metadata.DiskReport;
 import io.tidemark.model.metadata.DiskState;
 import io.tidemark.model.metadata.Endpoint;
+import io.tidemark.model.metadata.FileDefaults;
 import io.tidemark.model.metadata.Floor;
 import io.tidemark.model.metadata.MetadataEntry;
 import io.tidemark.model.metadata.MetadataLevel;
@@ -75,6 +76,9 @@ final class LoadedCluster {
     long reserve;
     /** True if brokers with several directories report only their sum. */
     boolean oldBrokers;
+
+    /** What the brokers that are added from now on report of their files. */
+    FileDefaults file = FileDefaults.UNKNOWN;
 
     long movedBytes;
     int moves;
@@ -145,18 +149,19 @@ final class LoadedCluster {
         int id = disks.size() + 1;
         disks.put(id, disk);
         run(new QuorumCommand.RegisterBroker(
-                "c",
-                id,
-                "run",
-                List.of("d" + id),
-                List.of(new Endpoint("PLAINTEXT", "b", id)),
-                rack,
-                -1,
-                "",
-                true,
-                1,
-                MetadataLevel.LATEST,
-                List.of()));
+                        "c",
+                        id,
+                        "run",
+                        List.of("d" + id),
+                        List.of(new Endpoint("PLAINTEXT", "b", id)),
+                        rack,
+                        -1,
+                        "",
+                        true,
+                        1,
+                        MetadataLevel.LATEST,
+                        List.of())
+                .with(file));
         back(id);
         return id;
     }
