@@ -44,6 +44,12 @@ import java.util.stream.Stream;
 
 /** Controllers and brokers of one test in this process, with files below one directory that goes with them. */
 final class TidemarkCluster implements Nodes {
+    /** Kafka's tests of share groups assume these defaults of Kafka, which are not Tidemark's. */
+    private static final Map<String, String> KAFKAS_SHARE_DEFAULTS = Map.of(
+            "group.share.auto.offset.reset", "latest",
+            "group.share.delivery.count.limit", "5",
+            "group.share.isolation.level", "read_uncommitted");
+
     private final Spec spec;
     private final String clusterId = Uuids.random();
     private final Path root;
@@ -355,6 +361,7 @@ final class TidemarkCluster implements Nodes {
         properties.put("log.dirs", logDirs(id));
         properties.putIfAbsent("listeners", spec.listener() + "://localhost:" + port);
         secureQuorum(properties, "broker-" + id);
+        KAFKAS_SHARE_DEFAULTS.forEach(properties::putIfAbsent);
         properties.putIfAbsent("listener.security.protocol.map", spec.listener() + ":" + spec.protocol());
         properties.putIfAbsent("inter.broker.listener.name", spec.listener());
         return BrokerConfig.from(new ConfigReader("the test", properties));

@@ -4,6 +4,7 @@ import com.google.common.collect.ImmutableMap;
 import io.tidemark.broker.coordinator.share.QueueView;
 import io.tidemark.broker.core.share.Run;
 import io.tidemark.broker.core.share.SharedPartition;
+import io.tidemark.model.Quantities;
 import io.tidemark.model.codec.Json;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,8 +20,34 @@ record QueueExplanation(QueueView view) {
     private static final int MOST_NAMED = 8;
     private static final int MOST_RUNS_IN_JSON = 1_000;
 
+    /** Records fail for about two minutes before they have had this many deliveries. */
+    private static final int ALARMING_DELIVERIES = 10;
+
     String headline() {
-        return "share group " + Json.of(view.group()) + ": " + verdict();
+        return about(verdict());
+    }
+
+    private String about(String statement) {
+        return "share group " + Json.of(view.group()) + ": " + statement;
+    }
+
+    /** Returns what the operator must see to; null if there is nothing. */
+    String warning() {
+        if (view.problem() != null) {
+            return headline();
+        }
+        List<Run> failing = view.runs().stream().filter(Run::isPaused).toList();
+        boolean crowded = view.runs().size() >= SharedPartition.MOST_RUNS / 2;
+        if (failing.stream().noneMatch(run -> crowded || run.deliveries() >= ALARMING_DELIVERIES)) {
+            return null;
+        }
+        return about("members fail again and again on "
+                + Quantities.count(failing.stream().mapToLong(Run::size).sum(), "record") + " from offset "
+                + failing.get(0).first() + " on"
+                + (crowded
+                        ? ", and new records wait once " + SharedPartition.MOST_RUNS / 2 + " separate ranges do"
+                        : "")
+                + "; let the members accept or reject such records, or give the group dead letters");
     }
 
     private String verdict() {
@@ -45,6 +72,10 @@ record QueueExplanation(QueueView view) {
     private String withoutRecords() {
         if (view.visibleEnd() < view.highWatermark()) {
             return "it reads with read_committed, and waits for the open transaction at offset " + view.visibleEnd();
+        }
+        if (view.pausing() > 0) {
+            return "members have failed on " + Quantities.count(view.pausing(), "record")
+                    + ", which it delivers again after a pause";
         }
         return view.held() > 0 ? "members hold all records that are left" : "it has had all records";
     }
@@ -72,6 +103,9 @@ record QueueExplanation(QueueView view) {
                 "runs",
                 run -> "offsets " + run.first() + "-" + run.last() + ": " + state(run)
                         + (run.state().done() ? "" : ", deliveries: " + run.deliveries())
+                        + (run.pauseEndMs() > view.nowMs()
+                                ? ", pause ends in " + ExplanationText.time(run.pauseEndMs() - view.nowMs())
+                                : "")
                         + (run.state().awaitsLetter() ? ", dead letter pending" : ""));
         return lines;
     }

@@ -43,8 +43,8 @@ public record QueueWatch(Queues queues) {
     /** Returns the warnings about the share partitions of a loop. Called on that loop only. */
     public Stream<String> warnings(PartitionLoop loop) {
         return queues.views(loop, any -> true).stream()
-                .filter(view -> view.problem() != null)
-                .limit(MOST_WARNINGS)
-                .map(view -> view.log() + ": " + new QueueExplanation(view).headline());
+                .flatMap(view ->
+                        Stream.ofNullable(new QueueExplanation(view).warning()).map(text -> view.log() + ": " + text))
+                .limit(MOST_WARNINGS);
     }
 }

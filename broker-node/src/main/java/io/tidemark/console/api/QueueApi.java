@@ -24,6 +24,7 @@ record QueueApi(Sources sources) {
     /**
      * @param letterTopic empty if the group has none; null, like {@code deliveryLimit}, unless the user may read the
      *     group's settings
+     * @param deliveryLimit also null if the group has none
      * @param silent a sentence for each broker whose partitions are missing
      */
     record Detail(QueueReport records, String letterTopic, Integer deliveryLimit, List<String> silent) {}

@@ -120,8 +120,8 @@ final class QueueChecks {
         if (sim.tier() != null && isCold(job.offset())) {
             seen("a job comes from the cold tier");
         }
-        if (job.deliveries() >= QueueWork.DELIVERY_LIMIT) {
-            breach("Q7.2", job.record(), "has had all its deliveries, which the workers should never cause");
+        if (job.deliveries() > 5) {
+            seen("a job outlives five deliveries");
         }
         Long finishedAt = confirmed.get(job.place());
         if (finishedAt != null && finishedAt < sentAt && !history().losses().took(job.offset(), job.epoch())) {

@@ -3,35 +3,22 @@ package io.tidemark.broker.sim;
 import io.tidemark.broker.coordinator.group.GroupSettings;
 import io.tidemark.broker.sim.judge.Delivery;
 import io.tidemark.model.PartitionId;
-import io.tidemark.model.metadata.ClusterImage;
-import io.tidemark.model.metadata.ConfigResource;
-import io.tidemark.model.metadata.QuorumCommand;
-import io.tidemark.model.metadata.QuorumCommand.ConfigEdit;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
 /**
- * The queues of one simulation: two share groups that work on the topics of the clients. One keeps up with the
+ * The queues of one simulation: two share groups without settings that work on the topics of the clients. One keeps up with the
  * producers. The other begins late, so that it reads records that are compacted, deleted or in the cold tier.
  */
 final class QueueWork {
-    /** The highest limit that Kafka's coordinator allows. No record gets that far, so the groups give up on none. */
-    static final int DELIVERY_LIMIT = 25;
-
     static final int LOCK_MS = 1_500;
 
     /** A write times out before a {@link ClientConnection} does. */
     static final GroupSettings BROKER_SETTINGS = new GroupSettings(Map.of(
             "group.share.min.record.lock.duration.ms", String.valueOf(LOCK_MS),
             "group.share.record.lock.duration.ms", String.valueOf(LOCK_MS),
-            "group.share.max.delivery.count.limit", String.valueOf(DELIVERY_LIMIT),
             "share.coordinator.write.timeout.ms", "800"));
-
-    private static final List<ConfigEdit> GROUP_SETTINGS = List.of(
-            new ConfigEdit(ConfigEdit.Kind.SET, "share.auto.offset.reset", "earliest"),
-            new ConfigEdit(ConfigEdit.Kind.SET, "share.isolation.level", "read_committed"),
-            new ConfigEdit(ConfigEdit.Kind.SET, "share.delivery.count.limit", String.valueOf(DELIVERY_LIMIT)));
 
     private static final long STEP_MICROS = 250_000;
 
@@ -39,9 +26,6 @@ final class QueueWork {
     final List<QueueGroup> groups;
 
     private final Simulation sim;
-
-    /** True once every broker has the settings of the groups. One that starts later reads them before it answers. */
-    private boolean configured;
 
     QueueWork(Simulation sim, Chance chance) {
         this.sim = sim;
@@ -51,32 +35,10 @@ final class QueueWork {
         this.groups = List.of(new QueueGroup(sim, "early", chance.between(2, 3), chance.fork()), late);
     }
 
-    /** Configures the groups, and then keeps them supplied with workers. */
+    /** Keeps the groups supplied with workers. */
     void step() {
-        configured = configured
-                || sim.processes().stream().allMatch(process -> process == null || hasSettings(process.image()));
-        if (!hasSettings(sim.controllers().newest())) {
-            configured = false;
-            sim.operator()
-                    .submit(new QuorumCommand.AlterConfigs(
-                            groups.stream()
-                                    .map(group ->
-                                            new QuorumCommand.ConfigChange(resource(group), false, GROUP_SETTINGS))
-                                    .toList(),
-                            false,
-                            "operator"));
-        } else if (configured) {
-            groups.forEach(QueueGroup::addWorkers);
-        }
+        groups.forEach(QueueGroup::addWorkers);
         sim.queue().after(STEP_MICROS, this::step);
-    }
-
-    private boolean hasSettings(ClusterImage image) {
-        return groups.stream().noneMatch(group -> image.configs(resource(group)).isEmpty());
-    }
-
-    private static ConfigResource resource(QueueGroup group) {
-        return new ConfigResource(ConfigResource.Type.GROUP, group.name);
     }
 
     /** Returns why a queue is not drained; null if all are (Q7.3). The cluster must be at rest. */

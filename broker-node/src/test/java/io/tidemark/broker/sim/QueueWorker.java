@@ -27,8 +27,11 @@ import org.apache.kafka.common.requests.ShareFetchResponse;
 final class QueueWorker {
     private static final int NODE = 271;
 
-    /** A job that has come this often is finished without trouble, so that it stays far from the delivery limit. */
-    private static final int MOST_TROUBLED_DELIVERIES = 5;
+    /** A job that has come this often is finished without trouble, so that its pauses end before the run does. */
+    private static final int MOST_TROUBLED_DELIVERIES = 6;
+
+    /** One job in so many fails in each of its troubled deliveries while faults go on. */
+    private static final int STUBBORN_ONE_IN = 37;
 
     final PartitionId home;
 
@@ -192,13 +195,17 @@ final class QueueWorker {
             Verdict verdict;
             if (job.record() == null) {
                 verdict = Verdict.GAP;
-            } else if (job.deliveries() < MOST_TROUBLED_DELIVERIES && chance.oneIn(8)) {
+            } else if (job.deliveries() < MOST_TROUBLED_DELIVERIES && fails(job)) {
                 verdict = Verdict.RELEASE;
             } else {
                 verdict = chance.oneIn(10) ? Verdict.REJECT : Verdict.ACCEPT;
             }
             verdicts.computeIfAbsent(id, first -> new TreeMap<>(Job.BY_OFFSET)).put(job, verdict);
         }
+    }
+
+    private boolean fails(Job job) {
+        return chance.oneIn(8) || sim.faultsGoOn() && job.offset() % STUBBORN_ONE_IN == 0;
     }
 
     private void work() {

@@ -124,7 +124,7 @@ final class DescribeConfigsHandler implements ApiHandler {
         }
         Map<String, String> own = now.configs(new ConfigResource(ConfigResource.Type.GROUP, name));
         List<DescribeConfigsResourceResult> entries = new ArrayList<>();
-        for (GroupConfigs.Key key : groups.keys()) {
+        for (GroupConfigs.Key key : groups.keys(name)) {
             if (asked(resource, key.name())) {
                 List<TopicConfigs.Origin> origins = new ArrayList<>();
                 if (own.containsKey(key.name())) {

@@ -49,7 +49,7 @@ public final class GroupConfigs {
      *
      * @param brokers the value in the broker's properties, which applies to groups without their own; null if there is
      *     none
-     * @param standard the default if neither the group nor the broker's properties have a value
+     * @param standard the default if neither the group nor the broker's properties have a value; null if there is none
      * @param brokerKey the key for all groups in the broker's properties, or {@code name} if there is none
      */
     public record Key(
@@ -65,11 +65,13 @@ public final class GroupConfigs {
         return manager.groupConfig(group);
     }
 
-    /** All keys, sorted by name. */
-    public List<Key> keys() {
+    /** Returns all keys with the defaults that apply to this group, sorted by name. */
+    public List<Key> keys(String group) {
+        boolean limited = settings.share().limitsDeliveries(of(group));
         List<Key> keys = new ArrayList<>();
         new TreeMap<>(GroupConfig.CONFIG_DEF.configKeys()).forEach((name, definition) -> {
-            String brokerKey = GroupConfig.brokerSynonym(name).orElse(name);
+            String brokerKey =
+                    GroupConfig.brokerSynonym(name).orElse(ShareSettings.OWN_BROKER_KEYS.getOrDefault(name, name));
             // Kafka has internal keys for its own tests, and shows them only if they are set.
             if (!GroupConfig.isInternal(name) || settings.given(brokerKey) != null) {
                 String standard = GroupSettings.defaultOf(brokerKey);
@@ -78,7 +80,7 @@ public final class GroupConfigs {
                         definition.type,
                         definition.documentation,
                         settings.given(brokerKey),
-                        standard != null
+                        standard != null || brokerKey.equals(ShareSettings.DELIVERY_LIMIT) && !limited
                                 ? standard
                                 : ConfigDef.convertToString(definition.defaultValue, definition.type),
                         brokerKey));

@@ -1,5 +1,6 @@
 package io.tidemark.broker.coordinator.group;
 
+import com.google.common.collect.Maps;
 import io.tidemark.config.GroupKeys;
 import io.tidemark.config.Key;
 import io.tidemark.config.NodeRole;
@@ -37,8 +38,12 @@ public final class GroupSettings {
      * key.
      */
     public GroupSettings(Map<String, String> given) {
-        this.given = Map.copyOf(given);
-        this.parsed = new ChangingDefaults(KEYS, given);
+        // The shipped file shows the delivery limit with an empty value, which stands for none.
+        this.given = Map.copyOf(Maps.filterEntries(
+                given,
+                one -> !one.getKey().equals(ShareSettings.DELIVERY_LIMIT)
+                        || !one.getValue().isBlank()));
+        this.parsed = new ChangingDefaults(KEYS, this.given);
         this.retention = OffsetRetention.of(given.get(OffsetRetention.KEY), List.of());
         this.coordinator = new GroupCoordinatorConfig(parsed) {
             @Override
@@ -140,9 +145,11 @@ public final class GroupSettings {
                 definition.documentation);
     }
 
-    /** The default of a key such as {@code group.min.session.timeout.ms}, as text; null if there is no such key. */
+    /** The default of a key such as {@code group.min.session.timeout.ms}, as text; null if it has none. */
     public static String defaultOf(String key) {
         ConfigDef.ConfigKey definition = KEYS.configKeys().get(key);
-        return definition == null ? null : ConfigDef.convertToString(definition.defaultValue, definition.type);
+        return definition == null || key.equals(ShareSettings.DELIVERY_LIMIT)
+                ? null
+                : ConfigDef.convertToString(definition.defaultValue, definition.type);
     }
 }

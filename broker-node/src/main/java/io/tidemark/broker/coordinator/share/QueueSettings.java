@@ -23,12 +23,11 @@ record QueueSettings(
         boolean copiesRecords) {
     static QueueSettings of(Optional<GroupConfig> own, ShareSettings broker) {
         ShareGroupConfig usual = broker.limits();
-        String letterTopic = broker.version() < ShareSettings.LATEST_VERSION
-                ? ""
-                : own.map(GroupConfig::errorsDLQTopicName).orElse("");
+        String letterTopic = broker.letterTopic(own);
+        int deliveries = broker.limitsDeliveries(own) ? usual.shareGroupDeliveryCountLimit() : ShareLimits.NO_LIMIT;
         return new QueueSettings(
                 new ShareLimits(
-                        own.flatMap(GroupConfig::shareDeliveryCountLimit).orElse(usual.shareGroupDeliveryCountLimit()),
+                        own.flatMap(GroupConfig::shareDeliveryCountLimit).orElse(deliveries),
                         own.flatMap(GroupConfig::sharePartitionMaxRecordLocks)
                                 .orElse(usual.shareGroupPartitionMaxRecordLocks()),
                         own.flatMap(GroupConfig::shareRecordLockDurationMs)
@@ -36,8 +35,9 @@ record QueueSettings(
                         own.flatMap(GroupConfig::shareRenewAcknowledgeEnable).orElse(true),
                         !letterTopic.isEmpty(),
                         broker.coordinator().shareCoordinatorWriteTimeoutMs()),
-                own.flatMap(GroupConfig::shareIsolationLevel).orElse(null) == IsolationLevel.READ_COMMITTED,
-                own.flatMap(GroupConfig::shareAutoOffsetReset).orElse(ShareGroupAutoOffsetResetStrategy.LATEST),
+                own.flatMap(GroupConfig::shareIsolationLevel).orElse(broker.isolation())
+                        == IsolationLevel.READ_COMMITTED,
+                own.flatMap(GroupConfig::shareAutoOffsetReset).orElse(broker.reset()),
                 letterTopic,
                 own.map(GroupConfig::errorsDLQCopyRecordEnable).orElse(false));
     }

@@ -114,8 +114,16 @@ public record QueueView(
         return count(RecordState.HELD::equals);
     }
 
+    /** The records that cannot be handed out before their pause ends (Q4.19). */
+    public long pausing() {
+        return runs.stream()
+                .filter(run -> run.pauseEndMs() > nowMs)
+                .mapToLong(Run::size)
+                .sum();
+    }
+
     /** The offsets that could be handed out. */
     public long available() {
-        return start < 0 ? 0 : count(RecordState.AVAILABLE::equals) + Math.max(0, visibleEnd - end);
+        return start < 0 ? 0 : count(RecordState.AVAILABLE::equals) - pausing() + Math.max(0, visibleEnd - end);
     }
 }

@@ -3,11 +3,14 @@ package io.tidemark.broker.core.share;
 import io.tidemark.model.Check;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * Keeps the state of the in-flight records of a {@link SharedPartition} as {@link Run}s, ranges of records in one
@@ -15,8 +18,17 @@ import java.util.TreeMap;
  * The start offset moves past acknowledged and archived records (Q4.2).
  */
 final class Runs {
+    /** After a load all pauses end together, and the records that have failed least are the most promising. */
+    private static final Comparator<Run> DUE_FIRST = Comparator.comparingLong(Run::pauseEndMs)
+            .thenComparingInt(Run::deliveries)
+            .thenComparingLong(Run::first);
+
     private final NavigableMap<Long, Run> byFirst = new TreeMap<>();
+    /** The available records are in this map if they do not pause, and otherwise in the next two collections. */
     private final NavigableMap<Long, Run> availableByLast = new TreeMap<>();
+
+    private final NavigableMap<Long, Run> pausedByLast = new TreeMap<>();
+    private final NavigableSet<Run> pausedByEnd = new TreeSet<>(DUE_FIRST);
     private final Map<String, Long> heldByMember = new HashMap<>();
     /** The number of records in each state, by its ordinal. */
     private final long[] records = new long[RecordState.values().length];
@@ -42,6 +54,10 @@ final class Runs {
         return byFirst.values();
     }
 
+    boolean isFull() {
+        return byFirst.size() >= SharedPartition.MOST_RUNS;
+    }
+
     long count(RecordState state) {
         return records[state.ordinal()];
     }
@@ -50,10 +66,29 @@ final class Runs {
         return heldByMember.getOrDefault(member, 0L);
     }
 
-    /** Returns the first available records at or above the offset. All behind the end are available. */
+    /** Returns the first available records without a pause at or above the offset. All behind the end are available. */
     Run availableFrom(long offset) {
         Map.Entry<Long, Run> found = availableByLast.ceilingEntry(offset);
         return (found == null ? Run.untouched(end, Long.MAX_VALUE) : found.getValue()).within(offset, Long.MAX_VALUE);
+    }
+
+    /** Returns the first paused records at or above the offset; null if there are none. */
+    Run pausedFrom(long offset) {
+        Map.Entry<Long, Run> found = pausedByLast.ceilingEntry(offset);
+        return found == null ? null : found.getValue().within(offset, Long.MAX_VALUE);
+    }
+
+    /** The paused runs, in the order in which their pauses end. */
+    Collection<Run> paused() {
+        return pausedByEnd;
+    }
+
+    /** Returns the first end of a pause after that time; {@link Long#MAX_VALUE} if there is none. */
+    long pauseEndAfter(long ms) {
+        Run next = pausedByEnd.isEmpty()
+                ? null
+                : pausedByEnd.ceiling(Run.untouched(0, 0).pausedUntil(ms + 1));
+        return next == null ? Long.MAX_VALUE : next.pauseEndMs();
     }
 
     /** Returns the parts of runs that lie between these offsets. */
@@ -118,7 +153,10 @@ final class Runs {
 
     private void add(Run run) {
         byFirst.put(run.first(), run);
-        if (run.state() == RecordState.AVAILABLE) {
+        if (run.isPaused()) {
+            pausedByLast.put(run.last(), run);
+            pausedByEnd.add(run);
+        } else if (run.state() == RecordState.AVAILABLE) {
             availableByLast.put(run.last(), run);
         }
         tally(run, run.size());
@@ -127,6 +165,10 @@ final class Runs {
     private Run remove(Run run) {
         byFirst.remove(run.first());
         availableByLast.remove(run.last());
+        if (run.isPaused()) {
+            pausedByLast.remove(run.last());
+            pausedByEnd.remove(run);
+        }
         tally(run, -run.size());
         return run;
     }

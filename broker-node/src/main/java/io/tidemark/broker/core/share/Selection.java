@@ -2,6 +2,7 @@ package io.tidemark.broker.core.share;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongFunction;
 
 /**
  * Chooses the records that a member gets from one read of the log, lowest offset first (Q4.4 to Q4.7, Q4.13). {@link
@@ -14,7 +15,7 @@ final class Selection {
     /** A batch is sent with each of its parts, so fair shares cut it into at most this many. */
     private static final int MOST_PARTS = 8;
 
-    private final Runs runs;
+    private final LongFunction<Run> availableFrom;
     private final Demand demand;
     private final int deliveryLimit;
     private final long room;
@@ -34,11 +35,12 @@ final class Selection {
     private long batchLast;
 
     /**
+     * @param availableFrom returns the first records to choose from at or above an offset
      * @param room the records that the member may add to its own
      * @param fairRoom the same by its fair share alone
      */
-    Selection(Runs runs, Demand demand, int deliveryLimit, long room, long fairRoom) {
-        this.runs = runs;
+    Selection(LongFunction<Run> availableFrom, Demand demand, int deliveryLimit, long room, long fairRoom) {
+        this.availableFrom = availableFrom;
         this.demand = demand;
         this.deliveryLimit = deliveryLimit;
         this.room = room;
@@ -49,7 +51,7 @@ final class Selection {
     void choose(long first, long last, List<Span> batches) {
         int index = 0;
         Span begun = null;
-        Run run = runs.availableFrom(first);
+        Run run = availableFrom.apply(first);
         while (run.first() <= last) {
             while (index < batches.size() && batches.get(index).last() < run.first()) {
                 index++;
@@ -64,7 +66,7 @@ final class Selection {
             } else {
                 return;
             }
-            run = runs.availableFrom(part.last() + 1);
+            run = availableFrom.apply(part.last() + 1);
         }
     }
 
@@ -105,7 +107,7 @@ final class Selection {
 
     /** Returns the most records that the member may have with this part, given its delivery count (Q4.7). */
     private long byDeliveries(Run part, boolean sameOrigin) {
-        int threshold = Math.max(2, (deliveryLimit + 1) / 2);
+        int threshold = Math.max(2, deliveryLimit - deliveryLimit / 2);
         boolean suspect = part.deliveries() >= threshold;
         boolean lastChance = deliveryLimit > 2 && part.deliveries() >= deliveryLimit - 1;
         if (taken == 0 && suspect) {

@@ -20,7 +20,7 @@ import java.util.List;
  * </pre>
  *
  * The share partition retires when it is fenced, when a load shows that the group's offsets were replaced, or when it
- * has no member and all is stored. Not thread-safe.
+ * has no member, all is stored and no pause runs. Not thread-safe.
  */
 public final class ShareLeader {
     private final MemberAdmission admission = new MemberAdmission();
@@ -63,6 +63,9 @@ public final class ShareLeader {
             line.passes(pass.member());
         } else if (event instanceof ShareEvent.ReadEnded outcome) {
             line.endRead(outcome);
+            if (outcome != ShareEvent.ReadEnded.DONE) {
+                records.readInVain();
+            }
         } else if (event instanceof ShareEvent.RecordsLoaded) {
             line.renewOffers();
         } else if (isLoaded()) {

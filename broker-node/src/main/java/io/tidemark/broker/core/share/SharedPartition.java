@@ -22,6 +22,7 @@ import java.util.function.Predicate;
  *   rejected, exhausted  --dead letter written, or none is wanted-----&gt; archived
  * </pre>
  *
+ * Without a delivery limit, a record that has failed often is available only after a pause ({@link Retries}).
  * Every change takes effect at once and is never taken back (Q4.9). Not thread-safe.
  */
 public final class SharedPartition {
@@ -31,6 +32,7 @@ public final class SharedPartition {
     private final Runs runs;
     private final StateWrites writes;
     private final PendingLetters letters;
+    private final Retries retries;
     private final WaitingLine line;
     private final DeliveryLease lease;
 
@@ -51,13 +53,15 @@ public final class SharedPartition {
         this.runs = new Runs(stored.start());
         this.writes = new StateWrites(stored.start());
         this.letters = new PendingLetters(runs, writes);
+        this.retries = new Retries(runs);
         this.lease = new DeliveryLease(writes, line);
         for (ShareMemory.Stored run : stored.runs()) {
             RecordState state = RecordState.stored(run.state(), run.deliveries() >= limits.deliveries());
             Span origin = state == RecordState.AVAILABLE ? new Span(run.first(), run.last()) : null;
             if (run.last() >= runs.start()) {
-                runs.put(new Run(
-                        Math.max(run.first(), runs.start()), run.last(), state, run.deliveries(), origin, null, 0));
+                long first = Math.max(run.first(), runs.start());
+                Run loaded = new Run(first, run.last(), state, run.deliveries(), origin, null, Run.NO_PAUSE, 0);
+                runs.put(Retries.loaded(loaded, limits));
             }
         }
     }
@@ -74,6 +78,7 @@ public final class SharedPartition {
             lease.end(effects);
             return effects;
         }
+        retries.timeIs(now.ms());
         expireLocks(now.ms(), limits);
         archiveTrimmed();
         apply(now.ms(), limits, event, effects);
@@ -111,7 +116,8 @@ public final class SharedPartition {
     /** Archives the available records below the log start offset. The others may still need a dead letter (Q4.13). */
     private void archiveTrimmed() {
         while (runs.start() < logStart) {
-            Run available = runs.availableFrom(runs.start());
+            Run paused = runs.pausedFrom(runs.start());
+            Run available = paused != null && paused.first() < logStart ? paused : runs.availableFrom(runs.start());
             if (available.first() >= logStart) {
                 return;
             }
@@ -121,8 +127,17 @@ public final class SharedPartition {
 
     // ---- handing out ----
 
-    /** Returns the offsets to read, from the first available record on; null if nothing may be handed out (Q4.3). */
+    /** Returns the offsets to read; null if nothing may be handed out (Q4.3). */
     Span offer(long visibleEnd) {
+        return retries.offer(withoutRetries(visibleEnd), visibleEnd);
+    }
+
+    /** A retry that cannot be read, for example from the cold tier, must not hold up the other records (Q4.20). */
+    void readInVain() {
+        retries.passTurn(true);
+    }
+
+    private Span withoutRetries(long visibleEnd) {
         long next = runs.availableFrom(runs.start()).first();
         long end = isFull() ? Math.min(visibleEnd, runs.end()) : visibleEnd;
         return hasStarted() && next < end ? new Span(next, end - 1) : null;
@@ -145,13 +160,8 @@ public final class SharedPartition {
 
     private List<Run> acquire(long nowMs, ShareLimits limits, ShareEvent.Acquire event) {
         String member = event.member();
-        Span offer = offer(event.read().last() + 1);
-        if (offer == null) {
-            return List.of();
-        }
-        Selection selection = new Selection(
-                runs, event.demand(), limits.deliveries(), room(member, limits), fairRoom(member, limits));
-        selection.choose(event.read().first(), offer.last(), event.batches());
+        Run due = retries.dueAt(event.read().first());
+        Selection selection = due == null ? selectOthers(event, limits) : selectRetry(due, event, limits);
         selection.gaps().forEach(gap -> change(gap, RecordState.ARCHIVED));
         Run.Hold hold = new Run.Hold(member, nowMs, nowMs + limits.lockMs());
         List<Run> ranges = selection.ranges();
@@ -163,8 +173,37 @@ public final class SharedPartition {
         }
         if (!ranges.isEmpty()) {
             line.stepsOut(member);
+            retries.passTurn(due != null);
         }
         return ranges;
+    }
+
+    private Selection selectOthers(ShareEvent.Acquire event, ShareLimits limits) {
+        String member = event.member();
+        Selection selection = new Selection(
+                runs::availableFrom,
+                event.demand(),
+                limits.deliveries(),
+                room(member, limits),
+                fairRoom(member, limits));
+        Span offer = withoutRetries(event.read().last() + 1);
+        if (offer != null) {
+            selection.choose(event.read().first(), offer.last(), event.batches());
+        }
+        return selection;
+    }
+
+    private Selection selectRetry(Run due, ShareEvent.Acquire event, ShareLimits limits) {
+        Run retry = due.from(new Span(due.first(), due.last()));
+        long room = room(event.member(), limits);
+        Selection selection = new Selection(
+                offset -> offset <= retry.last() ? retry.within(offset, retry.last()) : runs.availableFrom(offset),
+                retries.portionOf(event.demand()),
+                ShareLimits.NO_LIMIT,
+                room,
+                room);
+        selection.choose(retry.first(), Math.min(retry.last(), event.read().last()), event.batches());
+        return selection;
     }
 
     private void hold(Run run) {
@@ -223,7 +262,10 @@ public final class SharedPartition {
 
     private void judge(Run run, Acknowledgement.Verdict verdict, long nowMs, ShareLimits limits) {
         switch (verdict) {
-            case ACCEPT -> change(run, RecordState.ACKNOWLEDGED);
+            case ACCEPT -> {
+                retries.accepted(run);
+                change(run, RecordState.ACKNOWLEDGED);
+            }
             case RELEASE -> release(run, limits);
             case REJECT -> change(run, RecordState.REJECTED);
             case RENEW -> hold(run.renewed(nowMs + limits.lockMs()));
@@ -252,7 +294,8 @@ public final class SharedPartition {
     }
 
     private void release(Run run, ShareLimits limits) {
-        change(run, run.deliveries() < limits.deliveries() ? RecordState.AVAILABLE : RecordState.EXHAUSTED);
+        RecordState state = run.deliveries() < limits.deliveries() ? RecordState.AVAILABLE : RecordState.EXHAUSTED;
+        runs.put(retries.failed(run.changedTo(state, writes.change()), limits));
     }
 
     private void change(Run run, RecordState state) {
@@ -264,7 +307,7 @@ public final class SharedPartition {
     /** The time for the next {@link ShareEvent.Tick}; {@link Long#MAX_VALUE} if nothing waits for time. */
     public long nextDeadlineMs() {
         return Math.min(
-                Math.min(firstLockEndMs, lease.nextDeadlineMs()),
+                Math.min(Math.min(firstLockEndMs, retries.nextDeadlineMs()), lease.nextDeadlineMs()),
                 Math.min(writes.nextDeadlineMs(), letters.nextDeadlineMs()));
     }
 
@@ -285,11 +328,14 @@ public final class SharedPartition {
 
     /** True if the stored state says all that this one does, so that it can be dropped. */
     boolean isAtRest() {
-        return count(RecordState.HELD) == 0 && writes.allConfirmed() && letters.count() == 0;
+        return count(RecordState.HELD) == 0
+                && writes.allConfirmed()
+                && letters.count() == 0
+                && retries.nextDeadlineMs() == Long.MAX_VALUE;
     }
 
     public boolean isFull() {
-        return runs.all().size() >= MOST_RUNS;
+        return runs.isFull();
     }
 
     public long start() {

@@ -20,9 +20,6 @@ import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.ConfigEntry;
-import org.apache.kafka.common.config.ConfigResource;
 
 /** The topics of a soak, and all clients that use them. */
 public final class Workload {
@@ -89,11 +86,6 @@ public final class Workload {
         Stint stint = single(bootstrap, "drill");
         try (Admin admin = Admin.create(stint.settings(Map.of()))) {
             topics().forEach(topic -> PassingTopics.create(admin, stint, topic, Map.of()));
-            AlterConfigOp fromStart =
-                    new AlterConfigOp(new ConfigEntry("share.auto.offset.reset", "earliest"), AlterConfigOp.OpType.SET);
-            stint.insist(() -> admin.incrementalAlterConfigs(
-                            Map.of(new ConfigResource(ConfigResource.Type.GROUP, queue.name()), List.of(fromStart)))
-                    .all());
         }
     }
 

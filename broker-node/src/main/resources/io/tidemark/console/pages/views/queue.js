@@ -70,12 +70,13 @@ export function Queue({ name, members, memberTable }) {
     const holders = new Map(Object.entries(heldBy));
     const held = [...holders.values()].reduce((sum, one) => sum + one, 0);
     const more = held + returned + pendingLetters - ranges.reduce((sum, one) => sum + one.records, 0);
+    const fate = deliveryLimit ? `each gets up to ${deliveryLimit} deliveries` : "no delivery limit";
     return [
       [...silent, ...problems].map((problem) => h(Notice, null, problem)),
       h(Figures, {
         items: [
           ["Held records", number(held), held > 0 && `by ${count(holders.size, "member")}`],
-          ["Returned records", number(returned), deliveryLimit && `each gets up to ${deliveryLimit} deliveries`],
+          ["Returned records", number(returned), letterTopic != null && fate],
           ["Expired locks", number(expiredLocks), "at the present leaders"],
           ["Pending dead letters", number(pendingLetters)],
         ],

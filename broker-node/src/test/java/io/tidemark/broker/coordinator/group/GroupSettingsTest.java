@@ -3,6 +3,7 @@ package io.tidemark.broker.coordinator.group;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.base.Strings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,7 +25,7 @@ class GroupSettingsTest {
             Matcher matcher = SHOWN.matcher(line);
             if (matcher.matches()) {
                 shown++;
-                assertThat(GroupSettings.defaultOf(matcher.group(1)))
+                assertThat(Strings.nullToEmpty(GroupSettings.defaultOf(matcher.group(1))))
                         .as(matcher.group(1))
                         .isEqualTo(matcher.group(2));
             }

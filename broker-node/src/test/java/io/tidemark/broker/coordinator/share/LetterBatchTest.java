@@ -53,7 +53,7 @@ class LetterBatchTest {
                 count,
                 MemoryRecords.withRecords(0, Compression.zstd().build(), 0, records)
                         .buffer());
-        Run rejected = new Run(0, count - 1, RecordState.REJECTED, 1, null, null, 0);
+        Run rejected = new Run(0, count - 1, RecordState.REJECTED, 1, null, null, Run.NO_PAUSE, 0);
         LetterBatch letters =
                 new LetterBatch("workers", new LogName("jobs", 0), List.of(rejected), LetterBatch.USUAL_BYTES);
         letters.addCopies(((ReadResult.Slice) block.read(0, count, LetterBatch.USUAL_BYTES, true, false)).slice());

@@ -85,6 +85,8 @@ class QueueFailoverTest {
     void q4_14_firstRecordsOfANewGroupOutliveLeaderAndMember() throws Exception {
         start(Map.of(), Map.of());
         clients.seek(JOBS, -1);
+        clients.set(ConfigResource.Type.GROUP, JOBS, "share.auto.offset.reset", "latest");
+        cluster.awaitSameMetadata();
         clients.write(JOBS, List.of("before the group"));
         KafkaShareConsumer<String, String> first = clients.member(JOBS, Map.of());
         await().pollInSameThread().until(() -> first.poll(QueueClients.POLL).isEmpty() && clients.stored(JOBS) != null);
@@ -94,6 +96,24 @@ class QueueFailoverTest {
         first.close(Duration.ZERO);
 
         assertThat(values(clients.workOff(JOBS, 100))).isEqualTo(numbers(0, 100));
+    }
+
+    @Test
+    void q4_19_failingRecordKeepsItsCountAtTheNextLeaderAndHoldsUpNoOther() throws Exception {
+        start(Map.of(), Map.of());
+        clients.write(JOBS, List.of("fails"));
+        try (KafkaShareConsumer<String, String> member = clients.member(JOBS, QueueClients.EXPLICIT)) {
+            for (int delivery = 1; delivery <= 5; delivery++) {
+                member.acknowledge(take(member, 1).get(0), AcknowledgeType.RELEASE);
+                commit(member);
+            }
+        }
+        clients.write(JOBS, List.of("fine"));
+        cluster.killAndAwaitFence(leader());
+
+        assertThat(clients.workOff(JOBS, 2))
+                .map(record -> record.value() + "/" + record.deliveryCount().orElseThrow())
+                .containsExactly("fine/1", "fails/6");
     }
 
     /**

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -75,9 +76,8 @@ class QueueTest {
     }
 
     @Test
-    void q5_6_abortedRecordsAreSkippedWhileTheGroupReadsCommitted() throws Exception {
+    void q5_6_abortedRecordsAreSkippedUnlessTheGroupAsksForThem() throws Exception {
         create("payments", List.of());
-        clients.set(ConfigResource.Type.GROUP, "payments", "share.isolation.level", "read_committed");
         try (KafkaProducer<String, String> producer = clients.producer(Map.of("transactional.id", "pay"));
                 KafkaShareConsumer<String, String> member = clients.member("payments", Map.of())) {
             producer.initTransactions();
@@ -97,6 +97,42 @@ class QueueTest {
             clients.set(ConfigResource.Type.GROUP, "payments", "share.isolation.level", "read_uncommitted");
             assertThat(values(take(member, 1))).containsExactly("open");
         }
+    }
+
+    @Test
+    void q4_14_newGroupGetsTheRecordsFromBeforeItsFirstFetchAlsoInAddedPartitions() throws Exception {
+        cluster.createTopic("early", 1);
+        clients.write("early", List.of("before the group"));
+        assertThat(values(clients.workOff("early", 1))).containsExactly("before the group");
+
+        cluster.admin()
+                .createPartitions(Map.of("early", NewPartitions.increaseTo(2)))
+                .all()
+                .get();
+        try (KafkaProducer<String, String> producer = clients.producer(Map.of())) {
+            producer.send(new ProducerRecord<>("early", 1, null, "before the assignment"))
+                    .get();
+        }
+        assertThat(values(clients.workOff("early", 1))).containsExactly("before the assignment");
+    }
+
+    @Test
+    void q4_19_recordOutlivesFiveDeliveriesUntilTheGroupGetsALimit() throws Exception {
+        create("stubborn", List.of("fails"));
+        try (KafkaShareConsumer<String, String> member = clients.member("stubborn", QueueClients.EXPLICIT)) {
+            for (short delivery = 1; delivery <= 5; delivery++) {
+                ConsumerRecord<String, String> record = take(member, 1).get(0);
+                assertThat(record.deliveryCount()).hasValue(delivery);
+                member.acknowledge(record, AcknowledgeType.RELEASE);
+                commit(member);
+            }
+            assertThat(clients.stored("stubborn").lag()).hasValue(1L);
+
+            clients.set(ConfigResource.Type.GROUP, "stubborn", "share.delivery.count.limit", "2");
+            member.acknowledge(take(member, 1).get(0), AcknowledgeType.RELEASE);
+            commit(member);
+        }
+        clients.awaitStart("stubborn", 1);
     }
 
     @Test

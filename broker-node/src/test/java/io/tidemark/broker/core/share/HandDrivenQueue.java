@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
-/** A share partition over an endless log of equal batches, whose writes succeed unless a test says otherwise. */
+/** A share partition over a log of equal batches. The log is endless and writes succeed, unless a test says otherwise. */
 final class HandDrivenQueue {
     static final int LOCK_MS = 30_000;
 
@@ -18,6 +18,7 @@ final class HandDrivenQueue {
     final SharedPartition core;
     ShareLimits limits;
     long nowMs;
+    long logEnd = Long.MAX_VALUE;
     boolean writesSucceed = true;
     private final int batchSize;
 
@@ -44,7 +45,7 @@ final class HandDrivenQueue {
     /** Reads a hundred batches. */
     List<Run> acquire(String member, Demand demand) {
         line.join(member);
-        Span offer = core.offer(Long.MAX_VALUE);
+        Span offer = core.offer(logEnd);
         if (offer == null) {
             return List.of();
         }
@@ -53,7 +54,10 @@ final class HandDrivenQueue {
                 .mapToObj(first -> new Span(first, first + batchSize - 1))
                 .toList();
         ShareEvent event = new ShareEvent.Acquire(
-                member, demand, new Span(offer.first(), batches.get(99).last()), batches);
+                member,
+                demand,
+                new Span(offer.first(), Math.min(logEnd - 1, batches.get(99).last())),
+                batches);
         return ((ShareEffect.Acquired) step(event).get(0)).ranges();
     }
 

@@ -62,11 +62,26 @@ final class QueueJudge {
             require(fate.holder == null || fate.lockEndMs <= nowMs, "Q7.2: two members hold a record");
             require(++fate.deliveriesOfLeader <= limits.deliveries(), "Q7.2: a record comes too often");
             require(range.deliveries() > fate.confirmedDeliveries, "Q7.2: a confirmed delivery is forgotten");
+            require(
+                    fate.holder == null || nowMs >= fate.lockEndMs + pauseMs(fate.deliveries),
+                    "Q4.19: a record comes before its pause has ended");
             fate.holder = member;
             fate.lockEndMs = nowMs + limits.lockMs();
             fate.deliveries = range.deliveries();
             fate.givenUp |= range.deliveries() == limits.deliveries();
         }
+    }
+
+    /** Returns the least pause after so many failed deliveries. */
+    long pauseMs(int deliveries) {
+        return limits.deliveries() != ShareLimits.NO_LIMIT || deliveries < 3
+                ? 0
+                : 1_000L << Math.min(deliveries - 3, 8);
+    }
+
+    /** The most deliveries that a record has had. */
+    int mostDeliveries() {
+        return records.values().stream().mapToInt(fate -> fate.deliveries).max().orElse(0);
     }
 
     /** Notes an acknowledgement that the leader has taken. Returns what to note when it is confirmed. */

@@ -11,6 +11,7 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -18,7 +19,8 @@ import java.util.stream.LongStream;
 /**
  * One history of a share partition, from a seed. Members die, answer late, or acknowledge what they no longer hold;
  * sessions, leaders and state epochs change; loads and reads fail; writes are lost, late, doubled or unanswered. A calm
- * phase follows. This class plays the host of a {@link ShareLeader}; {@link QueueJudge} and {@link LineJudge} check it.
+ * phase follows. In a group without a delivery limit, some records go on failing until all others are finished.
+ * This class plays the host of a {@link ShareLeader}; {@link QueueJudge} and {@link LineJudge} check it.
  */
 public final class QueueSimulation {
     private static final int LOCK_MS = 1_000;
@@ -51,10 +53,15 @@ public final class QueueSimulation {
     private long tokens;
     private boolean calm;
 
+    /** True while the members release each seventh record in the calm phase. */
+    private boolean someFail;
+
     private QueueSimulation(long seed) {
         random = new Random(new SplittableRandom(seed).nextLong());
-        limits = new ShareLimits(
-                2 + random.nextInt(5), 10 + random.nextInt(50), LOCK_MS, true, random.nextBoolean(), 500);
+        int locks = 10 + random.nextInt(50);
+        limits = random.nextInt(3) == 0
+                ? new ShareLimits(ShareLimits.NO_LIMIT, locks, LOCK_MS, true, false, 500)
+                : new ShareLimits(2 + random.nextInt(5), locks, LOCK_MS, true, random.nextBoolean(), 500);
         judge = new QueueJudge(limits);
         IntStream.rangeClosed(0, random.nextInt(8)).forEach(i -> members.put("m" + i, new ArrayList<>()));
     }
@@ -78,16 +85,34 @@ public final class QueueSimulation {
             takeTurns();
         }
         calm = true;
-        long deadlineMs = nowMs + LOCK_MS + 2 * WAIT_MS;
-        while (store.start() < logEnd) {
-            QueueJudge.require(nowMs <= deadlineMs, "Q7.3: the start does not reach the end");
+        someFail = limits.deliveries() == ShareLimits.NO_LIMIT;
+        workUntil(() -> !someFail || onlyFailingRecordsAreLeft(), "Q4.20: failing records hold up others");
+        someFail = false;
+        workUntil(() -> store.start() >= logEnd, "Q7.3: the start does not reach the end");
+        judge.checkFinished(logStart, logEnd);
+    }
+
+    private boolean fails(long offset) {
+        return someFail && offset % 7 == 0;
+    }
+
+    private boolean onlyFailingRecordsAreLeft() {
+        return core.isLoaded()
+                && core.records().end() >= logEnd
+                && core.records().runs().stream()
+                        .allMatch(run -> run.state().done() || run.size() == 1 && fails(run.first()));
+    }
+
+    private void workUntil(BooleanSupplier done, String rule) {
+        long deadlineMs = nowMs + LOCK_MS + 2 * WAIT_MS + judge.pauseMs(judge.mostDeliveries()) * 3 / 2;
+        while (!done.getAsBoolean()) {
+            QueueJudge.require(nowMs <= deadlineMs, rule);
             do {
                 members.keySet().forEach(this::acknowledge);
                 members.keySet().forEach(this::fetch);
             } while (takeTurns() || runOne(underWay));
             pass(100);
         }
-        judge.checkFinished(logStart, logEnd);
     }
 
     private void act(String member) {
@@ -227,6 +252,10 @@ public final class QueueSimulation {
             Span span = held.remove(random.nextInt(held.size()));
             long last = calm || random.nextBoolean() ? span.last() : span.first() + random.nextLong(span.size());
             Verdict verdict = calm || random.nextInt(3) == 0 ? Verdict.ACCEPT : Verdict.values()[1 + random.nextInt(4)];
+            if (someFail) {
+                last = span.first();
+                verdict = fails(last) ? Verdict.RELEASE : Verdict.ACCEPT;
+            }
             if (verdict == Verdict.RENEW || last < span.last()) {
                 held.add(verdict == Verdict.RENEW ? span : new Span(last + 1, span.last()));
             }

@@ -42,6 +42,8 @@ class QueueSimulationTest {
         FIRST_START_IS_CHOSEN_TWICE("Q7.4", "main", "SharedPartition", "writes.confirmedStart() >= 0", "!needsStart()"),
         RELEASE_FORGETS_THE_DELIVERY(
                 "Q7.2", "main", "Run", "next, deliveries,", "next, next.code() == 0 ? deliveries - 1 : deliveries,"),
+        PAUSE_DOES_NOT_GROW("Q4.19", "main", "Retries", "MOST_DOUBLINGS = 8", "MOST_DOUBLINGS = 0"),
+        END_OF_A_PAUSE_HAS_NO_TIMER("Q", "main", "Retries", "runs.pauseEndAfter(nowMs)", "Long.MAX_VALUE"),
         FAILED_WRITE_COUNTS("Q7.", "main", "StateWrites", "if (success)", "if (true)"),
         ARCHIVED_BEFORE_ITS_LETTER("Q7.4", "main", "PendingLetters", "Math.min(run.last(), below - 1)", "run.last()"),
         STALE_STATE_EPOCH_STAYS("Q3.9", "main", "ShareLeader", "load.stateEpoch() == stateEpoch", "true"),
