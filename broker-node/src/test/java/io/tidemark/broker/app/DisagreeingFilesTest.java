@@ -3,6 +3,7 @@ package io.tidemark.broker.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.broker.coordinator.share.QueueClients;
 import io.tidemark.model.metadata.NodeValues;
 import io.tidemark.node.NodeDirectory;
 import io.tidemark.quorum.ratis.QuorumHarness;
@@ -16,6 +17,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -85,6 +87,38 @@ class DisagreeingFilesTest {
                     .atMost(BrokerCluster.PATIENCE)
                     .untilAsserted(() -> assertThatThrownBy(() -> write(cluster, 1))
                             .hasCauseInstanceOf(RecordTooLargeException.class));
+        }
+    }
+
+    @Test
+    void fileOfOneBrokerMakesNoQueueSkipOrDropRecords(@TempDir Path root) throws Exception {
+        Map<String, String> odd =
+                Map.of("group.share.auto.offset.reset", "latest", "group.share.delivery.count.limit", "2");
+        try (BrokerCluster cluster = new BrokerCluster(
+                        root,
+                        1,
+                        2,
+                        Map.of("offsets.topic.num.partitions", "1", "offsets.topic.replication.factor", "2"),
+                        id -> id == 1 ? odd : Map.of());
+                Admin admin = admin(cluster)) {
+            admin.createTopics(List.of(new NewTopic(ORDERS.topic(), Map.of(0, List.of(1)))))
+                    .all()
+                    .get();
+            write(cluster, 1);
+            QueueClients clients = new QueueClients(admin, Map.of("bootstrap.servers", cluster.bootstrap()));
+            clients.seek(ORDERS.topic(), -1);
+            try (var member = clients.member(ORDERS.topic(), Map.of("share.acknowledgement.mode", "explicit"))) {
+                for (int delivery = 1; delivery <= 3; delivery++) {
+                    member.acknowledge(QueueClients.take(member, 1).get(0), AcknowledgeType.RELEASE);
+                    QueueClients.commit(member);
+                }
+            }
+            assertThat(clients.stored(ORDERS.topic()).lag()).hasValue(1L);
+            ConfigResource broker = new ConfigResource(ConfigResource.Type.BROKER, "1");
+            Config shown = admin.describeConfigs(List.of(broker)).all().get().get(broker);
+            assertThat(shown.get("group.share.auto.offset.reset").value()).isEqualTo("earliest");
+            assertThat(shown.get("group.share.delivery.count.limit").value()).isNull();
+            assertThat(UnheededFiles.of(cluster.image())).hasSize(2).allMatch(line -> line.contains("group.share."));
         }
     }
 

@@ -3,6 +3,8 @@ package io.tidemark.model.metadata;
 import com.google.common.base.Splitter;
 import com.google.common.primitives.Doubles;
 import io.tidemark.config.Keys;
+import java.time.Duration;
+import java.time.format.DateTimeParseException;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -36,6 +38,13 @@ public final class SafestValue {
                 Long.parseLong(Keys.get("log.retention.hours").standard()));
         ROWS.put("retention.ms", new Row(Long.toString(weekMs), larger));
         ROWS.put("offsets.retention.minutes", new Row(NO_LIMIT, larger));
+        ROWS.put("group.share.auto.offset.reset", new Row("earliest", SafestValue::secondsBack));
+        ROWS.put(
+                "group.share.delivery.count.limit",
+                new Row(NO_LIMIT, value -> larger.applyAsDouble(value.isEmpty() ? NO_LIMIT : value)));
+        ROWS.put(
+                "group.share.isolation.level",
+                new Row("read_committed", List.of("read_uncommitted", "read_committed")::indexOf));
         ROWS.put("flush.ms", new Row(Long.toString(Long.MAX_VALUE), smaller));
         add(smaller, "flush.messages");
         add(
@@ -72,6 +81,15 @@ public final class SafestValue {
 
     private static double number(String value) {
         return Objects.requireNonNullElse(Doubles.tryParse(value), 0.0);
+    }
+
+    /** Returns how far before its first fetch a share group begins. The value is earliest, latest or by_duration:PT1H. */
+    private static double secondsBack(String reset) {
+        try {
+            return Duration.parse(reset.substring(reset.indexOf(':') + 1)).getSeconds();
+        } catch (DateTimeParseException e) {
+            return reset.equals("earliest") ? Double.POSITIVE_INFINITY : -1;
+        }
     }
 
     private static List<String> items(String list) {

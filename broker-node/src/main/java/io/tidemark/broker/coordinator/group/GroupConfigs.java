@@ -67,11 +67,11 @@ public final class GroupConfigs {
 
     /** Returns all keys with the defaults that apply to this group, sorted by name. */
     public List<Key> keys(String group) {
-        boolean limited = settings.share().limitsDeliveries(of(group));
+        boolean limited = settings.share().deliveryLimit(of(group)) != null;
         List<Key> keys = new ArrayList<>();
         new TreeMap<>(GroupConfig.CONFIG_DEF.configKeys()).forEach((name, definition) -> {
             String brokerKey =
-                    GroupConfig.brokerSynonym(name).orElse(ShareSettings.OWN_BROKER_KEYS.getOrDefault(name, name));
+                    GroupConfig.brokerSynonym(name).orElse(ShareDefaults.OWN_BROKER_KEYS.getOrDefault(name, name));
             // Kafka has internal keys for its own tests, and shows them only if they are set.
             if (!GroupConfig.isInternal(name) || settings.given(brokerKey) != null) {
                 String standard = GroupSettings.defaultOf(brokerKey);
@@ -80,7 +80,7 @@ public final class GroupConfigs {
                         definition.type,
                         definition.documentation,
                         settings.given(brokerKey),
-                        standard != null || brokerKey.equals(ShareSettings.DELIVERY_LIMIT) && !limited
+                        standard != null || brokerKey.equals(ShareDefaults.DELIVERY_LIMIT) && !limited
                                 ? standard
                                 : ConfigDef.convertToString(definition.defaultValue, definition.type),
                         brokerKey));
@@ -119,6 +119,7 @@ public final class GroupConfigs {
      * metadata.
      */
     public void follow(ClusterImage newer) {
+        settings.share().follow(newer);
         if (newer.configs() == last) {
             return;
         }

@@ -1,6 +1,5 @@
 package io.tidemark.broker.coordinator.group;
 
-import com.google.common.collect.Maps;
 import io.tidemark.config.GroupKeys;
 import io.tidemark.config.Key;
 import io.tidemark.config.NodeRole;
@@ -38,11 +37,7 @@ public final class GroupSettings {
      * key.
      */
     public GroupSettings(Map<String, String> given) {
-        // The shipped file shows the delivery limit with an empty value, which stands for none.
-        this.given = Map.copyOf(Maps.filterEntries(
-                given,
-                one -> !one.getKey().equals(ShareSettings.DELIVERY_LIMIT)
-                        || !one.getValue().isBlank()));
+        this.given = Map.copyOf(ShareDefaults.withoutEmptyLimit(given));
         this.parsed = new ChangingDefaults(KEYS, this.given);
         this.retention = OffsetRetention.of(given.get(OffsetRetention.KEY), List.of());
         this.coordinator = new GroupCoordinatorConfig(parsed) {
@@ -51,7 +46,7 @@ public final class GroupSettings {
                 return retention().expiryMs();
             }
         };
-        this.share = new ShareSettings(parsed);
+        this.share = new ShareSettings(parsed, this.given);
         List<String> protocols = parsed.getList(PROTOCOLS);
         if (!protocols.contains("classic")) {
             throw new IllegalArgumentException(PROTOCOLS + " must contain classic");
@@ -123,7 +118,7 @@ public final class GroupSettings {
 
     /** The value of a key in the broker's properties; null if it is not set. */
     String given(String key) {
-        return given.get(key);
+        return (ShareDefaults.KEYS.contains(key) ? share.defaults().chosen() : given).get(key);
     }
 
     /** The keys for all groups, as Kafka's coordinator defines them. */
@@ -148,7 +143,7 @@ public final class GroupSettings {
     /** The default of a key such as {@code group.min.session.timeout.ms}, as text; null if it has none. */
     public static String defaultOf(String key) {
         ConfigDef.ConfigKey definition = KEYS.configKeys().get(key);
-        return definition == null || key.equals(ShareSettings.DELIVERY_LIMIT)
+        return definition == null || key.equals(ShareDefaults.DELIVERY_LIMIT)
                 ? null
                 : ConfigDef.convertToString(definition.defaultValue, definition.type);
     }

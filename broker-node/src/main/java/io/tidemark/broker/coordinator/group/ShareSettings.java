@@ -1,22 +1,20 @@
 package io.tidemark.broker.coordinator.group;
 
+import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.DefaultReplicas;
 import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.QuorumCommand;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.coordinator.group.GroupConfig;
-import org.apache.kafka.coordinator.group.ShareGroupAutoOffsetResetStrategy;
 import org.apache.kafka.coordinator.group.modern.share.ShareGroupConfig;
 import org.apache.kafka.coordinator.share.ShareCoordinatorConfig;
 
@@ -32,16 +30,6 @@ public final class ShareSettings {
 
     public static final String LETTER_PREFIX = "errors.deadletterqueue.topic.name.prefix";
 
-    /** Without this key, only groups with their own limit or with dead letters give up on a record (Q4.19). */
-    static final String DELIVERY_LIMIT = "group.share.delivery.count.limit";
-
-    private static final String RESET = "group.share.auto.offset.reset";
-    private static final String ISOLATION = "group.share.isolation.level";
-
-    /** The keys of a group for which Kafka's brokers have no key, each with Tidemark's. */
-    static final Map<String, String> OWN_BROKER_KEYS = Map.of(
-            GroupConfig.SHARE_AUTO_OFFSET_RESET_CONFIG, RESET, GroupConfig.SHARE_ISOLATION_LEVEL_CONFIG, ISOLATION);
-
     private static final String PARTITIONS = "share.coordinator.state.topic.num.partitions";
     private static final String MIN_ISR = "share.coordinator.state.topic.min.isr";
 
@@ -49,18 +37,16 @@ public final class ShareSettings {
     private final ShareGroupConfig limits;
     private final ShareCoordinatorConfig coordinator;
     private final int version;
-    private final ShareGroupAutoOffsetResetStrategy reset;
-    private final IsolationLevel isolation;
-    private final boolean limitsDeliveries;
+    private final Map<String, String> file;
+    private volatile ShareDefaults defaults;
 
-    ShareSettings(AbstractConfig parsed) {
+    ShareSettings(AbstractConfig parsed, Map<String, String> file) {
         this.parsed = parsed;
         this.limits = new ShareGroupConfig(parsed);
         this.coordinator = new ShareCoordinatorConfig(parsed);
         this.version = parsed.getInt(VERSION);
-        this.reset = ShareGroupAutoOffsetResetStrategy.fromString(parsed.getString(RESET));
-        this.isolation = IsolationLevel.valueOf(parsed.getString(ISOLATION).toUpperCase(Locale.ROOT));
-        this.limitsDeliveries = parsed.originals().containsKey(DELIVERY_LIMIT);
+        this.file = file;
+        this.defaults = ShareDefaults.of(file);
     }
 
     /** Adds the keys that the group coordinator does not define. */
@@ -76,20 +62,7 @@ public final class ShareSettings {
                 ConfigDef.Range.between(0, LATEST_VERSION),
                 ConfigDef.Importance.LOW,
                 "0 turns share groups off, and 1 their dead letters. Give all brokers the same value.");
-        keys.define(
-                RESET,
-                ConfigDef.Type.STRING,
-                "earliest",
-                new ShareGroupAutoOffsetResetStrategy.Validator(),
-                ConfigDef.Importance.MEDIUM,
-                "Where a share group without share.auto.offset.reset begins in a partition.");
-        keys.define(
-                ISOLATION,
-                ConfigDef.Type.STRING,
-                "read_committed",
-                ConfigDef.ValidString.in("read_committed", "read_uncommitted"),
-                ConfigDef.Importance.MEDIUM,
-                "The isolation level of a share group without share.isolation.level.");
+        ShareDefaults.define(keys);
     }
 
     public int version() {
@@ -107,12 +80,13 @@ public final class ShareSettings {
         return limits;
     }
 
-    public ShareGroupAutoOffsetResetStrategy reset() {
-        return reset;
+    public ShareDefaults defaults() {
+        return defaults;
     }
 
-    public IsolationLevel isolation() {
-        return isolation;
+    /** Applies the values that keep most while the brokers' files disagree (Q6.1). */
+    void follow(ClusterImage image) {
+        defaults = ShareDefaults.of(image.brokerFiles().applied(file));
     }
 
     /** Returns the topic for the dead letters of a group with this configuration; empty if it has none. */
@@ -122,9 +96,13 @@ public final class ShareSettings {
                 : own.map(GroupConfig::errorsDLQTopicName).orElse("");
     }
 
-    /** True if the broker's delivery limit applies to a group with this configuration, unless it has its own (Q4.19). */
-    public boolean limitsDeliveries(Optional<GroupConfig> own) {
-        return limitsDeliveries || !letterTopic(own).isEmpty();
+    /** Returns the delivery limit of a group with this configuration, unless it has its own; null for none (Q4.19). */
+    public Integer deliveryLimit(Optional<GroupConfig> own) {
+        Integer ofFiles = defaults.deliveryLimit();
+        if (ofFiles == null && !letterTopic(own).isEmpty()) {
+            return ShareGroupConfig.SHARE_GROUP_DELIVERY_COUNT_LIMIT_DEFAULT;
+        }
+        return ofFiles;
     }
 
     public ShareCoordinatorConfig coordinator() {

@@ -2,6 +2,7 @@ package io.tidemark.broker.coordinator.share;
 
 import io.tidemark.broker.coordinator.group.ShareSettings;
 import io.tidemark.broker.core.share.ShareLimits;
+import java.util.Objects;
 import java.util.Optional;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.coordinator.group.GroupConfig;
@@ -24,7 +25,7 @@ record QueueSettings(
     static QueueSettings of(Optional<GroupConfig> own, ShareSettings broker) {
         ShareGroupConfig usual = broker.limits();
         String letterTopic = broker.letterTopic(own);
-        int deliveries = broker.limitsDeliveries(own) ? usual.shareGroupDeliveryCountLimit() : ShareLimits.NO_LIMIT;
+        int deliveries = Objects.requireNonNullElse(broker.deliveryLimit(own), ShareLimits.NO_LIMIT);
         return new QueueSettings(
                 new ShareLimits(
                         own.flatMap(GroupConfig::shareDeliveryCountLimit).orElse(deliveries),
@@ -35,9 +36,11 @@ record QueueSettings(
                         own.flatMap(GroupConfig::shareRenewAcknowledgeEnable).orElse(true),
                         !letterTopic.isEmpty(),
                         broker.coordinator().shareCoordinatorWriteTimeoutMs()),
-                own.flatMap(GroupConfig::shareIsolationLevel).orElse(broker.isolation())
-                        == IsolationLevel.READ_COMMITTED,
-                own.flatMap(GroupConfig::shareAutoOffsetReset).orElse(broker.reset()),
+                own.flatMap(GroupConfig::shareIsolationLevel)
+                        .map(IsolationLevel.READ_COMMITTED::equals)
+                        .orElse(broker.defaults().committed()),
+                own.flatMap(GroupConfig::shareAutoOffsetReset)
+                        .orElse(broker.defaults().reset()),
                 letterTopic,
                 own.map(GroupConfig::errorsDLQCopyRecordEnable).orElse(false));
     }
