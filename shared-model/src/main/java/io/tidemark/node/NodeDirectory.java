@@ -41,6 +41,8 @@ public final class NodeDirectory implements AutoCloseable {
             AWAITING_IMAGE,
             Founders.FILE,
             FirstUsers.FILE,
+            ClockFile.OF_BROKER,
+            ClockFile.OF_CONTROLLER,
             "lost+found",
             DirectoryIdentity.FILE + ".tmp");
 

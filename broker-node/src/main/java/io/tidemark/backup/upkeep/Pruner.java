@@ -11,6 +11,7 @@ import io.tidemark.backup.format.Head;
 import io.tidemark.backup.format.PackFiles;
 import io.tidemark.backup.format.PackRange;
 import io.tidemark.backup.format.Summary;
+import io.tidemark.node.ClusterClock;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -23,6 +24,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Deletes old backups, and then the packs that no remaining catalog names (W8). Every listed backup is whole after each
@@ -37,6 +39,9 @@ public final class Pruner {
      */
     public record Result(List<String> deleted, int kept, long freedBytes) {}
 
+    /** So many pauses between backups may be jumps of a clock, or outages. A pause that comes more often is the schedule. */
+    private static final int DOUBTED_PAUSES = 2;
+
     private final Backups backups;
     private final BackupHost host;
     private final Consumer<String> notes;
@@ -45,6 +50,39 @@ public final class Pruner {
         this.backups = backups;
         this.host = host;
         this.notes = notes;
+    }
+
+    /** Returns the time for {@link #prune} that keeps the backups of the last {@code keepMs}, whatever a clock did. */
+    public long limitMs(long nowMs, long keepMs) throws IOException {
+        return limitMs(backups.list(damage -> {}).stream().map(Summary::timeMs).toList(), nowMs, keepMs);
+    }
+
+    /**
+     * Counts {@code keepMs} back along the backups. This machine's clock may be wrong, and so may that of a cluster on one
+     * machine. So the longest pauses, also that since the last backup, count only as long as the next longest.
+     *
+     * @param times of the backups, in the order in which they were made
+     */
+    static long limitMs(List<Long> times, long nowMs, long keepMs) {
+        List<Long> ends =
+                Stream.concat(times.stream().skip(1), Stream.of(nowMs)).toList();
+        long longestMs = ClusterClock.TOLERANCE_MS
+                + Streams.zip(times.stream(), ends.stream(), (start, end) -> Math.max(0, end - start))
+                        .sorted(Comparator.reverseOrder())
+                        .skip(DOUBTED_PAUSES)
+                        .findFirst()
+                        .orElse(0L);
+        long limitMs = nowMs - keepMs;
+        long leftMs = keepMs;
+        for (int i = times.size() - 1; i >= 0; i--) {
+            long countedMs = Math.min(longestMs, Math.max(0, ends.get(i) - times.get(i)));
+            if (countedMs >= leftMs) {
+                return Math.min(limitMs, ends.get(i) - leftMs);
+            }
+            leftMs -= countedMs;
+            limitMs = Math.min(limitMs, times.get(i));
+        }
+        return Math.min(limitMs, Iterables.getFirst(times, nowMs) - leftMs);
     }
 
     /**

@@ -20,9 +20,12 @@ import io.tidemark.config.QuorumRpc;
 import io.tidemark.console.cluster.Backend;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.Endpoint;
+import io.tidemark.node.ClusterClock;
 import io.tidemark.node.DiskReserve;
 import io.tidemark.node.LibraryLimits;
+import io.tidemark.node.MonoClock;
 import io.tidemark.node.NodeDirectory;
+import io.tidemark.node.check.ProcessFacts;
 import io.tidemark.schema.SchemaRegistry;
 import io.tidemark.tls.NodeIdentity;
 import java.io.IOException;
@@ -55,6 +58,7 @@ public final class Broker {
     private final BrokerThreads threads;
     private final Storage storage;
     private final QuorumWiring quorum;
+    private final ClockWiring clocks;
     private final LoopWiring loops;
     private final NetworkWiring network;
     private final ConsoleWiring console;
@@ -91,7 +95,10 @@ public final class Broker {
         LibraryLimits.setForLoops(config.network().loops());
         NativeLibraries.load();
         this.health = health;
-        BrokerContext broker = new BrokerContext(config, node, () -> brokerEpoch, this::image, () -> stopping, fatal);
+        ClusterClock clock = new ClusterClock(
+                config.nodeId(), ProcessFacts.thisMachine(), System::currentTimeMillis, MonoClock.SYSTEM);
+        BrokerContext broker =
+                new BrokerContext(config, node, clock, () -> brokerEpoch, this::image, () -> stopping, fatal);
         AccessWiring access = new AccessWiring(broker);
         PolicyWiring policies = new PolicyWiring(broker);
         node.restrict(config.security());
@@ -112,6 +119,7 @@ public final class Broker {
         // Tasks that are still running need the index, which the storage closes.
         parts.add(Part.onClose(threads::stop));
         this.quorum = parts.add(new QuorumWiring(broker, link, storage, threads, new AsMember()));
+        this.clocks = parts.add(new ClockWiring(broker, storage.drives().all(), quorum.link()));
         parts.add(Part.onClose(secured::close));
         parts.add(access);
         parts.add(policies);
@@ -134,10 +142,10 @@ public final class Broker {
         });
         storage.afterWatch(hangs::look);
         DiskWiring disks = parts.add(new DiskWiring(broker, storage, threads, quorum, partitions));
-        parts.add(new Upkeep(broker, threads, jobs, storage, loops, health.clocks()));
+        parts.add(new Upkeep(broker, threads, jobs, storage, loops));
         QuorumPort policed = policies.before(quorum.link(), loops.publisher());
-        CoordinatorWiring coordinators = parts.add(
-                new CoordinatorWiring(broker, loops, quorum.link(), policed, network, access, health.clocks()));
+        CoordinatorWiring coordinators =
+                parts.add(new CoordinatorWiring(broker, loops, quorum.link(), policed, network, access));
         ConnectionLimits limits = parts.add(new ConnectionLimits(broker, threads.blocking(), network.server()::limits));
         parts.add(new AdminWiring(broker, threads, quorum.link(), policed, loops, coordinators, disks));
         parts.add(new BalanceWiring(broker, quorum.link(), partitions));
@@ -146,9 +154,8 @@ public final class Broker {
         MirrorWiring mirrors = parts.add(new MirrorWiring(broker, partitions, network));
         parts.add(new DriverWiring(
                 broker, new AuditedCommands(policed, access.audit()), loops, coordinators.groups(), network, mirrors));
-        Optional<TierWiring> tier = config.tier()
-                .url()
-                .map(url -> parts.add(new TierWiring(broker, url, partitions, quorum.link(), health.clocks())));
+        Optional<TierWiring> tier =
+                config.tier().url().map(url -> parts.add(new TierWiring(broker, url, partitions, quorum.link())));
         parts.add(new TierReports(broker, partitions, network, tier));
         parts.add(new TelemetryWiring(broker));
         parts.add(new CheckWiring(broker));
@@ -196,6 +203,11 @@ public final class Broker {
         public List<Endpoint> endpoints() {
             return Stream.concat(endpoints.stream(), health.endpoint(endpoints.get(0)).stream())
                     .toList();
+        }
+
+        @Override
+        public void reachedControllers() {
+            clocks.compare().join();
         }
 
         @Override

@@ -2,7 +2,6 @@ package io.tidemark.broker.app;
 
 import io.tidemark.broker.controllers.link.MetadataListener.IndexedEntry;
 import io.tidemark.broker.core.replica.LeaderLease;
-import io.tidemark.broker.health.ClockWatch;
 import io.tidemark.broker.health.LagTrend;
 import io.tidemark.broker.health.MetadataWatch;
 import io.tidemark.broker.health.RecoveryProgress;
@@ -65,7 +64,6 @@ final class BrokerHealth {
     private final SessionWatch session;
     private final MetadataWatch metadata = new MetadataWatch();
     private final LagTrend trend;
-    private final ClockWatch clocks = new ClockWatch();
     private final SlowMachine machine = new SlowMachine(MonoClock.SYSTEM);
     private final Departures departures = new Departures(ZoneId.systemDefault());
     private volatile boolean fencedByController = true;
@@ -246,7 +244,6 @@ final class BrokerHealth {
         fencedByController = answer.fenced();
         metadata.told(answer.metadataIndex(), index, sent.ms());
         session.answered(sent.ms());
-        clocks.told(answer.wallClockMs(), sent, MonoClock.SYSTEM.now());
     }
 
     /** Called with the metadata entries that this broker receives; null if it received an image in their place. */
@@ -256,11 +253,6 @@ final class BrokerHealth {
         } else {
             entries.forEach(indexed -> departures.observe(indexed.entry()));
         }
-    }
-
-    /** Compares this broker's clock with the active controller's. */
-    ClockWatch clocks() {
-        return clocks;
     }
 
     /** How far followers lag behind the partitions that this broker leads. */

@@ -7,6 +7,7 @@ import io.tidemark.broker.storage.directory.DiskRoom;
 import io.tidemark.broker.storage.scrub.Scrubber;
 import io.tidemark.config.BrokerConfig;
 import io.tidemark.config.CleanerConfig;
+import io.tidemark.model.TrustedTime;
 import io.tidemark.model.metadata.BrokerKeys;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ConfigResource;
@@ -20,7 +21,6 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.common.internals.Topic;
 
@@ -76,27 +76,26 @@ final class CleanerThread implements Cleaner.Host {
         this.scrubber = new Scrubber(this, cleaner::busy);
     }
 
-    /** @param soundTime returns the wall clock, or {@code SegmentLog.NO_CLOCK} while it is in doubt */
-    void start(AllHosts hosts, LongSupplier soundTime) {
+    void start(AllHosts hosts, Supplier<TrustedTime> trusted) {
         long backoffMs = (long) setting(CleanerConfig.BACKOFF, config.backoffMs());
         if (msSinceLook() >= backoffMs) {
             lookedNanos = System.nanoTime();
-            long wallMs = soundTime.getAsLong();
-            hosts.postInSlices(host -> host.compaction().offerTo(cleaner, wallMs));
+            TrustedTime time = trusted.get();
+            hosts.postInSlices(host -> host.compaction().offerTo(cleaner, time));
         } else {
-            offerLogsOfCoordinators(hosts, soundTime.getAsLong());
+            offerLogsOfCoordinators(hosts, trusted.get());
         }
         scrub(hosts);
         passOrders(hosts);
         after(
                 TimeUnit.MILLISECONDS.toNanos(Math.max(SHORTEST_TICK_MS, Math.min(LONGEST_TICK_MS, backoffMs))),
-                () -> start(hosts, soundTime));
+                () -> start(hosts, trusted));
     }
 
     /** G1.64: what arrives during a back-off would take a new coordinator seconds to load. */
-    private void offerLogsOfCoordinators(AllHosts hosts, long wallMs) {
+    private void offerLogsOfCoordinators(AllHosts hosts, TrustedTime time) {
         for (String topic : List.of(Topic.GROUP_METADATA_TOPIC_NAME, Topic.TRANSACTION_STATE_TOPIC_NAME)) {
-            hosts.post(image.get().anyTopic(topic), host -> host.compaction().offerIfLong(cleaner, wallMs));
+            hosts.post(image.get().anyTopic(topic), host -> host.compaction().offerIfLong(cleaner, time));
         }
     }
 

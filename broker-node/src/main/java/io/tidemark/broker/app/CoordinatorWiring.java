@@ -17,7 +17,6 @@ import io.tidemark.broker.coordinator.share.GroupPersister;
 import io.tidemark.broker.coordinator.share.LogEnds;
 import io.tidemark.broker.coordinator.transaction.TransactionContext;
 import io.tidemark.broker.coordinator.transaction.Transactions;
-import io.tidemark.broker.health.ClockWatch;
 import io.tidemark.broker.health.CoordinatorWatch;
 import io.tidemark.broker.net.Caller;
 import io.tidemark.broker.partition.loop.Partitions;
@@ -45,8 +44,7 @@ final class CoordinatorWiring implements Part {
             QuorumLink link,
             QuorumPort policed,
             NetworkWiring network,
-            AccessWiring access,
-            ClockWatch clocks) {
+            AccessWiring access) {
         Partitions partitions = loops.partitions();
         this.broker = broker;
         this.streamsTopics = new StreamsTopics(
@@ -79,10 +77,8 @@ final class CoordinatorWiring implements Part {
                         new LogEnds(shares.context()),
                         new SavedOffsets(broker.image(), link, loops.publisher()),
                         Caller.BROKER::asking,
-                        () -> {
-                            long wallMs = System.currentTimeMillis();
-                            return clocks.isSound(wallMs, MonoClock.SYSTEM.now()) ? wallMs : -1;
-                        },
+                        new KafkaTime(broker.clock()),
+                        broker.clock()::trusted,
                         ClientLimit.heapMegabytes()));
         this.context = TransactionWiring.context(broker, partitions, link, groups, network);
         this.transactions = new Transactions(context);

@@ -50,7 +50,7 @@ final class CutWiring implements Part {
                 quorum,
                 loops.publisher(),
                 workers,
-                System::currentTimeMillis,
+                broker.clock()::wallMs,
                 () -> ThreadLocalRandom.current().nextLong());
         this.handler = new CutHandler(broker.image(), new CutDriver(partitions.loop(0), broker.image(), ports));
     }

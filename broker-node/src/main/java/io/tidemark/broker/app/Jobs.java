@@ -50,7 +50,7 @@ final class Jobs {
                 UpkeepJob.of(purpose, () -> drive.write(purpose, work))));
     }
 
-    /** Adds a job that only reads one directory. It first runs at the start, and pauses while the drive is offline. */
+    /** Adds a job whose failure is not that of its directory. It first runs at the start, and pauses while the drive is offline. */
     void lookEvery(DataDrive drive, long intervalMs, String purpose, Work work) {
         planned.add(new Planned(diskThreads.apply(drive), 0, intervalMs, UpkeepJob.of(purpose, () -> {
             if (drive.serving() != null) {

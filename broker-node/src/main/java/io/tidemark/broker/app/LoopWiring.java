@@ -144,7 +144,7 @@ final class LoopWiring implements Part {
                 config.network().fetchSessionSlots(),
                 config.network().fetchMaxBytes(),
                 config.replicaSelector() == ReplicaSelector.RACK_AWARE);
-        RecordApis.register(registry.apis(), publisher::image, partitions, fetches);
+        RecordApis.register(registry.apis(), publisher::image, partitions, fetches, new KafkaTime(broker.clock()));
 
         BrokerHealth health = registry.health();
         health.add(new BrokerMetrics(

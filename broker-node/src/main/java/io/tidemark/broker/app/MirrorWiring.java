@@ -63,7 +63,7 @@ final class MirrorWiring implements Part {
                 workers);
         ReplicationConfig sizes = broker.config().replication();
         SourceFetchers.Settings settings = new SourceFetchers.Settings(
-                sizes.fetchMaxBytes(), sizes.fetchResponseMaxBytes(), CopyLimits.USUAL, System::currentTimeMillis);
+                sizes.fetchMaxBytes(), sizes.fetchResponseMaxBytes(), CopyLimits.USUAL, broker.clock()::wallMs);
         for (PartitionLoop loop : partitions.loops()) {
             fetchers.put(
                     loop, new SourceFetchers(loop, logins.linksOf(hosts.get(loop.index())), broker.image(), settings));

@@ -55,7 +55,6 @@ record PageWiring(
                         config.replication().lagTimeMaxMs(),
                         health.session(),
                         health.trend(),
-                        health.clocks(),
                         health.machine(),
                         loop -> Stream.concat(coordinators.warnings(loop).stream(), queues.warnings(loop))
                                 .toList())));

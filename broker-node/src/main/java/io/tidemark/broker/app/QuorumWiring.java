@@ -44,6 +44,9 @@ final class QuorumWiring implements Part {
         /** Returns the listeners, and then the health port. */
         List<Endpoint> endpoints();
 
+        /** Called before the registration. May block for as long as a call to the controllers. */
+        void reachedControllers();
+
         void registered(long brokerEpoch);
 
         /** See {@link BrokerHealth#received}. */
@@ -107,6 +110,7 @@ final class QuorumWiring implements Part {
     @Override
     public void start() throws IOException, InterruptedException {
         int level = level();
+        member.reachedControllers();
         String incarnationId = Uuids.random();
         storage.drives().registering(incarnationId);
         QuorumCommand.RegisterBroker registration = registration(incarnationId);

@@ -55,7 +55,8 @@ final class ShareWiring {
                 partitions,
                 link,
                 policed,
-                peers);
+                peers,
+                broker.clock()::wallMs);
         this.coordinator = new KafkasCoordinator(context);
         this.states = new ShareStates(context, coordinator);
         this.queues = new Queues(context, states, configs);

@@ -4,14 +4,12 @@ import io.tidemark.broker.api.admin.TopicConfigs;
 import io.tidemark.broker.controllers.QuorumPort;
 import io.tidemark.broker.core.tier.TierFigures;
 import io.tidemark.broker.core.tier.TierLimits;
-import io.tidemark.broker.health.ClockWatch;
 import io.tidemark.broker.health.tier.StoreProbe;
 import io.tidemark.broker.partition.loop.Partitions;
 import io.tidemark.broker.partition.remote.ReadLimits;
 import io.tidemark.broker.partition.remote.RemoteCache;
 import io.tidemark.broker.partition.tier.Tier;
 import io.tidemark.broker.storage.directory.Removal;
-import io.tidemark.broker.storage.log.SegmentLog;
 import io.tidemark.broker.storage.remote.PooledStore;
 import io.tidemark.broker.storage.remote.RemoteFolder;
 import io.tidemark.broker.storage.remote.RemoteSizes;
@@ -51,7 +49,7 @@ final class TierWiring implements Part {
             new StoreProbe(this::readStoreId, () -> MonoClock.SYSTEM.now().ms());
     private final StoreWarmUp warmUp;
 
-    TierWiring(BrokerContext broker, String url, Partitions partitions, QuorumPort quorum, ClockWatch clocks) {
+    TierWiring(BrokerContext broker, String url, Partitions partitions, QuorumPort quorum) {
         this.broker = broker;
         this.warmUp = new StoreWarmUp(broker.id(), TierWiring::needsStore, this::readStoreId);
         TierConfig config = broker.config().tier();
@@ -84,8 +82,8 @@ final class TierWiring implements Part {
                 quorum,
                 task -> home.execute(UpkeepJob.of("run the tier", task::run)),
                 MonoClock.SYSTEM,
-                System::currentTimeMillis,
-                () -> soundTime(clocks),
+                broker.clock()::wallMs,
+                broker.clock()::trusted,
                 new SecureRandom()::nextLong,
                 new TopicConfigs(broker.id(), broker.config().shown().given())::defaults);
         this.tier = new Tier(ports, limits, new RemoteSizes(objectBytes, usual.blockBytes(), usual.manifestObjects()));
@@ -97,11 +95,6 @@ final class TierWiring implements Part {
 
     private void resize(Lane lane, ClusterImage image, String key, int ofFile) {
         store.resize(lane, (int) BrokerKeys.number(image, broker.id(), key, ofFile));
-    }
-
-    private static long soundTime(ClockWatch clocks) {
-        long wallMs = System.currentTimeMillis();
-        return clocks.isSound(wallMs, MonoClock.SYSTEM.now()) ? wallMs : SegmentLog.NO_CLOCK;
     }
 
     @Override

@@ -59,7 +59,8 @@ final class TransactionWiring {
                 topic::create,
                 groups::endTransaction,
                 peers(config, "transactions", network),
-                System::currentTimeMillis,
+                broker.clock()::wallMs,
+                broker.clock()::trusted,
                 server::newestConnection);
     }
 

@@ -1,24 +1,18 @@
 package io.tidemark.broker.app;
 
 import com.google.common.collect.Maps;
-import com.google.common.util.concurrent.RateLimiter;
 import io.tidemark.broker.disks.drive.DataDrive;
 import io.tidemark.broker.health.CleanerMetrics;
-import io.tidemark.broker.health.ClockWatch;
 import io.tidemark.broker.health.DiskPressure;
 import io.tidemark.broker.partition.loop.Partitions;
 import io.tidemark.broker.storage.log.SegmentLog;
 import io.tidemark.config.BrokerConfig;
-import io.tidemark.model.MonoTime;
-import io.tidemark.node.MonoClock;
+import io.tidemark.model.TrustedTime;
 import java.util.List;
 import java.util.Map;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Runs the background work of a broker: the {@link Jobs} of all parts, retention, and the cleaner. */
 final class Upkeep implements Part {
-    private static final Logger LOG = LoggerFactory.getLogger(Upkeep.class);
     /**
      * A broker that starts on a full disk has only its reserve until the first retention. By then it leads the
      * partitions that it can lead.
@@ -32,18 +26,9 @@ final class Upkeep implements Part {
     private final List<DataDrive> drives;
     private final Partitions partitions;
     private final AllHosts hosts;
-    private final ClockWatch clocks;
     private final Map<DataDrive, CleanerThread> cleaners;
-    /** A clock stays wrong until an operator sets it, so the warning is logged only every ten minutes. */
-    private final RateLimiter complaints = RateLimiter.create(1.0 / 600);
 
-    Upkeep(
-            BrokerContext broker,
-            BrokerThreads threads,
-            Jobs jobs,
-            Storage storage,
-            LoopWiring loops,
-            ClockWatch clocks) {
+    Upkeep(BrokerContext broker, BrokerThreads threads, Jobs jobs, Storage storage, LoopWiring loops) {
         this.broker = broker;
         this.threads = threads;
         this.jobs = jobs;
@@ -51,7 +36,6 @@ final class Upkeep implements Part {
         this.drives = storage.drives().all();
         this.partitions = loops.partitions();
         this.hosts = loops.hosts();
-        this.clocks = clocks;
         this.cleaners = Maps.toMap(
                 drives,
                 drive -> new CleanerThread(
@@ -96,7 +80,7 @@ final class Upkeep implements Part {
     @Override
     public void start() {
         jobs.start();
-        cleaners.forEach((drive, cleaner) -> cleaner.start(hosts.on(drive), this::soundTime));
+        cleaners.forEach((drive, cleaner) -> cleaner.start(hosts.on(drive), broker.clock()::trusted));
     }
 
     @Override
@@ -107,25 +91,14 @@ final class Upkeep implements Part {
     }
 
     private void expireProducers() {
-        long nowMs = soundTime();
-        if (nowMs != SegmentLog.NO_CLOCK) {
-            hosts.postInSlices(host -> host.upkeep().forgetSilentProducers(nowMs));
+        TrustedTime time = broker.clock().trusted();
+        if (time.nowMs() != SegmentLog.NO_CLOCK) {
+            hosts.postInSlices(host -> host.upkeep().forgetSilentProducers(time));
         }
     }
 
     private void applyRetention() {
-        long nowMs = soundTime();
-        hosts.postInSlices(host -> host.upkeep().applyRetention(nowMs, clocks.controllerMs()));
-    }
-
-    /**
-     * Returns the wall clock's time if it is reliable enough to decide what has expired, otherwise
-     * {@link SegmentLog#NO_CLOCK}.
-     */
-    private long soundTime() {
-        long wallMs = System.currentTimeMillis();
-        MonoTime now = MonoClock.SYSTEM.now();
-        clocks.warning(wallMs, now).filter(warning -> complaints.tryAcquire()).ifPresent(LOG::warn);
-        return clocks.isSound(wallMs, now) ? wallMs : SegmentLog.NO_CLOCK;
+        TrustedTime time = broker.clock().trusted();
+        hosts.postInSlices(host -> host.upkeep().applyRetention(time));
     }
 }

@@ -27,7 +27,7 @@ final class RemovalText {
         String text = String.format(Locale.ROOT, "tombstones and markers: %,d bytes wait", left.bytes());
         if (left.bytes() > 0) {
             text += ", the first at offset " + left.offset()
-                    + (Math.min(left.horizonMs(), left.dueMs()) > settling.nowMs()
+                    + (Math.min(left.horizonMs(), left.dueMs()) > settling.judgingMs()
                             ? " until " + Instant.ofEpochMilli(left.horizonMs()) + " (delete.retention.ms)"
                             : left.offset() < bound.offset() ? " for the next round" : " for a replica");
         }

@@ -27,7 +27,6 @@ public final class WarningsPage implements Page {
     private final long lagLimitMs;
     private final SessionWatch session;
     private final LagTrend trend;
-    private final ClockWatch clocks;
     private final SlowMachine machine;
     private final Function<PartitionLoop, List<String>> transactions;
 
@@ -41,7 +40,6 @@ public final class WarningsPage implements Page {
             long lagLimitMs,
             SessionWatch session,
             LagTrend trend,
-            ClockWatch clocks,
             SlowMachine machine,
             Function<PartitionLoop, List<String>> transactions) {
         this.transactions = transactions;
@@ -52,7 +50,6 @@ public final class WarningsPage implements Page {
         this.lagLimitMs = lagLimitMs;
         this.session = session;
         this.trend = trend;
-        this.clocks = clocks;
     }
 
     @Override
@@ -62,7 +59,6 @@ public final class WarningsPage implements Page {
         ofPartitions(lines);
         lines.addAll(trend.warnings());
         session(lines);
-        clocks.warning(System.currentTimeMillis(), MonoClock.SYSTEM.now()).ifPresent(lines::add);
         lines.addAll(disk.warnings());
         lines.addAll(OldCopies.warnings(partitions.directories()));
         return Answer.text(200, lines.isEmpty() ? "" : String.join("\n", lines) + "\n");

@@ -10,10 +10,12 @@ import io.tidemark.broker.storage.compaction.ColdLog;
 import io.tidemark.broker.storage.compaction.CompactionStatus;
 import io.tidemark.broker.storage.log.CleanedLog;
 import io.tidemark.broker.storage.log.LogName;
+import io.tidemark.broker.storage.log.LogSettings;
 import io.tidemark.broker.storage.log.NewSegment;
 import io.tidemark.broker.storage.log.RoundResult;
 import io.tidemark.broker.storage.log.SealedLog;
 import io.tidemark.broker.storage.log.SegmentLog;
+import io.tidemark.model.TrustedTime;
 import java.util.function.Consumer;
 
 /** Connects the log of one partition with the broker's cleaner, whose calls it moves to the partition loop. */
@@ -89,10 +91,9 @@ public final class LogCompaction implements Cleanable {
 
     /**
      * Offers a compacted log to the cleaner. Called on the partition loop only.
-     *
-     * @param wallClockMs the current time, or {@link SegmentLog#NO_CLOCK}
      */
-    public void offerTo(Cleaner cleaner, long wallClockMs) {
+    public void offerTo(Cleaner cleaner, TrustedTime time) {
+        long wallClockMs = time.nowMs();
         coldCleaner = tiered() ? cleaner.host() : null;
         if (!wanted() || tiered() || partition.moving) {
             return;
@@ -118,14 +119,18 @@ public final class LogCompaction implements Cleanable {
         }
         work.run(() -> {
             SealedLog log = partition.log().sealed(partition.highWatermark());
+            LogSettings.Compaction wanted = partition.settings().log().compaction();
             if (settles) {
                 // Restored tombstones may have expired already, but the restored groups must still read them (M22).
-                long bound = coordinator.loading() || partition.replica().keepsTombstones(wallClockMs)
+                long bound = coordinator.loading() || partition.replica().keepsTombstones(time.judging(0))
                         ? 0
                         : partition.replica().settledBound().offset();
-                partition.log().cleaned().allowSettling(log, bound, wallClockMs);
+                partition
+                        .log()
+                        .cleaned()
+                        .allowSettling(log, bound, wallClockMs, time.uncountedMs(wanted.deleteRetentionMs()));
             }
-            cleaner.offer(this, log, wallClockMs);
+            cleaner.offer(this, log, time.judging(wanted.minLagMs()));
             if (log.limit() == SealedLog.Limit.NOT_SYNCED
                     || partition.log().cleaned().copyAwaitsSync()) {
                 writer.syncSoon();
@@ -134,11 +139,11 @@ public final class LogCompaction implements Cleanable {
     }
 
     /** Like {@link #offerTo}, but only if the log has more bytes than a segment. */
-    public void offerIfLong(Cleaner cleaner, long wallClockMs) {
+    public void offerIfLong(Cleaner cleaner, TrustedTime time) {
         if (wanted()
                 && partition.log().sizeInBytes()
                         > partition.settings().log().segments().bytes()) {
-            offerTo(cleaner, wallClockMs);
+            offerTo(cleaner, time);
         }
     }
 

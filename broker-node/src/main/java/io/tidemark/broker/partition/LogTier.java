@@ -13,6 +13,7 @@ import io.tidemark.broker.storage.log.SealedLog;
 import io.tidemark.broker.storage.log.SealedSegment;
 import io.tidemark.broker.storage.log.SegmentLog;
 import io.tidemark.broker.storage.log.TierSettings;
+import io.tidemark.model.TrustedTime;
 import io.tidemark.model.metadata.TierPointer;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,17 +50,15 @@ public final class LogTier {
 
     /**
      * Completes {@code result}, with null unless the replica leads in that epoch. Called on the partition loop only.
-     *
-     * @param wallClockMs the current time, or {@link SegmentLog#NO_CLOCK}
      */
-    public void look(int leaderEpoch, long wallClockMs, CompletableFuture<Look> result) {
+    public void look(int leaderEpoch, TrustedTime time, CompletableFuture<Look> result) {
         Runnable refuse = () -> result.complete(null);
         partition
                 .work()
                 .run(
                         () -> {
                             if (leadsIn(leaderEpoch)) {
-                                describe(wallClockMs, result);
+                                describe(time, result);
                             } else {
                                 refuse.run();
                             }
@@ -71,16 +70,16 @@ public final class LogTier {
         return partition.replica().leads() && partition.replica().state().leaderEpoch() == leaderEpoch;
     }
 
-    private void describe(long wallClockMs, CompletableFuture<Look> result) {
+    private void describe(TrustedTime time, CompletableFuture<Look> result) {
         SealedLog sealed = partition.log().sealedForRepair(partition.highWatermark());
         TierPointer pointer = partition.pointer();
-        LeaderView.Policy policy = policy();
-        LeaderView.Offsets offsets = offsets(sealed, wallClockMs);
+        LeaderView.Policy policy = policy(time);
+        LeaderView.Offsets offsets = offsets(sealed, time);
         if (policy.uploads() && sealed.limit() == SealedLog.Limit.NOT_SYNCED) {
             writer.syncSoon();
         }
         TransactionRebuild.ifIndexLacksAny(partition, damage);
-        LogCompaction.Cold cold = compaction.cold(wallClockMs);
+        LogCompaction.Cold cold = compaction.cold(time.judging(0));
         read(result, () -> {
             List<RetentionUnit> segments = new ArrayList<>();
             for (SealedSegment one : sealed.segments()) {
@@ -88,13 +87,13 @@ public final class LogTier {
             }
             return new Look(
                     this,
-                    new LeaderView(pointer, policy, offsets, segments, sealed.logBytes(), wallClockMs),
+                    new LeaderView(pointer, policy, offsets, segments, sealed.logBytes(), time.nowMs()),
                     sealed,
                     cold);
         });
     }
 
-    private LeaderView.Policy policy() {
+    private LeaderView.Policy policy(TrustedTime time) {
         TierSettings tier = partition.settings().tier();
         LogSettings.Retention retention = partition.settings().log().retention();
         // Replicas that were compacted apart differ. They keep their segments until the store has a complete log (H22).
@@ -107,10 +106,10 @@ public final class LogTier {
                 keepsAll
                         ? new RetentionLimit(-1, -1)
                         : new RetentionLimit(tier.localRetentionMs(), tier.localRetentionBytes()),
-                new RetentionLimit(retention.ms(), retention.bytes()));
+                new RetentionLimit(time.lengthened(retention.ms()), retention.bytes()));
     }
 
-    private LeaderView.Offsets offsets(SealedLog sealed, long wallClockMs) {
+    private LeaderView.Offsets offsets(SealedLog sealed, TrustedTime time) {
         SegmentLog log = partition.log();
         long undamaged = Long.MAX_VALUE;
         long lostTo = 0;
@@ -130,7 +129,7 @@ public final class LogTier {
                 log.undecided(partition.highWatermark()),
                 undamaged,
                 lostTo,
-                upkeep.limit(wallClockMs),
+                upkeep.limit(time),
                 sealed.completeFrom());
     }
 

@@ -6,6 +6,7 @@ import io.tidemark.broker.partition.work.WorkOrder;
 import io.tidemark.broker.storage.log.DeletedSegments;
 import io.tidemark.broker.storage.log.SegmentLog;
 import io.tidemark.broker.storage.log.TimestampLookup;
+import io.tidemark.model.TrustedTime;
 import io.tidemark.model.metadata.TierPointer;
 import java.time.Instant;
 
@@ -21,8 +22,6 @@ public final class LogUpkeep {
     private long complainedOf = -1;
     /** The log end offset at the last check; -1 before the first. */
     private long endAtLastCheck = -1;
-    /** Ends the rest after a restore (M22) if this broker's clock is wrong, so that retention.bytes applies again. */
-    private long controllerMs;
 
     LogUpkeep(OpenPartition partition, DamageWatch damage, MirroredPartition mirror) {
         this.partition = partition;
@@ -31,7 +30,7 @@ public final class LogUpkeep {
     }
 
     /** R5.35: forgets producers that have not written for too long. */
-    public void forgetSilentProducers(long wallClockMs) {
+    public void forgetSilentProducers(TrustedTime time) {
         partition.work().add(new Work() {
             @Override
             public boolean afterWrite() {
@@ -40,7 +39,8 @@ public final class LogUpkeep {
 
             @Override
             public ReplicaEvent run() {
-                partition.log().forgetSilentProducers(wallClockMs);
+                long keepMs = partition.log().settings().producerIdExpirationMs();
+                partition.log().forgetSilentProducers(time.judging(keepMs));
                 partition.countProducers();
                 return null;
             }
@@ -50,17 +50,9 @@ public final class LogUpkeep {
     /**
      * R3.17: the leader deletes the segments that retention no longer keeps. Every other replica only deletes segments
      * below its log start offset, which follows that of the leader. Its own clock, settings and log size do not count.
-     *
-     * @param wallClockMs the current time, or {@link SegmentLog#NO_CLOCK} to delete nothing because of its age
      */
-    public void applyRetention(long wallClockMs) {
-        partition.work().add(new Round(wallClockMs, null));
-    }
-
-    /** Like {@link #applyRetention(long)}, with the time on the active controller's wall clock. */
-    public void applyRetention(long wallClockMs, long controllerMs) {
-        this.controllerMs = controllerMs;
-        applyRetention(wallClockMs);
+    public void applyRetention(TrustedTime time) {
+        partition.work().add(new Round(time, null));
     }
 
     /** Passes a new pointer to the replica, and deletes the segments that it has left to the cold tier (H9). */
@@ -69,7 +61,7 @@ public final class LogUpkeep {
         work.tell(new ReplicaEvent.PointerMoved(pointer));
         work.run(() -> {
             if (lacksBase() || releasedTo() > partition.log().localStartOffset()) {
-                applyRetention(SegmentLog.NO_CLOCK);
+                applyRetention(TrustedTime.NONE);
             }
         });
     }
@@ -84,9 +76,8 @@ public final class LogUpkeep {
         return !partition.pointer().isEmpty() && log.base().isEmpty() && log.sizeInBytes() > 0;
     }
 
-    long limit(long wallClockMs) {
-        return Math.max(
-                mirror.retentionLimit(), partition.replica().retentionLimit(Math.max(wallClockMs, controllerMs)));
+    long limit(TrustedTime time) {
+        return Math.max(mirror.retentionLimit(), partition.replica().retentionLimit(time.judging(0)));
     }
 
     /**
@@ -94,15 +85,15 @@ public final class LogUpkeep {
      * wait for the deletion of a whole log (G2.4).
      */
     private final class Round extends Work {
-        private final long wallClockMs;
+        private final TrustedTime time;
         /** What the earlier rounds of this check have deleted; null for the first. */
         private final DeletedSegments before;
 
         private DeletedSegments deleted;
         private boolean takesBase;
 
-        Round(long wallClockMs, DeletedSegments before) {
-            this.wallClockMs = wallClockMs;
+        Round(TrustedTime time, DeletedSegments before) {
+            this.time = time;
             this.before = before;
         }
 
@@ -115,10 +106,11 @@ public final class LogUpkeep {
         public ReplicaEvent run() {
             SegmentLog log = partition.log();
             WorkOrder work = partition.work();
-            long limit = limit(wallClockMs);
+            long limit = limit(time);
             log.retention().release(releasedTo());
+            log.retention().lengthen(time.uncountedMs(log.settings().retention().ms()));
             takesBase = lacksBase();
-            if (!takesBase && !log.retention().due(wallClockMs, limit)) {
+            if (!takesBase && !log.retention().due(time.nowMs(), limit)) {
                 checked(before);
             } else if (work.swapping()) {
                 work.betweenSwaps(() -> work.add(this), () -> {});
@@ -127,7 +119,7 @@ public final class LogUpkeep {
                     if (takesBase) {
                         log.retention().takeBase();
                     }
-                    deleted = log.retention().round(wallClockMs, limit);
+                    deleted = log.retention().round(time.nowMs(), limit);
                 };
                 if (log.retention().flushesOldestSegment()) {
                     work.pause(expire, this::done);
@@ -144,8 +136,8 @@ public final class LogUpkeep {
                 deleteFiles(log, Math.min(deleted.to(), log.logStartOffset()));
             }
             DeletedSegments all = before == null ? deleted : before.and(deleted);
-            if (deleted.segments() > 0 && log.retention().due(wallClockMs, limit(wallClockMs))) {
-                partition.loop().post(() -> partition.work().add(new Round(wallClockMs, all)));
+            if (deleted.segments() > 0 && log.retention().due(time.nowMs(), limit(time))) {
+                partition.loop().post(() -> partition.work().add(new Round(time, all)));
             } else {
                 checked(all);
             }

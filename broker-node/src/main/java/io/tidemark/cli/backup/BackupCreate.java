@@ -250,7 +250,8 @@ final class BackupCreate extends ClientCommand {
         if (keep == null) {
             return false;
         }
-        Pruner.Result result = new Pruner(backups, host, terminal::note).prune(nowMs - keep.toMillis());
+        Pruner pruner = new Pruner(backups, host, terminal::note);
+        Pruner.Result result = pruner.prune(pruner.limitMs(nowMs, keep.toMillis()));
         boolean deleted = result.freedBytes() > 0 || !result.deleted().isEmpty();
         if (deleted) {
             terminal.note(BackupPrune.describe(result, backups.store().versioning()));

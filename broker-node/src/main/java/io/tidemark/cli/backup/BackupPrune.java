@@ -35,9 +35,9 @@ final class BackupPrune extends StoreCommand {
     @Override
     protected void run(Backups backups, BackupHost host) throws IOException {
         Pruner pruner = new Pruner(backups, host, terminal::note);
-        long fromMs = System.currentTimeMillis() - keep.toMillis();
         Pruner.Result result;
         try (Progress progress = Progress.ofLongWork(terminal, () -> "pruning")) {
+            long fromMs = pruner.limitMs(System.currentTimeMillis(), keep.toMillis());
             result = dryRun ? pruner.preview(fromMs) : pruner.prune(fromMs);
         }
         Store.Versioning versioning = backups.store().versioning();

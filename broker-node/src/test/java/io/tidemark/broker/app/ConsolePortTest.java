@@ -113,7 +113,7 @@ class ConsolePortTest {
         keys.put("listeners", "PLAINTEXT://127.0.0.1:" + (port - ConsoleConfig.DISTANCE));
         BrokerConfig config = BrokerConfig.from(new ConfigReader("test", keys));
         ConsoleWiring part = new ConsoleWiring(
-                new BrokerContext(config, null, null, () -> image, null, null),
+                new BrokerContext(config, null, null, null, () -> image, null, null),
                 new SecuredListeners(config.listeners(), config.security(), Optional.empty(), null, null, AuditLog.OFF),
                 address -> false,
                 null);

@@ -58,7 +58,7 @@ class ExplanationTextTest {
         "1000, 7, 1, the records at offset 7 are damaged or too large to unpack"
     })
     void overdueTombstonesAreWarnedOfIfSomebodyMustAct(long nowMs, long obstacle, int holder, String words) {
-        Settling settling = new Settling(nowMs, 5, 5, new Removables(80, 9, 1_000, 1_000), 0, obstacle);
+        Settling settling = new Settling(nowMs, 0, 5, 5, new Removables(80, 9, 1_000, 1_000), 0, obstacle);
         Backlog backlog = new Backlog(1, 100, 0, 0, SealedLog.Limit.ACTIVE_SEGMENT, -1, 0, 0.5, settling, false);
 
         Optional<String> warning = RemovalText.warning(

@@ -19,12 +19,12 @@ import io.tidemark.broker.storage.log.LogName;
 import io.tidemark.broker.storage.log.LogSettings;
 import io.tidemark.broker.storage.log.MemoryOffsetIndex;
 import io.tidemark.broker.storage.log.OpenedLog;
-import io.tidemark.broker.storage.log.SegmentLog;
 import io.tidemark.broker.storage.log.SimDisk;
 import io.tidemark.broker.storage.log.TopicSettings;
 import io.tidemark.model.MonoTime;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
+import io.tidemark.model.TrustedTime;
 import io.tidemark.model.metadata.CopyState;
 import io.tidemark.model.metadata.Floor;
 import io.tidemark.model.metadata.PartitionState;
@@ -183,13 +183,13 @@ class LogUpkeepTest {
         leadsWithRecords();
         PartitionHost host = hosts.get(0);
         try (LogLines lines = new LogLines(Level.INFO)) {
-            host.upkeep().applyRetention(WRITTEN_MS + DAY_MS);
+            host.upkeep().applyRetention(TrustedTime.at(WRITTEN_MS + DAY_MS));
             turns(1);
             assertThat(host.log().logStartOffset()).isZero();
-            host.upkeep().applyRetention(SegmentLog.NO_CLOCK);
+            host.upkeep().applyRetention(TrustedTime.NONE);
             turns(1);
             assertThat(lines.all()).as("nothing was deleted").isEmpty();
-            host.upkeep().applyRetention(WRITTEN_MS + DAY_MS + 1);
+            host.upkeep().applyRetention(TrustedTime.at(WRITTEN_MS + DAY_MS + 1));
             turns(1);
             assertThat(host.replica().logStart()).isEqualTo(10);
             assertThat(lines.all())
@@ -201,7 +201,7 @@ class LogUpkeepTest {
     }
 
     @Test
-    void restAfterARestoreEndsWithoutASoundClock() {
+    void restAfterARestoreHoldsBackRetentionBySizeUntilItEnds() {
         leadsWithRecords();
         PartitionHost host = hosts.get(0);
         PartitionState restored = host.replica().state().withCopy(CopyState.NONE.ended(1, WRITTEN_MS), 1);
@@ -209,11 +209,11 @@ class LogUpkeepTest {
                 new ReplicaEvent.MetadataChanged(restored, Map.of(1, new BrokerView(1, 1, true)), 2),
                 TopicSettings.defaults(SETTINGS.withRetention(-1, 0)));
 
-        host.upkeep().applyRetention(SegmentLog.NO_CLOCK, WRITTEN_MS - 1);
+        host.upkeep().applyRetention(TrustedTime.at(WRITTEN_MS - 1));
         turns(3);
         assertThat(host.log().logStartOffset()).isZero();
 
-        host.upkeep().applyRetention(SegmentLog.NO_CLOCK, WRITTEN_MS);
+        host.upkeep().applyRetention(TrustedTime.at(WRITTEN_MS));
         turns(3);
         assertThat(host.log().logStartOffset()).isEqualTo(10);
     }
@@ -225,12 +225,12 @@ class LogUpkeepTest {
         PartitionHost host = hosts.get(0);
         learn(host, followed(host.id()));
         turns(1);
-        host.upkeep().applyRetention(WRITTEN_MS + 365 * DAY_MS);
+        host.upkeep().applyRetention(TrustedTime.at(WRITTEN_MS + 365 * DAY_MS));
         turns(1);
         assertThat(host.replica().follows()).isTrue();
         assertThat(host.log().logStartOffset()).isZero();
         host.log().raiseLogStart(10);
-        host.upkeep().applyRetention(SegmentLog.NO_CLOCK);
+        host.upkeep().applyRetention(TrustedTime.NONE);
         turns(1);
         assertThat(host.log().sizeInBytes()).as("the leader has deleted all").isZero();
     }
@@ -241,7 +241,7 @@ class LogUpkeepTest {
         PartitionHost host = hosts.get(0);
         try (LogLines lines = new LogLines()) {
             for (int i = 0; i < 3; i++) {
-                host.upkeep().applyRetention(WRITTEN_MS - DAY_MS);
+                host.upkeep().applyRetention(TrustedTime.at(WRITTEN_MS - DAY_MS));
                 turns(1);
             }
             assertThat(lines.all())
@@ -257,7 +257,7 @@ class LogUpkeepTest {
     void partitionIsNotPausedIfThereIsNothingToDelete() {
         leadsWithRecords();
         int before = pauses;
-        hosts.forEach(host -> host.upkeep().applyRetention(WRITTEN_MS + DAY_MS));
+        hosts.forEach(host -> host.upkeep().applyRetention(TrustedTime.at(WRITTEN_MS + DAY_MS)));
         turns(1);
         assertThat(pauses).isEqualTo(before);
     }
@@ -273,7 +273,7 @@ class LogUpkeepTest {
             turns(1);
         }
         try (LogLines lines = new LogLines(Level.INFO)) {
-            host.upkeep().applyRetention(WRITTEN_MS + 2 * DAY_MS);
+            host.upkeep().applyRetention(TrustedTime.at(WRITTEN_MS + 2 * DAY_MS));
             turns(5);
             assertThat(lines.all())
                     .singleElement()
@@ -288,12 +288,12 @@ class LogUpkeepTest {
     void deletionOfRecordsThatWereJustWrittenIsExplained() {
         leadsWithRecords();
         PartitionHost host = hosts.get(0);
-        host.upkeep().applyRetention(WRITTEN_MS);
+        host.upkeep().applyRetention(TrustedTime.at(WRITTEN_MS));
         turns(1);
         host.writes().produce(new WrittenBatch(10, WRITTEN_MS, answers), (short) -1, nowMs + 1_000);
         turns(1);
         try (LogLines lines = new LogLines(Level.INFO)) {
-            host.upkeep().applyRetention(WRITTEN_MS + 2 * DAY_MS);
+            host.upkeep().applyRetention(TrustedTime.at(WRITTEN_MS + 2 * DAY_MS));
             turns(1);
             assertThat(lines.all())
                     .singleElement()
@@ -317,7 +317,7 @@ class LogUpkeepTest {
         PartitionHost host = flushingSecondSegment();
         switch (interruption) {
             case ROLL -> host.settings(TopicSettings.defaults(SETTINGS.withSegment(1, DAY_MS)));
-            case RETENTION -> host.upkeep().applyRetention(WRITTEN_MS + DAY_MS + 1);
+            case RETENTION -> host.upkeep().applyRetention(TrustedTime.at(WRITTEN_MS + DAY_MS + 1));
             case NEW_LEADER_EPOCH -> learn(host, ledInNextEpoch(host.id()));
             case SEARCH_BY_TIME -> host.reads().lookUp(WRITTEN_MS, 20, 0, (found, error) -> {});
         }
@@ -334,7 +334,7 @@ class LogUpkeepTest {
     @Test
     void segmentThatIsBeingFlushedIsDeletedAfterTheFlush() {
         PartitionHost host = flushingSecondSegment();
-        host.upkeep().applyRetention(WRITTEN_MS + 2 * DAY_MS);
+        host.upkeep().applyRetention(TrustedTime.at(WRITTEN_MS + 2 * DAY_MS));
         turns(3);
         assertThat(host.log().logStartOffset()).isEqualTo(10);
         flushes.remove(0).run();
@@ -353,7 +353,7 @@ class LogUpkeepTest {
                 pausedAtRename.add(host.paused());
             }
         });
-        host.upkeep().applyRetention(WRITTEN_MS + 2 * DAY_MS);
+        host.upkeep().applyRetention(TrustedTime.at(WRITTEN_MS + 2 * DAY_MS));
         turns(2);
         assertThat(pausedAtRename).containsExactly(false);
     }
@@ -364,7 +364,7 @@ class LogUpkeepTest {
         leadsWithRecords();
         PartitionHost host = hosts.get(0);
         holdsSwaps = true;
-        host.upkeep().applyRetention(WRITTEN_MS + 2 * DAY_MS);
+        host.upkeep().applyRetention(TrustedTime.at(WRITTEN_MS + 2 * DAY_MS));
         turns(2);
         assertThat(host.replica().logStart()).isEqualTo(10);
         host.writes().deleteRecords(10, 1_000, (error, low) -> deletions.add(error + " " + low));
@@ -410,7 +410,7 @@ class LogUpkeepTest {
         host.writes().produce(new WrittenBatch(10, WRITTEN_MS, answers), (short) -1, nowMs + 1_000);
         turns(1);
         assertThat(answers).last().isEqualTo("KAFKA_STORAGE_ERROR");
-        host.upkeep().applyRetention(WRITTEN_MS + 2 * DAY_MS);
+        host.upkeep().applyRetention(TrustedTime.at(WRITTEN_MS + 2 * DAY_MS));
         turns(1);
         assertThat(host.replica().logStart()).isEqualTo(10);
         room.update(10_000, 1_100);

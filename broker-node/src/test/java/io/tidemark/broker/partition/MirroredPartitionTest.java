@@ -27,6 +27,7 @@ import io.tidemark.model.EpochAndOffset;
 import io.tidemark.model.MonoTime;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
+import io.tidemark.model.TrustedTime;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ConfigResource;
 import io.tidemark.model.metadata.CopyState;
@@ -391,12 +392,12 @@ class MirroredPartitionTest {
     void protectedCopyHasItsOwnRetentionAndDoesNotSkip() {
         configure(Mirror.Phase.COPYING, Map.of("retention.ms", "1"));
         copied(1);
-        host.upkeep().applyRetention(source.wallClockMs());
+        host.upkeep().applyRetention(TrustedTime.at(source.wallClockMs()));
         configure(Mirror.Phase.COPYING, Map.of(Protection.KEY, "true"));
         source.start = 10;
         copyFor(65);
         assertThat(host.progress().logStart()).isZero();
-        host.upkeep().applyRetention(source.wallClockMs());
+        host.upkeep().applyRetention(TrustedTime.at(source.wallClockMs()));
         source.start = 20;
         copied(1, 1);
         copyFor(65);

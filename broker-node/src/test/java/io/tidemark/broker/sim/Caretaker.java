@@ -4,6 +4,7 @@ import com.google.common.collect.Iterables;
 import io.tidemark.config.DiskConfig;
 import io.tidemark.model.MonoTime;
 import io.tidemark.model.PartitionId;
+import io.tidemark.model.TrustedTime;
 import io.tidemark.model.WallTime;
 import io.tidemark.model.metadata.BalanceSettings;
 import io.tidemark.model.metadata.BrokerState;
@@ -115,7 +116,8 @@ final class Caretaker {
                         now);
             }
         }
-        balancer.due(image, now, new WallTime(sim.wallMs())).forEach(quorum::submit);
+        balancer.due(image, now, new WallTime(sim.wallMs()), TrustedTime.at(sim.wallMs()))
+                .forEach(quorum::submit);
     }
 
     private void reportTruly(ClusterImage image, Process process, MonoTime now) {

@@ -11,6 +11,7 @@ import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumQuery;
 import io.tidemark.model.metadata.QuorumReply;
+import io.tidemark.node.ClusterClock;
 import io.tidemark.quorum.core.BalanceSchedule;
 import io.tidemark.quorum.core.ControllerSettings;
 import io.tidemark.quorum.core.Decision;
@@ -131,19 +132,19 @@ final class Controllers {
                 caller.accept(new QuorumReply.Answer(-1, refusal));
                 return;
             }
-            long wall = wallMs(id);
+            ClusterClock clock = clocks.of(id);
             ClusterImage image = pending.forTerm(term, () -> applied);
             Decision decided = decisions.decide(
                     term,
                     image,
                     applied,
                     allowed.apply(command, image),
-                    new WallTime(wall),
+                    new WallTime(clock.wallMs()),
                     queue.mono(),
                     chance.bits());
             MetadataEntry entry = new MetadataEntry(
                     image.tip(),
-                    Math.max(image.timestampMs(), wall),
+                    Math.max(image.timestampMs(), clock.earliestMs()),
                     decided.cause().by(id),
                     decided.records(),
                     decided.reply());
@@ -214,7 +215,7 @@ final class Controllers {
     private final BiFunction<QuorumCommand, ClusterImage, QuorumCommand> allowed;
     private final List<Controller> all = new ArrayList<>();
     private final List<Entry> log = new ArrayList<>();
-    private final Map<Integer, Long> wallOffsetMs = new HashMap<>();
+    final SimClocks clocks;
     private final Set<Long> voids = new HashSet<>();
     private int committed;
     private int committing;
@@ -241,6 +242,7 @@ final class Controllers {
         this.clusterId = clusterId;
         this.bootstrap = bootstrap;
         this.queue = queue;
+        this.clocks = new SimClocks(queue);
         this.trace = trace;
         this.chance = chance;
         this.observer = observer;
@@ -381,14 +383,6 @@ final class Controllers {
     /** Sets how long controllers take at most to apply committed entries, in microseconds. */
     void slowApply(long micros) {
         slowApply = micros;
-    }
-
-    void jumpClock(int id, long ms) {
-        wallOffsetMs.merge(id, ms, Long::sum);
-    }
-
-    private long wallMs(int id) {
-        return Simulation.WALL_START_MS + queue.now() / 1000 + wallOffsetMs.getOrDefault(id, 0L);
     }
 
     // ---- what brokers and clients ask ----

@@ -28,7 +28,7 @@ enum Fault {
     REASSIGNMENT("the operator reassigns a partition, or cancels that"),
     DISK_ERROR("a disk operation of broker {broker} fails, and the broker restarts after {time}", 500, 6_000),
     DISK_FULL("the disk of broker {broker} has no byte left, and the broker restarts after {time}", 200, 3_000),
-    CLOCK_JUMP("the clock of a controller jumps"),
+    CLOCK_JUMP("the clock of one machine, with a controller and a broker, jumps by days or is set right"),
     DELETE_RECORDS("a client deletes records"),
     LEADER_FLAP("a leader loses a partition and gets it back, and learns of it late"),
     LATE_JOIN("the ISR change that adds a replica arrives long after it was refused"),

@@ -29,12 +29,12 @@ import io.tidemark.broker.storage.directory.LogStore;
 import io.tidemark.broker.storage.directory.RecentHighWatermarks;
 import io.tidemark.broker.storage.directory.Removal;
 import io.tidemark.broker.storage.log.OpenedLog;
-import io.tidemark.broker.storage.log.SegmentLog;
 import io.tidemark.broker.storage.log.TopicSettings;
 import io.tidemark.broker.storage.scrub.Scrubber;
 import io.tidemark.config.CompressionLevels;
 import io.tidemark.model.MonoTime;
 import io.tidemark.model.PartitionId;
+import io.tidemark.model.TrustedTime;
 import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.Endpoint;
@@ -44,6 +44,7 @@ import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumQuery;
 import io.tidemark.model.metadata.QuorumReply;
 import io.tidemark.model.metadata.SeatReport;
+import io.tidemark.node.ClusterClock;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -59,6 +60,7 @@ import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.utils.Time;
 
 /**
  * Runs one process of a broker: the real parts of {@link io.tidemark.broker.app.Broker}, wired together as there, with
@@ -75,6 +77,7 @@ public final class Process {
     private static final long HAND_OVER_MICROS = 4_000_000;
 
     private final Simulation sim;
+    private final ClusterClock clock;
     private final Machine machine;
     private final Chance chance;
     private final String incarnation;
@@ -137,6 +140,25 @@ public final class Process {
             loops.add(new SimLoop(sim, this, chance.fork()));
         }
         this.source = chance.between(Controllers.FIRST_ID, Controllers.FIRST_ID + Controllers.COUNT - 1);
+        this.clock = sim.controllers().clocks.start(id());
+        if (sim.controllers().clocks.isWrong(id())) {
+            sim.checks().care.seen.add("a broker starts with a wrong clock");
+        }
+        compareClocks();
+    }
+
+    private void compareClocks() {
+        sim.controllers().clocks.compare(id(), sim.network());
+    }
+
+    /** Returns the time with which this broker dates things. */
+    long wallMs() {
+        return clock.wallMs();
+    }
+
+    /** Returns the time by which this broker deletes. */
+    TrustedTime trusted() {
+        return sim.controllers().clocks.trusted(id());
     }
 
     public int id() {
@@ -420,7 +442,7 @@ public final class Process {
         if (loops.size() > 1 && sim.plan().get(Setting.REGROUP_MS) > 0) {
             loops.get(0).regroupNowAndThen(loops, sim.plan().get(Setting.REGROUP_MS));
         }
-        handlers.put(ApiKeys.PRODUCE, new ProduceHandler(publisher::image, partitions));
+        handlers.put(ApiKeys.PRODUCE, new ProduceHandler(publisher::image, partitions, Time.SYSTEM));
         handlers.put(
                 ApiKeys.FETCH,
                 new FetchHandler(
@@ -540,7 +562,7 @@ public final class Process {
             every(
                     chance.between(200, 3_000),
                     () -> loops().forEach(loop -> loop.post(() -> List.copyOf(loop.hosts())
-                            .forEach(host -> host.compaction().offerTo(cleaner, sim.wallMs())))));
+                            .forEach(host -> host.compaction().offerTo(cleaner, trusted())))));
         }
         if (sim.decays()) {
             Decay decay = new Decay(
@@ -640,6 +662,7 @@ public final class Process {
                     ? sim.network().lateness()
                     : sim.network().delay(id(), to);
             sim.queue().after(delay, () -> {
+                compareClocks();
                 QuorumQuery.HeartbeatAnswer answer = sim.controllers().heartbeat(to, beat);
                 if ((fate == Network.Fate.DELIVERED || fate == Network.Fate.TWICE)
                         && sim.network().reaches(to, id())) {
@@ -725,7 +748,7 @@ public final class Process {
                 // Only the topics of a cluster with a cold tier have a retention by time.
                 boolean byTime =
                         sim.tier() != null && !Topic.isInternal(host.name().topic());
-                host.upkeep().applyRetention(byTime ? sim.wallMs() : SegmentLog.NO_CLOCK);
+                host.upkeep().applyRetention(byTime ? trusted() : TrustedTime.NONE);
             }));
         }
     }

@@ -45,7 +45,8 @@ final class SimCoordinators {
                 image -> {},
                 groups,
                 process::link,
-                sim::wallMs,
+                process::wallMs,
+                process::trusted,
                 process::newestConnection);
         this.transactions = new Transactions(context);
     }

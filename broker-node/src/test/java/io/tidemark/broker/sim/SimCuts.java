@@ -32,7 +32,7 @@ final class SimCuts {
                         quorum,
                         index -> whenApplied(index, new CompletableFuture<>()),
                         process.pool(2_000),
-                        sim::wallMs,
+                        process::wallMs,
                         chance::bits));
     }
 

@@ -51,7 +51,8 @@ final class SimShares {
                 partitions,
                 quorum,
                 quorum,
-                new SharePeers(process::image, SimCall.LISTENER, process::link));
+                new SharePeers(process::image, SimCall.LISTENER, process::link),
+                process::wallMs);
         this.coordinator = states.coordinatorOf(process);
         this.queues = new Queues(context, new ShareStates(context, coordinator), configs);
     }

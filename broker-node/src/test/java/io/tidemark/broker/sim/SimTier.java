@@ -38,8 +38,8 @@ final class SimTier {
                 quorum,
                 home,
                 sim.queue()::mono,
-                sim::wallMs,
-                sim::wallMs,
+                process::wallMs,
+                process::trusted,
                 chance::bits,
                 image -> Map.of());
         TierLimits limits = new TierLimits(

@@ -256,7 +256,11 @@ record Strike(Simulation sim, Step step, Chance chance) {
                 controllers.slowApply(chance.delay(10_000, 1_000_000));
                 undo(() -> controllers.slowApply(4_000));
             }
-            default -> controllers.jumpClock(chance.of(CONTROLLERS), chance.between(-600_000, 600_000));
+            default -> {
+                int node = chance.of(CONTROLLERS);
+                int seconds = chance.between(-600_000, 600_000);
+                controllers.clocks.setWrong(node, seconds % 4 == 0 ? 0 : seconds * 1_000L);
+            }
         }
     }
 

@@ -189,9 +189,9 @@ final class TierChecks {
         return null;
     }
 
-    /** The week of an erased topic takes seconds here, so a put can come later, and a clock can jump further. */
+    /** The week of an erased topic takes seconds here, so a put can come later. */
     private boolean missesLastSweep(PartitionId id, Put put) {
         Long erasedMs = erased.get(id.topicId());
-        return erasedMs != null && (put.wallMs >= erasedMs + sim.tier().sweepMs || erasedMs > sim.wallMs());
+        return erasedMs != null && put.wallMs >= erasedMs + sim.tier().sweepMs;
     }
 }

@@ -104,6 +104,10 @@ public final class ControllerNode implements AutoCloseable {
                 health.add(told::collect);
                 health.problems(told::problems);
                 health.warnings(told::warnings);
+                if (owned) {
+                    // A broker in this process warns of their clock.
+                    health.warnings(told::clockWarnings);
+                }
                 identity.ifPresent(own -> health.report(own.certificates()));
             }
             return new ControllerNode(server, owned ? health : null, identity);

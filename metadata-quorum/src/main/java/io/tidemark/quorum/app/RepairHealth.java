@@ -53,6 +53,10 @@ final class RepairHealth {
                 .toList();
     }
 
+    List<String> clockWarnings() {
+        return servers.current().flatMap(QuorumServer::clockWarning).stream().toList();
+    }
+
     void collect(MetricSink sink) {
         sink.gauge(MetricName.of("tidemark.controller", "MetadataLog", "Repairs"), servers.repairs());
         current().ifPresentOrElse(one -> one.collect(sink), () -> sink.gauge(ControllerHealth.DIFFERS, 1));

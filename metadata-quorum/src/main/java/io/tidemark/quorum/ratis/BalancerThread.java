@@ -1,5 +1,6 @@
 package io.tidemark.quorum.ratis;
 
+import io.tidemark.model.WallTime;
 import io.tidemark.model.codec.BalanceCodec;
 import io.tidemark.model.codec.QueryCodec;
 import io.tidemark.model.metadata.ClusterImage;
@@ -79,15 +80,26 @@ final class BalancerThread implements AutoCloseable {
     }
 
     private void pass(ClusterImage image) {
-        submitted = CompletableFuture.allOf(balancer().due(image, clock.mono(), clock.wall()).stream()
-                .map(commands::send)
-                .toArray(CompletableFuture[]::new));
+        submitted = CompletableFuture.allOf(
+                balancer()
+                        .due(
+                                image,
+                                clock.mono(),
+                                wall(),
+                                machine.time().cluster().trusted())
+                        .stream()
+                        .map(commands::send)
+                        .toArray(CompletableFuture[]::new));
         decisions.fullDisks(balancer.fullDisks(image, clock.mono()));
-        Optional<String> newest = balancer.warning(clock.wall());
+        Optional<String> newest = balancer.warning(wall());
         if (!newest.equals(warning)) {
             newest.ifPresent(LOG::warn);
             warning = newest;
         }
+    }
+
+    private WallTime wall() {
+        return new WallTime(machine.time().cluster().wallMs());
     }
 
     /** Answers a {@link QuorumQuery.Load} or a {@link QuorumQuery.Balance}. May be called on any thread. */
@@ -97,7 +109,7 @@ final class BalancerThread implements AutoCloseable {
                     balancer().reported(machine.applied().image(), load, clock.mono())));
         } else if (report == null || report.isDone()) {
             report = onThread(() ->
-                    BalanceCodec.encode(balancer().report(machine.applied().image(), clock.mono(), clock.wall())));
+                    BalanceCodec.encode(balancer().report(machine.applied().image(), clock.mono(), wall())));
         }
         return report;
     }

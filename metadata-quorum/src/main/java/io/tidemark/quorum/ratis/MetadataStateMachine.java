@@ -68,6 +68,7 @@ final class MetadataStateMachine extends GuardedStateMachine {
     private final DecisionMaker decisions;
     private final NodeClock clock;
     private final FatalHandler fatal;
+    private final ControllerClock time;
     private final Proposals proposals;
     private final SnapshotStore snapshots;
     private final RecordFeed feed;
@@ -124,11 +125,14 @@ final class MetadataStateMachine extends GuardedStateMachine {
                 clock,
                 random);
         this.historyReads = new HistoryReads(name, directory, () -> raftLog().getLastCommittedIndex());
-        this.proposals = new Proposals(nodeId, decisions, clock, random, this::term, () -> applied.image(), stamps);
+        this.time = new ControllerClock(settings, clock);
+        this.proposals = new Proposals(
+                nodeId, decisions, clock, time.cluster(), random, this::term, () -> applied.image(), stamps);
         this.answers = new QueryAnswers(
                 settings.clusterId(),
                 decisions,
                 clock,
+                time,
                 this::term,
                 this::applied,
                 this::status,
@@ -141,6 +145,10 @@ final class MetadataStateMachine extends GuardedStateMachine {
     /** The state that this replica has applied. */
     AppliedState applied() {
         return applied;
+    }
+
+    ControllerClock time() {
+        return time;
     }
 
     SnapshotStore snapshots() {

@@ -10,6 +10,7 @@ import io.tidemark.model.metadata.MetadataEntry;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumReply;
 import io.tidemark.model.metadata.Stamp;
+import io.tidemark.node.ClusterClock;
 import io.tidemark.node.Complaints;
 import io.tidemark.quorum.core.Decision;
 import java.io.IOException;
@@ -31,6 +32,7 @@ final class Proposals {
     private final int nodeId;
     private final DecisionMaker decisions;
     private final NodeClock clock;
+    private final ClusterClock time;
     private final RandomGenerator random;
     private final LongSupplier term;
     private final Supplier<ClusterImage> applied;
@@ -42,6 +44,7 @@ final class Proposals {
             int nodeId,
             DecisionMaker decisions,
             NodeClock clock,
+            ClusterClock time,
             RandomGenerator random,
             LongSupplier term,
             Supplier<ClusterImage> applied,
@@ -49,6 +52,7 @@ final class Proposals {
         this.nodeId = nodeId;
         this.decisions = decisions;
         this.clock = clock;
+        this.time = time;
         this.random = random;
         this.term = term;
         this.applied = applied;
@@ -109,7 +113,7 @@ final class Proposals {
         MetadataEntry entry;
         byte[] bytes;
         try {
-            long now = clock.wall().ms();
+            long now = time.wallMs();
             ClusterImage image = pending.forTerm(term.getAsLong(), applied);
             basedOn = image.tip();
             entry = decide(image, command, now);
@@ -144,7 +148,7 @@ final class Proposals {
         ClusterImage committed = applied.get();
         Decision decided = decisions.decide(
                 term.getAsLong(), image, committed, command, new WallTime(nowMs), clock.mono(), random.nextLong());
-        long timestampMs = Math.max(image.timestampMs(), nowMs);
+        long timestampMs = Math.max(image.timestampMs(), time.earliestMs());
         return new MetadataEntry(
                 image.tip(),
                 timestampMs,

@@ -28,6 +28,7 @@ final class QueryAnswers {
     private final String clusterId;
     private final DecisionMaker decisions;
     private final NodeClock clock;
+    private final ControllerClock time;
     private final LongSupplier term;
     private final Supplier<AppliedState> applied;
     private final Supplier<QuorumQuery.StatusAnswer> status;
@@ -46,6 +47,7 @@ final class QueryAnswers {
             String clusterId,
             DecisionMaker decisions,
             NodeClock clock,
+            ControllerClock time,
             LongSupplier term,
             Supplier<AppliedState> applied,
             Supplier<QuorumQuery.StatusAnswer> status,
@@ -56,6 +58,7 @@ final class QueryAnswers {
         this.clusterId = clusterId;
         this.decisions = decisions;
         this.clock = clock;
+        this.time = time;
         this.term = term;
         this.applied = applied;
         this.status = status;
@@ -102,6 +105,8 @@ final class QueryAnswers {
                         QueryCodec.encode(new QuorumQuery.LevelsAnswer(MetadataLevel.OLDEST, MetadataLevel.LATEST)));
             } else if (query instanceof QuorumQuery.ClusterId) {
                 answer.complete(clusterId());
+            } else if (query instanceof QuorumQuery.Clocks clocks) {
+                answer.complete(time.answer(clocks));
             } else if (!leading) {
                 answer.complete(QueryCodec.encodeFailure(
                         "only the active controller answers heartbeats and questions about members"));
@@ -150,7 +155,7 @@ final class QueryAnswers {
                 beat.shouldShutDown(),
                 here.image().index(),
                 here.image().level() >= MetadataLevel.CONTROLLER_CLOCK
-                        ? clock.wall().ms()
+                        ? time.cluster().earliestMs()
                         : 0);
     }
 

@@ -319,6 +319,11 @@ public final class QuorumServer implements AutoCloseable {
         return balancer.warning();
     }
 
+    /** Says what is wrong with the clock of this controller. */
+    public Optional<String> clockWarning() {
+        return machine.time().cluster().warning();
+    }
+
     MetadataStateMachine machine() {
         return machine;
     }

@@ -34,6 +34,7 @@ final class Snapshotter implements AutoCloseable {
     private final RaftGroupId groupId;
     private final NodeClock clock;
     private final HistoryKeeper history;
+    private final long historyMs;
     private final long intervalMs;
     private final long maxBytes;
     private final ClientId clientId = ClientId.randomId();
@@ -57,6 +58,7 @@ final class Snapshotter implements AutoCloseable {
         this.groupId = groupId;
         this.clock = clock;
         this.history = history;
+        this.historyMs = settings.history().maxAgeMs();
         this.intervalMs = settings.snapshotIntervalMs();
         this.maxBytes = settings.snapshotBytes();
         this.lastMs = clock.mono().ms();
@@ -64,6 +66,7 @@ final class Snapshotter implements AutoCloseable {
         this.lastTip = machine.applied().image().index();
         this.thread =
                 new ScheduledThreadPoolExecutor(1, Threads.daemon("controller-" + settings.nodeId() + "-snapshots"));
+        thread.scheduleWithFixedDelay(machine.time()::tick, 0, CHECK_MS, TimeUnit.MILLISECONDS);
         thread.scheduleWithFixedDelay(this::check, CHECK_MS, CHECK_MS, TimeUnit.MILLISECONDS);
     }
 
@@ -143,7 +146,9 @@ final class Snapshotter implements AutoCloseable {
     private void keepHistory(long applied) {
         try {
             history.keep(applied);
-            history.trim(clock.wall().ms());
+            // The files are dated by this machine's clock, which may be behind.
+            history.trim(Math.min(
+                    clock.wall().ms(), machine.time().cluster().trusted().judging(historyMs)));
         } catch (IOException | RuntimeException e) {
             LOG.warn("cannot keep the history of the metadata up to index {}", applied, e);
         }

@@ -2,6 +2,7 @@ package io.tidemark.model.codec;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.tidemark.model.codec.proto.CompareClocksP;
 import io.tidemark.model.codec.proto.DoneP;
 import io.tidemark.model.codec.proto.HeartbeatAnswerP;
 import io.tidemark.model.codec.proto.HeartbeatP;
@@ -81,6 +82,10 @@ public final class QueryCodec {
             builder.setLevels(DoneP.getDefaultInstance());
         } else if (query instanceof QuorumQuery.Compare compare) {
             builder.setCompare(StampCodec.of(compare.stamp()));
+        } else if (query instanceof QuorumQuery.Clocks clocks) {
+            builder.setClocks(CompareClocksP.newBuilder()
+                    .setBroker(clocks.brokerId())
+                    .setClocks(ClockCodec.of(clocks.readings())));
         } else if (query instanceof QuorumQuery.ClusterId) {
             builder.setClusterId(DoneP.getDefaultInstance());
         } else {
@@ -120,6 +125,10 @@ public final class QueryCodec {
             case BALANCE -> new QuorumQuery.Balance();
             case LEVELS -> new QuorumQuery.Levels();
             case COMPARE -> new QuorumQuery.Compare(StampCodec.stamp(query.getCompare()));
+            case CLOCKS ->
+                new QuorumQuery.Clocks(
+                        query.getClocks().getBroker(),
+                        ClockCodec.readings(query.getClocks().getClocks()));
             case CLUSTER_ID -> new QuorumQuery.ClusterId();
             case READ_PART ->
                 new QuorumQuery.ReadPart(

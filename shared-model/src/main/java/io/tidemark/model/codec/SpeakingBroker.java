@@ -5,6 +5,7 @@ import com.google.protobuf.WireFormat;
 import io.tidemark.model.codec.proto.AlterPartitionP;
 import io.tidemark.model.codec.proto.BrokerRefP;
 import io.tidemark.model.codec.proto.BrokerStateP;
+import io.tidemark.model.codec.proto.CompareClocksP;
 import io.tidemark.model.codec.proto.HeartbeatP;
 import io.tidemark.model.codec.proto.LoadP;
 import io.tidemark.model.codec.proto.QuorumCommandP;
@@ -49,7 +50,9 @@ public final class SpeakingBroker {
             QuorumQueryP.HEARTBEAT_FIELD_NUMBER,
             List.of(HeartbeatP.BROKER_FIELD_NUMBER),
             QuorumQueryP.LOAD_FIELD_NUMBER,
-            List.of(LoadP.BROKER_FIELD_NUMBER));
+            List.of(LoadP.BROKER_FIELD_NUMBER),
+            QuorumQueryP.CLOCKS_FIELD_NUMBER,
+            List.of(CompareClocksP.BROKER_FIELD_NUMBER));
 
     private SpeakingBroker() {}
 
@@ -58,7 +61,7 @@ public final class SpeakingBroker {
         return find(command, COMMANDS);
     }
 
-    /** Empty for all queries but heartbeats and loads. Throws {@link UnreadableException} for damage and for several kinds. */
+    /** Empty for all queries but heartbeats, loads and clocks. Throws {@link UnreadableException} for damage and for several kinds. */
     public static OptionalInt ofQuery(ByteBuffer query) {
         return find(query, QUERIES);
     }

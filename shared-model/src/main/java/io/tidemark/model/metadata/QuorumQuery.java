@@ -1,5 +1,6 @@
 package io.tidemark.model.metadata;
 
+import io.tidemark.model.ClockReading;
 import io.tidemark.model.PartitionId;
 import java.util.List;
 import java.util.Map;
@@ -20,8 +21,8 @@ public sealed interface QuorumQuery {
      * @param caughtUp true if the broker has applied its own registration
      * @param shouldShutDown true if the broker may stop now (R7.11)
      * @param metadataIndex last entry that the controller has applied; 0 from versions that do not send it
-     * @param wallClockMs the time on the controller's clock. This is not the timestamp of an entry, since those never
-     *     go back. 0 below {@link MetadataLevel#CONTROLLER_CLOCK}
+     * @param wallClockMs the cluster's time, with which a broker of release 0.5 compares its clock. This is not the
+     *     timestamp of an entry, since those never go back. 0 below {@link MetadataLevel#CONTROLLER_CLOCK}
      */
     record HeartbeatAnswer(
             ErrorCode error,
@@ -237,6 +238,9 @@ public sealed interface QuorumQuery {
     record Levels() implements QuorumQuery {}
 
     record LevelsAnswer(int oldest, int latest) {}
+
+    /** Tells a controller the clocks that a broker knows, and asks for those that it knows; any controller answers. */
+    record Clocks(int brokerId, List<ClockReading> readings) implements QuorumQuery {}
 
     /** Asks for the cluster's id. Over gRPC any controller answers, also if the request names another cluster. */
     record ClusterId() implements QuorumQuery {}

@@ -36,7 +36,7 @@ public record ProcessFacts(
         boolean ofWholeMachine = kernelFile("meminfo").matches("(?s)MemTotal: *" + (memory >> 10) + " kB.*");
         String swappiness = kernelFile("sys/vm/swappiness");
         return new ProcessFacts(
-                kernelFile("sys/kernel/random/boot_id"),
+                thisMachine(),
                 // Each container sees its own cgroup as the root, so the host name tells containers apart.
                 ofWholeMachine ? "" : kernelFile("sys/kernel/hostname") + " " + kernelFile("self/cgroup"),
                 Runtime.getRuntime().availableProcessors(),
@@ -47,6 +47,11 @@ public record ProcessFacts(
                 swappiness.isEmpty() ? -1 : Integer.parseInt(swappiness),
                 system.getMaxFileDescriptorCount(),
                 Runtime.version().feature());
+    }
+
+    /** Names the running kernel, whose clock all its processes and containers share. Empty if the system does not say. */
+    public static String thisMachine() {
+        return kernelFile("sys/kernel/random/boot_id");
     }
 
     /** Returns the text of a file below /proc; an empty one if this system lacks the file. */

@@ -22,6 +22,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.requests.ProduceRequest;
 import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.common.utils.Time;
 
 /** Handles the rows of a producer's request, each of which has one batch (R5.1-R5.11). */
 final class BatchHandler implements RowHandler {
@@ -30,10 +31,12 @@ final class BatchHandler implements RowHandler {
 
     private final Supplier<ClusterImage> image;
     private final Partitions partitions;
+    private final Time time;
 
-    BatchHandler(Supplier<ClusterImage> image, Partitions partitions) {
+    BatchHandler(Supplier<ClusterImage> image, Partitions partitions, Time time) {
         this.image = image;
         this.partitions = partitions;
+        this.time = time;
     }
 
     @Override
@@ -85,7 +88,7 @@ final class BatchHandler implements RowHandler {
         TopicPartition name = new TopicPartition(topic.name(), data.index());
         ProducedBatch batch;
         try {
-            batch = ProducedBatch.of(name, (MemoryRecords) data.records(), answer.call(), answer.outcomeOf(row));
+            batch = ProducedBatch.of(time, name, (MemoryRecords) data.records(), answer.call(), answer.outcomeOf(row));
         } catch (ApiException e) {
             answer.refuse(row, Errors.forException(e), e.getMessage());
             return;

@@ -16,6 +16,7 @@ import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ProduceRequest;
+import org.apache.kafka.common.utils.Time;
 
 /**
  * Handles Produce: passes the batches of each partition to the loop of that partition, and responds when all outcomes
@@ -33,10 +34,10 @@ public final class ProduceHandler implements ApiHandler {
     private final RowHandler batches;
     private final RowHandler copies;
 
-    public ProduceHandler(Supplier<ClusterImage> image, Partitions partitions) {
+    public ProduceHandler(Supplier<ClusterImage> image, Partitions partitions, Time time) {
         this.image = image;
         this.partitions = partitions;
-        this.batches = new BatchHandler(image, partitions);
+        this.batches = new BatchHandler(image, partitions, time);
         this.copies = new CopyHandler(partitions);
     }
 

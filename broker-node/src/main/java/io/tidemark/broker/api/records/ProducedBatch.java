@@ -80,6 +80,7 @@ final class ProducedBatch implements ClientBatch {
         }
     }
 
+    private final Time time;
     private final TopicPartition name;
     private final MemoryRecords records;
     private final BatchHeader header;
@@ -87,7 +88,9 @@ final class ProducedBatch implements ClientBatch {
     private final Outcome outcome;
     private long logAppendTimeMs = -1;
 
-    private ProducedBatch(TopicPartition name, MemoryRecords records, BatchHeader header, Call call, Outcome outcome) {
+    private ProducedBatch(
+            Time time, TopicPartition name, MemoryRecords records, BatchHeader header, Call call, Outcome outcome) {
+        this.time = time;
         this.name = name;
         this.records = records;
         this.header = header;
@@ -99,7 +102,7 @@ final class ProducedBatch implements ClientBatch {
      * Reads the batch of a partition and retains its frame. Throws ApiException if the records are not exactly one
      * batch of format v2.
      */
-    static ProducedBatch of(TopicPartition name, MemoryRecords records, Call call, Outcome outcome) {
+    static ProducedBatch of(Time time, TopicPartition name, MemoryRecords records, Call call, Outcome outcome) {
         if (records == null || records.buffer().remaining() < MAGIC_AT + 1) {
             throw new InvalidRecordException("a produce request must have one batch per partition");
         }
@@ -135,7 +138,7 @@ final class ProducedBatch implements ClientBatch {
                     + " of Produce or a later one; upgrade the client, or use another compression.type");
         }
         call.retainFrame();
-        return new ProducedBatch(name, records, header, call, outcome);
+        return new ProducedBatch(time, name, records, header, call, outcome);
     }
 
     @Override
@@ -208,8 +211,7 @@ final class ProducedBatch implements ClientBatch {
         }
         ByteBuffer stored = PlainRecords.isConsistent(header) && isStreamed(source, target)
                 ? assigned(
-                        new StreamedBatch(name, records, header, settings, Time.SYSTEM.milliseconds())
-                                .validated(target),
+                        new StreamedBatch(name, records, header, settings, time.milliseconds()).validated(target),
                         baseOffset,
                         leaderEpoch)
                 : validatedByKafka(settings, source, target, baseOffset, leaderEpoch);
@@ -235,7 +237,7 @@ final class ProducedBatch implements ClientBatch {
         LogValidator.ValidationResult result = new LogValidator(
                         records,
                         name,
-                        Time.SYSTEM,
+                        time,
                         source,
                         target,
                         settings.compacted(),
@@ -276,7 +278,7 @@ final class ProducedBatch implements ClientBatch {
     }
 
     private boolean areSound(ByteBuffer plain, int maxRecordBytes, TopicSettings settings) {
-        long now = Time.SYSTEM.milliseconds();
+        long now = time.milliseconds();
         long latest = settings.timestampAfterMaxMs() > Long.MAX_VALUE - now
                 ? Long.MAX_VALUE
                 : now + settings.timestampAfterMaxMs();

@@ -2,12 +2,14 @@ package io.tidemark.broker.controllers.link;
 
 import com.google.common.base.Throwables;
 import io.tidemark.config.QuorumVoter;
+import io.tidemark.model.codec.ClockCodec;
 import io.tidemark.model.codec.QueryCodec;
 import io.tidemark.model.codec.UnreadableException;
 import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.QuorumQuery;
 import io.tidemark.model.metadata.QuorumQuery.Members;
 import io.tidemark.model.metadata.QuorumQuery.MembersAnswer;
+import io.tidemark.node.ClusterClock;
 import io.tidemark.node.OtherClusterException;
 import io.tidemark.node.Threads;
 import java.util.List;
@@ -126,6 +128,29 @@ final class MembersReader implements AutoCloseable {
         } else {
             later(() -> ask(index, result, deadlineNanos), result);
         }
+    }
+
+    /** See {@link QuorumLink#compareClocks}. */
+    CompletableFuture<Boolean> compareClocks(int broker, ClusterClock clock) {
+        adoptNewList();
+        List<QuorumVoter> voters = leader.voters();
+        CompletableFuture<Boolean> most = new CompletableFuture<>();
+        AtomicInteger answered = new AtomicInteger();
+        CompletableFuture<?>[] answers = voters.stream()
+                .map(voter -> caller.read(
+                                voter, QueryCodec.encode(new QuorumQuery.Clocks(broker, clock.tell(voter.id()))))
+                        .thenAccept(reply -> {
+                            if (reply.isSuccess()) {
+                                clock.hear(ClockCodec.decodeAnswer(
+                                        reply.getMessage().getContent().toByteArray()));
+                                if (answered.incrementAndGet() > voters.size() / 2) {
+                                    most.complete(true);
+                                }
+                            }
+                        }))
+                .toArray(CompletableFuture[]::new);
+        CompletableFuture.allOf(answers).whenComplete((all, failure) -> most.complete(false));
+        return most;
     }
 
     /** Sends a query to the active controller, and returns its encoded answer. */

@@ -13,6 +13,7 @@ import io.tidemark.model.metadata.QuorumQuery.Heartbeat;
 import io.tidemark.model.metadata.QuorumQuery.HeartbeatAnswer;
 import io.tidemark.model.metadata.QuorumQuery.MembersAnswer;
 import io.tidemark.model.metadata.QuorumReply;
+import io.tidemark.node.ClusterClock;
 import io.tidemark.tls.NodeIdentity;
 import java.util.List;
 import java.util.Map;
@@ -36,7 +37,7 @@ public final class QuorumLink implements QuorumPort, QuorumMembership, AutoClose
     private final ImageCheck check = new ImageCheck();
     private RecordFollower follower;
     private HeartbeatSender heartbeats;
-    /** Created for the first query, because queries are rare. */
+    /** Created for the first query. */
     private MembersReader members;
 
     private boolean closed;
@@ -77,6 +78,14 @@ public final class QuorumLink implements QuorumPort, QuorumMembership, AutoClose
     @Override
     public CompletionStage<BalanceReport> balance() {
         return asking(reader -> reader.askActive(new QuorumQuery.Balance())).thenApply(BalanceCodec::decodeReport);
+    }
+
+    /**
+     * Exchanges readings of clocks with every controller. Does not block. The result is true as soon as most have answered,
+     * and false if too many have failed to.
+     */
+    public CompletionStage<Boolean> compareClocks(int broker, ClusterClock clock) {
+        return asking(reader -> reader.compareClocks(broker, clock)).exceptionally(closed -> false);
     }
 
     /** Returns the answer that {@link QuorumQuery.Load} describes. */

@@ -3,6 +3,7 @@ package io.tidemark.broker.coordinator.group;
 import io.tidemark.config.GroupKeys;
 import io.tidemark.config.Key;
 import io.tidemark.config.NodeRole;
+import io.tidemark.model.TrustedTime;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.QuorumCommand;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.coordinator.group.GroupConfigManager;
@@ -60,6 +62,17 @@ public final class GroupSettings {
         parsed.follow(image, brokerId);
         retention = OffsetRetention.of(
                 given.get(OffsetRetention.KEY), image.brokerFiles().all().votes(OffsetRetention.KEY));
+    }
+
+    /** Returns the coordinator's settings, with which offsets expire only by the trusted time (R3.18). */
+    GroupCoordinatorConfig expiringBy(Supplier<TrustedTime> trusted) {
+        return new GroupCoordinatorConfig(parsed) {
+            @Override
+            public long offsetsRetentionMs() {
+                TrustedTime time = trusted.get();
+                return time.nowMs() < 0 ? Long.MAX_VALUE : time.lengthened(coordinator.offsetsRetentionMs());
+            }
+        };
     }
 
     OffsetRetention retention() {

@@ -12,6 +12,7 @@ import io.tidemark.broker.core.transaction.Producer;
 import io.tidemark.broker.partition.loop.Partitions;
 import io.tidemark.broker.storage.log.TopicSettings;
 import io.tidemark.model.Cut;
+import io.tidemark.model.TrustedTime;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.PartitionState;
@@ -70,7 +71,8 @@ public final class Groups implements AutoCloseable {
      * @param shareStates keeps the state of share partitions
      * @param logEnds finds the log end offsets for the lag of share groups
      * @param self describes a request of this broker itself
-     * @param soundTime returns the wall clock; negative while it must not decide what has expired
+     * @param time dates the offsets
+     * @param trusted returns the time that decides which have expired
      * @param heapMegabytes the limits of groups follow from it
      */
     public record Services(
@@ -79,7 +81,8 @@ public final class Groups implements AutoCloseable {
             PartitionMetadataClient logEnds,
             SavedOffsets savedOffsets,
             Function<ApiKeys, AuthorizableRequestContext> self,
-            LongSupplier soundTime,
+            Time time,
+            Supplier<TrustedTime> trusted,
             long heapMegabytes) {}
 
     private final int brokerId;
@@ -142,7 +145,7 @@ public final class Groups implements AutoCloseable {
     }
 
     private long restedBeforeMs() {
-        return Math.max(0, services.soundTime().getAsLong())
+        return Math.max(0, services.trusted().get().judging(settings.retention().leastRestMs()))
                 - settings.retention().leastRestMs();
     }
 
@@ -303,8 +306,9 @@ public final class Groups implements AutoCloseable {
         public GroupCoordinator start(
                 CoordinatorLoader<CoordinatorRecord> loader, PartitionWriter writer, int partitions) {
             Metrics metrics = new Metrics(Time.SYSTEM);
-            GroupCoordinatorService service = new GroupCoordinatorService.Builder(brokerId, settings.coordinator())
-                    .withTime(Time.SYSTEM)
+            GroupCoordinatorService service = new GroupCoordinatorService.Builder(
+                            brokerId, settings.expiringBy(services.trusted()))
+                    .withTime(services.time())
                     .withTimer(new SystemTimerReaper("group-coordinator-reaper", new SystemTimer("group-coordinator")))
                     .withLoader(loader)
                     .withWriter(writer)

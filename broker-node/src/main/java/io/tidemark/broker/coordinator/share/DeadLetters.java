@@ -82,8 +82,12 @@ public final class DeadLetters {
                             (key, value) -> {})
                     .log()
                     .maxMessageBytes();
-            LetterBatch batch =
-                    new LetterBatch(place.key().group(), place.partition().name(), runs, maxBytes);
+            LetterBatch batch = new LetterBatch(
+                    place.key().group(),
+                    place.partition().name(),
+                    runs,
+                    maxBytes,
+                    place.context().wallClock().getAsLong());
             fill(batch, settings.copiesRecords(), records -> send(name, target, batch, records));
         }
     }

@@ -40,7 +40,7 @@ final class LetterBatch {
     private final LogName source;
     private final List<Run> runs;
     private final int maxBytes;
-    private final long nowMs = System.currentTimeMillis();
+    private final long nowMs;
     private final List<SimpleRecord> letters = new ArrayList<>();
     private long bytes = BatchHeader.SIZE;
     /** The position in {@link #runs} of the range that is being added. */
@@ -51,7 +51,8 @@ final class LetterBatch {
     private boolean full;
 
     /** @param maxBytes the {@code max.message.bytes} of the letters' topic */
-    LetterBatch(String group, LogName source, List<Run> runs, int maxBytes) {
+    LetterBatch(String group, LogName source, List<Run> runs, int maxBytes, long nowMs) {
+        this.nowMs = nowMs;
         this.group = group;
         this.source = source;
         this.runs = runs;

@@ -5,6 +5,7 @@ import io.tidemark.broker.coordinator.group.ShareSettings;
 import io.tidemark.broker.partition.loop.Partitions;
 import io.tidemark.broker.storage.log.TopicSettings;
 import io.tidemark.model.metadata.ClusterImage;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -21,7 +22,8 @@ public record ShareContext(
         Partitions partitions,
         QuorumPort quorum,
         QuorumPort policed,
-        SharePeers peers) {
+        SharePeers peers,
+        LongSupplier wallClock) {
     /** Says why this broker serves no share groups now; null if it does (Q2.8). */
     public String refusal() {
         return settings.refusal(image.get().level());

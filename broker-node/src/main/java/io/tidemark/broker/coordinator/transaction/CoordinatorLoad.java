@@ -77,7 +77,7 @@ final class CoordinatorLoad implements StateReader.Load {
         long logEnd = host.replica().stagedEnd();
         int lastLoss = host.state().history().lastLoss();
         MonoTime now = loop.now();
-        WallTime wall = context.wallTime();
+        WallTime wall = context.timeOfLoad();
         beside(() -> {
             LoadedIds ids = replay.ids();
             int count = ids.size();

@@ -6,6 +6,7 @@ import io.tidemark.broker.core.transaction.TransactionSettings;
 import io.tidemark.broker.net.peer.PeerLink;
 import io.tidemark.broker.partition.loop.PartitionLoop;
 import io.tidemark.broker.partition.loop.Partitions;
+import io.tidemark.model.TrustedTime;
 import io.tidemark.model.WallTime;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.Endpoint;
@@ -43,6 +44,7 @@ public record TransactionContext(
         GroupMarkers groups,
         BiFunction<PartitionLoop, Endpoint, PeerLink> peers,
         LongSupplier wallClock,
+        Supplier<TrustedTime> trusted,
         LongSupplier newestConnection) {
 
     /** The topic in which the coordinators keep their state. */
@@ -90,6 +92,11 @@ public record TransactionContext(
         TopicState topic = image.get().topic(TOPIC);
         return settings.dividedAmong(
                 topic == null ? 1 : Math.max(1, topic.partitions().size()));
+    }
+
+    /** The time from which the ages of loaded ids and transactions follow. Without one, they count from the load (R3.18). */
+    WallTime timeOfLoad() {
+        return new WallTime(trusted.get().judging(settings.idExpirationMs()));
     }
 
     WallTime wallTime() {

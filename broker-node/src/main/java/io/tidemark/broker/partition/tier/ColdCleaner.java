@@ -9,6 +9,7 @@ import io.tidemark.broker.storage.log.SegmentLog;
 import io.tidemark.broker.storage.remote.Manifest;
 import io.tidemark.broker.storage.remote.RemoteObject;
 import io.tidemark.broker.storage.remote.RemoteStore;
+import io.tidemark.model.TrustedTime;
 import io.tidemark.model.metadata.TierPointer;
 import java.io.IOException;
 import java.util.List;
@@ -133,11 +134,11 @@ final class ColdCleaner {
     }
 
     private ColdLog judge() throws IOException {
-        long wallMs = tier.ports.soundWallMs().getAsLong();
-        if (offer == null || manifest == null || wallMs == SegmentLog.NO_CLOCK) {
+        TrustedTime time = tier.ports.trusted().get();
+        if (offer == null || manifest == null || time.nowMs() == SegmentLog.NO_CLOCK) {
             return null;
         }
-        ColdLog log = ColdLog.of(manifest, objects, offer.terms(), wallMs);
+        ColdLog log = ColdLog.of(manifest, objects, offer.terms(), time);
         offer.partition().status(offer.partition().status().with(log.backlog()));
         return log.backlog().due() ? log : null;
     }

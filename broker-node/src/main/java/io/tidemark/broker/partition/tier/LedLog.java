@@ -7,6 +7,7 @@ import io.tidemark.broker.partition.loop.PartitionLoop;
 import io.tidemark.broker.storage.log.LogBase;
 import io.tidemark.broker.storage.remote.RemoteStore;
 import io.tidemark.model.PartitionId;
+import io.tidemark.model.TrustedTime;
 import io.tidemark.model.metadata.TierPointer;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,10 +40,10 @@ final class LedLog {
 
     /** Completes with null while the replica has not taken up its role. */
     CompletableFuture<LogTier.Look> look() {
-        long wallMs = tier.ports.soundWallMs().getAsLong();
+        TrustedTime time = tier.ports.trusted().get();
         return onLoop((host, result) -> {
             log = host.tier();
-            log.look(epoch, wallMs, result);
+            log.look(epoch, time, result);
         });
     }
 

@@ -94,7 +94,7 @@ final class Leftovers {
      * first.
      */
     private void erase(TopicId topic, long erasedMs) {
-        boolean last = tier.ports.soundWallMs().getAsLong() - erasedMs >= tier.limits.sweepMs();
+        boolean last = tier.ports.trusted().get().judging(tier.limits.sweepMs()) - erasedMs >= tier.limits.sweepMs();
         Job job = erased.compute(topic, (id, known) -> known == null || last && !known.last ? new Job() : known);
         job.last |= last;
         Tier.Ports ports = tier.ports;

@@ -9,6 +9,7 @@ import io.tidemark.broker.storage.remote.RemoteSizes;
 import io.tidemark.broker.storage.remote.RemoteStore;
 import io.tidemark.config.TierConfig;
 import io.tidemark.model.PartitionId;
+import io.tidemark.model.TrustedTime;
 import io.tidemark.model.metadata.BrokerKeys;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.PartitionState;
@@ -20,6 +21,7 @@ import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,7 +32,7 @@ public final class Tier {
 
     /**
      * @param home runs all work of this package, one task at a time, and never within the caller
-     * @param soundWallMs returns the wall time, or -1 if that must not decide what has expired
+     * @param trusted returns the time that decides what has expired
      * @param topicDefaults returns the settings of a topic that sets none, for the manifests
      */
     public record Ports(
@@ -43,7 +45,7 @@ public final class Tier {
             Executor home,
             MonoClock clock,
             LongSupplier wallMs,
-            LongSupplier soundWallMs,
+            Supplier<TrustedTime> trusted,
             LongSupplier random,
             Function<ClusterImage, Map<String, String>> topicDefaults) {}
 

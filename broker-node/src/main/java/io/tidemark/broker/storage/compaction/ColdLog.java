@@ -7,6 +7,7 @@ import io.tidemark.broker.storage.remote.Compacted;
 import io.tidemark.broker.storage.remote.Manifest;
 import io.tidemark.broker.storage.remote.RemoteObject;
 import io.tidemark.broker.storage.remote.TierSpan;
+import io.tidemark.model.TrustedTime;
 import java.io.IOException;
 import java.util.List;
 
@@ -30,7 +31,10 @@ public record ColdLog(
      *
      * @param all the objects of the manifest
      */
-    public static ColdLog of(Manifest manifest, List<RemoteObject> all, Terms terms, long wallMs) throws IOException {
+    public static ColdLog of(Manifest manifest, List<RemoteObject> all, Terms terms, TrustedTime time)
+            throws IOException {
+        long wallMs = time.nowMs();
+        LogSettings.Compaction wanted = terms.settings.compaction();
         Compacted state = manifest.compacted();
         long end = Math.min(
                 terms.localStart, manifest.producers().oldestOpenTransaction().orElse(Long.MAX_VALUE));
@@ -41,10 +45,17 @@ public record ColdLog(
         // The store has the only compacted copy, so its own settled offset is the bound (H21).
         long removableTo = state.settlement().removableTo(terms.removes ? settledTo : 0);
         long quietMs = terms.logEnd > terms.localStart ? 0 : wallMs - manifest.newestMs();
-        Settling settling = new Settling(wallMs, settledTo, removableTo, state.left(), quietMs, obstacle);
+        Settling settling = new Settling(
+                wallMs,
+                time.uncountedMs(wanted.deleteRetentionMs()),
+                settledTo,
+                removableTo,
+                state.left(),
+                quietMs,
+                obstacle);
         SealedLog.Limit limit = end < terms.localStart ? SealedLog.Limit.OPEN_TRANSACTION : SealedLog.Limit.LOCAL_START;
-        Backlog backlog =
-                Backlog.of(below, firstDirty, terms.settings.compaction(), settling, manifest.bytes(), limit, wallMs);
+        Backlog backlog = Backlog.of(
+                below, firstDirty, wanted, settling, manifest.bytes(), limit, time.judging(wanted.minLagMs()));
         return new ColdLog(below.subList(0, backlog.segments()), terms.settings, backlog, firstDirty, manifest.end());
     }
 }

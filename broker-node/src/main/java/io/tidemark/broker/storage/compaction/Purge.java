@@ -75,7 +75,7 @@ final class Purge {
 
     /** True if the tombstones or the marker of the batch go. */
     boolean takes(BatchHeader batch) {
-        return covers(batch) && batch.hasHorizon() && terms.nowMs() >= removableFromMs(batch);
+        return covers(batch) && batch.hasHorizon() && terms.judgingMs() >= removableFromMs(batch);
     }
 
     /**

@@ -110,8 +110,9 @@ public final class CleanedLog {
      * Lets a round over these segments settle the log, and purge it below the bound (G1.30).
      *
      * @param nowMs wall clock
+     * @param uncountedMs see {@link Settling}
      */
-    public void allowSettling(SealedLog sealed, long bound, long nowMs) {
+    public void allowSettling(SealedLog sealed, long bound, long nowMs, long uncountedMs) {
         if (sealed.logEnd != quietAt) {
             quietAt = sealed.logEnd;
             quietSinceMs = nowMs;
@@ -123,7 +124,13 @@ public final class CleanedLog {
                 .orElse(unreadable >= segments.first().base() ? unreadable : -1);
         Settlement now = settlement();
         sealed.settles(new Settling(
-                nowMs, now.settledTo(), now.removableTo(bound), settled.removables(), nowMs - quietSinceMs, obstacle));
+                nowMs,
+                uncountedMs,
+                now.settledTo(),
+                now.removableTo(bound),
+                settled.removables(),
+                nowMs - quietSinceMs,
+                obstacle));
     }
 
     /**

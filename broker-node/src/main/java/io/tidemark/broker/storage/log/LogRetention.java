@@ -36,6 +36,9 @@ public final class LogRetention {
     /** See {@link #release}. */
     private long releasedTo;
 
+    /** See {@link #lengthen}. */
+    private long uncountedMs;
+
     /** True from a round that has changed the {@link LogBase} until that is in its file. */
     private boolean baseChanged;
 
@@ -57,6 +60,11 @@ public final class LogRetention {
      */
     public void takeBase() throws IOException {
         baseAt(segments.first().base());
+    }
+
+    /** Lets a {@link #round} keep records for so much longer than retention.ms (R3.18). */
+    public void lengthen(long ms) {
+        uncountedMs = ms;
     }
 
     /** The record from the future because of which retention.ms deletes nothing, as of the last round (G2.3). */
@@ -174,7 +182,10 @@ public final class LogRetention {
             LogSettings.Retention keep = log.settings().retention();
             // Remote records would go with this segment, and they may have later timestamps.
             boolean first = log.logStartOffset() >= oldest.base();
-            if (first && byAge(nowMs) && agesFromMs(oldest) >= 0 && agesFromMs(oldest) < nowMs - keep.ms()) {
+            if (first
+                    && byAge(nowMs)
+                    && agesFromMs(oldest) >= 0
+                    && agesFromMs(oldest) < nowMs - uncountedMs - keep.ms()) {
                 return Reason.AGE;
             }
             if (keep.bytes() >= 0 && segments.bytesBehind(oldest, oldest.size) >= keep.bytes()) {

@@ -17,6 +17,7 @@ import io.tidemark.broker.storage.log.SealedLog;
 import io.tidemark.broker.storage.log.SegmentLog;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.Settlement;
+import io.tidemark.model.TrustedTime;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.TopicState;
 import java.io.IOException;
@@ -228,7 +229,7 @@ class CompactedPartitionTest extends HandDrivenBroker implements Cleaner.Host {
         topic = configured("cleanup.policy", "compact", "internal.segment.bytes", "1", "flush.messages", "1");
         write("a", "a", "a");
         long size = host().sizeInBytes();
-        host().compaction().offerTo(cleaner, WRITTEN_MS);
+        host().compaction().offerTo(cleaner, TrustedTime.at(WRITTEN_MS));
 
         configure("cleanup.policy", "delete");
 
@@ -265,7 +266,7 @@ class CompactedPartitionTest extends HandDrivenBroker implements Cleaner.Host {
         topic = configured(
                 "cleanup.policy", "compact,delete", "internal.segment.bytes", "1", "delete.retention.ms", "0");
         write("a");
-        host().upkeep().applyRetention(Long.MAX_VALUE / 2);
+        host().upkeep().applyRetention(TrustedTime.at(Long.MAX_VALUE / 2));
         settle();
         assertThat(host().log().logStartOffset()).isEqualTo(1);
         host().coordinator().read(0, 0, 100, new NothingToRead());
@@ -316,7 +317,7 @@ class CompactedPartitionTest extends HandDrivenBroker implements Cleaner.Host {
     /** Returns the first dirty offset after two looks of the cleaner: the first may only start a sync. */
     private long compactedAt(long wallMs) {
         for (int look = 0; look < 2; look++) {
-            host().compaction().offerTo(cleaner, wallMs);
+            host().compaction().offerTo(cleaner, TrustedTime.at(wallMs));
             for (settle(); !cleanerTasks.isEmpty(); settle()) {
                 cleanerTasks.remove().run();
             }

@@ -14,6 +14,7 @@ import io.tidemark.broker.partition.traffic.CopyRequest;
 import io.tidemark.broker.storage.log.BatchHeader;
 import io.tidemark.broker.storage.log.Segment;
 import io.tidemark.model.PartitionId;
+import io.tidemark.model.TrustedTime;
 import io.tidemark.model.metadata.BackupOrder;
 import io.tidemark.model.metadata.CopyState;
 import io.tidemark.model.metadata.OwnResource;
@@ -125,7 +126,11 @@ class CopiedTopicTest {
         restart(state().leader());
         name();
         GroupClients.produce(cluster, name, 1, 0, 1);
-        cluster.onLoop(state().leader(), name, 0, host -> host.upkeep().applyRetention(System.currentTimeMillis()));
+        cluster.onLoop(
+                state().leader(),
+                name,
+                0,
+                host -> host.upkeep().applyRetention(TrustedTime.at(System.currentTimeMillis())));
 
         assertThat(clients.read(name)).startsWith("a", large, "untimed", "b").hasSize(5);
         for (int broker : state().replicas()) {

@@ -14,6 +14,7 @@ import io.tidemark.broker.core.transaction.Producer;
 import io.tidemark.broker.core.transaction.Request;
 import io.tidemark.broker.core.transaction.TransactionPartition;
 import io.tidemark.broker.core.transaction.TransactionSettings;
+import io.tidemark.model.TrustedTime;
 import io.tidemark.model.metadata.BalanceReport;
 import io.tidemark.model.metadata.Endpoint;
 import io.tidemark.model.metadata.ErrorCode;
@@ -89,6 +90,7 @@ class FirstTransactionTest extends HandDrivenBroker {
                 null,
                 null,
                 System::currentTimeMillis,
+                () -> TrustedTime.at(System.currentTimeMillis()),
                 () -> 0);
         transactions = new Transactions(context);
         topic = open("t");

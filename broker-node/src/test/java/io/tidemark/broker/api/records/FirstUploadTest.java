@@ -9,6 +9,7 @@ import io.tidemark.broker.storage.remote.RemoteFolder;
 import io.tidemark.broker.storage.remote.RemoteSizes;
 import io.tidemark.broker.storage.remote.RemoteStore;
 import io.tidemark.model.MonoTime;
+import io.tidemark.model.TrustedTime;
 import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.Tiering;
@@ -114,7 +115,7 @@ class FirstUploadTest extends HandDrivenBroker {
                         blocking::add,
                         () -> new MonoTime(nowMs),
                         () -> nowMs,
-                        () -> nowMs,
+                        () -> TrustedTime.at(nowMs),
                         () -> 1,
                         image -> Map.of()),
                 new TierLimits(1, HOUR_MS, 1, HOUR_MS, 1, 1, 1, 1 << 20, 1 << 20, Long.MAX_VALUE),

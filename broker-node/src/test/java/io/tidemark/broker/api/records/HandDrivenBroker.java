@@ -62,6 +62,7 @@ import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.FetchResponse;
 import org.apache.kafka.common.requests.ProduceRequest;
 import org.apache.kafka.common.requests.ProduceResponse;
+import org.apache.kafka.common.utils.Time;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
@@ -131,7 +132,7 @@ abstract class HandDrivenBroker {
         all.forEach(one -> one.wire(partitions, new NoFetchers()));
         publisher = new MetadataPublisher(ReplicaSettings.defaults(1), TopicSettings.defaults(settings), partitions);
         fetch = new FetchHandler(quorum, partitions, TestBroker.LISTENER, 10, 1 << 20, true);
-        produce = new ProduceHandler(quorum, partitions);
+        produce = new ProduceHandler(quorum, partitions, Time.SYSTEM);
         quorum.register(1, "", new Endpoint(TestBroker.LISTENER, "127.0.0.1", 1));
         turn();
     }

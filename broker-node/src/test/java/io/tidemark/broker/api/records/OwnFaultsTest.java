@@ -20,6 +20,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.utils.Time;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -50,6 +51,7 @@ class OwnFaultsTest {
                     "delete");
             try {
                 ProducedBatch.of(
+                                Time.SYSTEM,
                                 new TopicPartition("t", 0),
                                 MemoryRecords.readableRecords(SentBatches.direct(ByteBuffer.wrap(batch))),
                                 FakeCall.ofProduce(),

@@ -25,6 +25,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.MutableRecordBatch;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
 import org.junit.jupiter.api.Tag;
@@ -106,6 +107,7 @@ class ProducedBatchFuzzTest {
             int count;
             try {
                 ProducedBatch produced = ProducedBatch.of(
+                        Time.SYSTEM,
                         new TopicPartition("t", 0),
                         MemoryRecords.readableRecords(batch),
                         call,

@@ -7,6 +7,7 @@ import io.tidemark.broker.api.transactions.InitProducerIdHandler;
 import io.tidemark.broker.app.PassingClients;
 import io.tidemark.broker.coordinator.transaction.ProducerIdSource;
 import io.tidemark.config.ClientLimit;
+import io.tidemark.model.TrustedTime;
 import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.TopicState;
 import java.util.List;
@@ -70,7 +71,7 @@ class ProducerLimitTest extends HandDrivenBroker {
     void b44_expiryAndDeletionMakeRoom() {
         TopicState topic = withProducers("expiring", LIMIT);
         assertThat(partitions.producers().warnings()).hasSize(1);
-        loop.host(topic.partition(0).id()).upkeep().forgetSilentProducers(Long.MAX_VALUE / 2);
+        loop.host(topic.partition(0).id()).upkeep().forgetSilentProducers(TrustedTime.at(Long.MAX_VALUE / 2));
         settle();
         assertThat(partitions.producers().describe()).contains("holds 0 ");
 

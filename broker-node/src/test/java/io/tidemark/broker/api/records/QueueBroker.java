@@ -78,7 +78,8 @@ abstract class QueueBroker extends ManyLoopsBroker {
                 quorum,
                 new SharePeers(quorum, TestBroker.LISTENER, (from, endpoint) -> {
                     throw new AssertionError("the coordinator is on this broker");
-                }));
+                }),
+                System::currentTimeMillis);
         LocalCoordinator local = new LocalCoordinator() {
             @Override
             public Optional<PartitionState> partitionOf(int keyHash) {

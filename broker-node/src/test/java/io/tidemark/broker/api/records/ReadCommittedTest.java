@@ -23,6 +23,7 @@ import io.tidemark.model.EpochAndOffset;
 import io.tidemark.model.MonoTime;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.Settlement;
+import io.tidemark.model.TrustedTime;
 import io.tidemark.model.metadata.Endpoint;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.MetadataRecord;
@@ -108,6 +109,7 @@ class ReadCommittedTest extends HandDrivenBroker {
                 null,
                 null,
                 System::currentTimeMillis,
+                () -> TrustedTime.at(System.currentTimeMillis()),
                 () -> 0));
         quorum.register(2, "", new Endpoint(TestBroker.LISTENER, "127.0.0.1", 2));
         quorum.submit(new QuorumCommand.CreateTopics(

@@ -13,6 +13,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.utils.Time;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -73,6 +74,7 @@ class SlowValidationTest {
 
     private static ProducedBatch batch(FakeCall call, SimpleRecord... records) {
         return ProducedBatch.of(
+                Time.SYSTEM,
                 new TopicPartition("t", 0),
                 MemoryRecords.withRecords(Compression.NONE, records),
                 call,

@@ -33,6 +33,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.storage.internals.log.RecordValidationException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -200,6 +201,7 @@ class StreamedBatchTest {
 
     private static ProducedBatch produced(ByteBuffer sent) {
         return ProducedBatch.of(
+                Time.SYSTEM,
                 NAME,
                 MemoryRecords.readableRecords(SentBatches.direct(sent)),
                 FakeCall.ofProduce(),

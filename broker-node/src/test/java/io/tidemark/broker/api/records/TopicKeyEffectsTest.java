@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.storage.log.SegmentLog;
 import io.tidemark.model.PartitionId;
+import io.tidemark.model.TrustedTime;
 import io.tidemark.model.metadata.TopicState;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.protocol.Errors;
@@ -77,15 +78,15 @@ class TopicKeyEffectsTest extends HandDrivenBroker {
             write(topic, WRITTEN_MS + i * 10_000);
         }
         PartitionHost host = host(topic);
-        host.upkeep().applyRetention(WRITTEN_MS + 1_000);
+        host.upkeep().applyRetention(TrustedTime.at(WRITTEN_MS + 1_000));
         settle();
         assertThat(host.log().logStartOffset()).isZero();
-        host.upkeep().applyRetention(WRITTEN_MS + 1_001);
+        host.upkeep().applyRetention(TrustedTime.at(WRITTEN_MS + 1_001));
         settle();
         assertThat(host.log().logStartOffset()).isEqualTo(1);
 
         configure("retention.ms", "-1", "retention.bytes", "1");
-        host.upkeep().applyRetention(WRITTEN_MS + 1_000_000);
+        host.upkeep().applyRetention(TrustedTime.at(WRITTEN_MS + 1_000_000));
         settle();
         assertThat(host.log().logStartOffset())
                 .as("the newest segment is large enough")

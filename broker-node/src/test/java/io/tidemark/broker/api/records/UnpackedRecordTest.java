@@ -14,6 +14,7 @@ import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.utils.Time;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -58,6 +59,7 @@ class UnpackedRecordTest {
         ByteBuffer batch = MemoryRecords.withRecords(Compression.of(codec).build(), records)
                 .buffer();
         return ProducedBatch.of(
+                        Time.SYSTEM,
                         new TopicPartition("t", 0),
                         MemoryRecords.readableRecords(SentBatches.direct(batch)),
                         FakeCall.ofProduce(),

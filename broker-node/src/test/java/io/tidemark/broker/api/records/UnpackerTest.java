@@ -29,6 +29,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -189,6 +190,7 @@ class UnpackerTest {
         for (int count : new int[] {1, 50, 1000}) {
             ByteBuffer sent = SentBatches.json(codec, count);
             ProducedBatch batch = ProducedBatch.of(
+                    Time.SYSTEM,
                     new TopicPartition("t", 0),
                     MemoryRecords.readableRecords(sent),
                     FakeCall.ofProduce(),

@@ -8,6 +8,7 @@ import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.utils.Time;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
 import org.openjdk.jmh.annotations.Fork;
@@ -55,6 +56,7 @@ public class ValidationBenchmark {
         // batches to be rebuilt.
         batch.putLong(0, 0);
         ProducedBatch produced = ProducedBatch.of(
+                Time.SYSTEM,
                 NAME,
                 MemoryRecords.readableRecords(batch.duplicate()),
                 call,

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.broker.partition.LogTier;
 import io.tidemark.broker.partition.PartitionHost;
+import io.tidemark.model.TrustedTime;
 import io.tidemark.model.metadata.ConfigResource;
 import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.RepairOrder;
@@ -24,12 +25,12 @@ class WorkBeforeFoldersTest extends PendingFolders {
         TopicState topic = withoutFolders("t", 1);
         PartitionHost host = host(topic, 0);
 
-        host.upkeep().applyRetention(1_800_000_000_000L);
-        host.upkeep().forgetSilentProducers(1_800_000_000_000L);
+        host.upkeep().applyRetention(TrustedTime.at(1_800_000_000_000L));
+        host.upkeep().forgetSilentProducers(TrustedTime.at(1_800_000_000_000L));
         host.scrub().offerTo(null);
         host.scrub().carryOut(new RepairOrder(1, null, ""));
         var look = new CompletableFuture<LogTier.Look>();
-        host.tier().look(0, 1_800_000_000_000L, look);
+        host.tier().look(0, TrustedTime.at(1_800_000_000_000L), look);
         directory.checkpointHighWatermarks(Map.of(host.id(), 0L));
         directory.checkpointRecoveryPoints();
         directory.checkpointLogStarts(() -> {});

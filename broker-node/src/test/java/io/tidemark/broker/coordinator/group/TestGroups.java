@@ -6,9 +6,11 @@ import io.tidemark.broker.net.Caller;
 import io.tidemark.broker.partition.loop.Partitions;
 import io.tidemark.broker.storage.log.TopicSettings;
 import io.tidemark.config.ClientLimit;
+import io.tidemark.model.TrustedTime;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
+import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.server.share.persister.NoOpStatePersister;
 
 /** Builds the group coordinator of broker 1, for tests that use no share group. */
@@ -45,7 +47,8 @@ public final class TestGroups {
                         new LogEnds(null),
                         new SavedOffsets(quorum, quorum, quorum),
                         Caller.BROKER::asking,
-                        System::currentTimeMillis,
+                        Time.SYSTEM,
+                        () -> TrustedTime.at(System.currentTimeMillis()),
                         heapMegabytes));
     }
 }

@@ -55,7 +55,7 @@ class LetterBatchTest {
                         .buffer());
         Run rejected = new Run(0, count - 1, RecordState.REJECTED, 1, null, null, Run.NO_PAUSE, 0);
         LetterBatch letters =
-                new LetterBatch("workers", new LogName("jobs", 0), List.of(rejected), LetterBatch.USUAL_BYTES);
+                new LetterBatch("workers", new LogName("jobs", 0), List.of(rejected), LetterBatch.USUAL_BYTES, 0);
         letters.addCopies(((ReadResult.Slice) block.read(0, count, LetterBatch.USUAL_BYTES, true, false)).slice());
         return letters;
     }

@@ -9,7 +9,6 @@ import io.tidemark.broker.core.replica.ReplicaEvent;
 import io.tidemark.broker.core.replica.ReplicaSettings;
 import io.tidemark.broker.core.replica.SessionClock;
 import io.tidemark.broker.health.BrokerMetrics;
-import io.tidemark.broker.health.ClockWatch;
 import io.tidemark.broker.health.DiskPressure;
 import io.tidemark.broker.health.FollowerLag;
 import io.tidemark.broker.health.LagTrend;
@@ -135,7 +134,6 @@ class HealthOfLoopsTest {
     private Partitions partitions;
     private long nowMs = 1_000;
     private final SessionWatch session = new SessionWatch(SESSION_MS);
-    private final ClockWatch clocks = new ClockWatch();
     private final DiskRoom room = new DiskRoom(DiskRoom.AUTOMATIC);
 
     @BeforeEach
@@ -292,16 +290,6 @@ class HealthOfLoopsTest {
     }
 
     @Test
-    void clockThatIsADayAheadIsAWarning() {
-        clocks.told(System.currentTimeMillis() - 86_400_000, MonoClock.SYSTEM.now(), MonoClock.SYSTEM.now());
-        assertThat(lines(warnings()))
-                .singleElement()
-                .asString()
-                .startsWith("the clock of this broker is 86")
-                .contains(" s ahead of the active controller's: ");
-    }
-
-    @Test
     void unreadableVolumeIsAWarning(@TempDir Path elsewhere) throws IOException {
         Files.move(root, elsewhere.resolve("gone"));
         assertThat(lines(warnings()))
@@ -333,7 +321,6 @@ class HealthOfLoopsTest {
                 LAG_LIMIT_MS,
                 session,
                 new LagTrend(LAG_LIMIT_MS),
-                clocks,
                 new SlowMachine(MonoClock.SYSTEM),
                 ofLoop -> List.of());
     }

@@ -19,6 +19,7 @@ import io.tidemark.broker.storage.remote.RemoteObject;
 import io.tidemark.broker.storage.remote.RemoteSizes;
 import io.tidemark.broker.storage.remote.Rewrite;
 import io.tidemark.model.EpochHistory;
+import io.tidemark.model.TrustedTime;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -132,7 +133,8 @@ final class ColdPartition {
     }
 
     ColdLog look(long localStart) throws IOException {
-        return ColdLog.of(manifest, objects(), new ColdLog.Terms(settings, localStart, end, removes), nowMs);
+        return ColdLog.of(
+                manifest, objects(), new ColdLog.Terms(settings, localStart, end, removes), TrustedTime.at(nowMs));
     }
 
     /** Returns null if no round is due. */

@@ -94,7 +94,7 @@ public record KeyedLog(SegmentLog log) {
 
     SealedLog settling(long bound, long nowMs) {
         SealedLog sealed = log.sealed(Long.MAX_VALUE);
-        log.cleaned().allowSettling(sealed, bound, nowMs);
+        log.cleaned().allowSettling(sealed, bound, nowMs, 0);
         return sealed;
     }
 

@@ -1,6 +1,7 @@
 package io.tidemark.quorum.core.balance;
 
 import io.tidemark.model.MonoTime;
+import io.tidemark.model.TrustedTime;
 import io.tidemark.model.WallTime;
 import io.tidemark.model.metadata.BalanceReport;
 import io.tidemark.model.metadata.BrokerState;
@@ -66,7 +67,7 @@ public final class Balancer {
     }
 
     /** Runs a pass if one is due, and returns its commands. */
-    public List<QuorumCommand> due(ClusterImage image, MonoTime now, WallTime wall) {
+    public List<QuorumCommand> due(ClusterImage image, MonoTime now, WallTime wall, TrustedTime time) {
         boolean news = image.retiring() != seen.retiring()
                 || image.configs() != seen.configs()
                 || image.undo() != seen.undo()
@@ -83,7 +84,7 @@ public final class Balancer {
         passMs = now.ms();
         seen = image;
         loads.forgetAllBut(image);
-        Optional<QuorumCommand.PurgeTopics> purge = Purges.due(image, loads, now, wall);
+        Optional<QuorumCommand.PurgeTopics> purge = Purges.due(image, loads, now, time);
         if (purge.isPresent() && !purge.get().reason().equals(Purges.TIME_IS_OVER)) {
             // The room that it makes may spare the moves.
             early = early(image, purge.get());

@@ -2,7 +2,7 @@ package io.tidemark.quorum.core.balance;
 
 import io.tidemark.model.MonoTime;
 import io.tidemark.model.TopicId;
-import io.tidemark.model.WallTime;
+import io.tidemark.model.TrustedTime;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.Deletion;
 import io.tidemark.model.metadata.QuorumCommand;
@@ -28,7 +28,7 @@ final class Purges {
     private Purges() {}
 
     /** Returns the most pressing purge. The next pass sees the room that it has made. */
-    static Optional<QuorumCommand.PurgeTopics> due(ClusterImage image, Loads loads, MonoTime now, WallTime wall) {
+    static Optional<QuorumCommand.PurgeTopics> due(ClusterImage image, Loads loads, MonoTime now, TrustedTime time) {
         List<Deletion> all = image.undo().deletions();
         List<Deletion> hidden = all.stream()
                 .filter(one -> image.anyTopic(one.topicId()).deleted())
@@ -38,7 +38,7 @@ final class Purges {
                 one -> image.anyTopic(one.topicId()).partitions().size();
         return purge(
                         all.stream()
-                                .filter(one -> one.untilMs() <= wall.ms()
+                                .filter(one -> one.untilMs() <= time.judging(one.untilMs() - one.timeMs())
                                         && (image.topic(one.topicId()) == null || withOffsets.contains(one.topicId())))
                                 .toList(),
                         TIME_IS_OVER)

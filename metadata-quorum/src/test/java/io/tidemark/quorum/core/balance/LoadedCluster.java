@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.collect.Multimaps;
 import io.tidemark.model.MonoTime;
 import io.tidemark.model.PartitionId;
+import io.tidemark.model.TrustedTime;
 import io.tidemark.model.WallTime;
 import io.tidemark.model.metadata.BalanceReport;
 import io.tidemark.model.metadata.BalanceSettings;
@@ -313,7 +314,8 @@ final class LoadedCluster {
         disks.keySet().stream()
                 .filter(id -> image.broker(id) != null && image.broker(id).active() && !silent.contains(id))
                 .forEach(this::sendLoads);
-        balancer.due(image, new MonoTime(nowMs), new WallTime(nowMs)).forEach(this::run);
+        balancer.due(image, new MonoTime(nowMs), new WallTime(nowMs), TrustedTime.at(nowMs))
+                .forEach(this::run);
     }
 
     private void copy(long ms) {

@@ -3,8 +3,10 @@ package io.tidemark.quorum.core.balance;
 import static io.tidemark.quorum.core.balance.LoadedCluster.GIB;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.model.MonoTime;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
+import io.tidemark.model.TrustedTime;
 import io.tidemark.model.WallTime;
 import io.tidemark.model.metadata.BackupOrder;
 import io.tidemark.model.metadata.Deletion;
@@ -62,6 +64,19 @@ class PurgesTest {
 
         assertThat(kept()).containsExactly(elsewhere, newer);
         assertThat(c.balancer.warning(new WallTime(c.nowMs)).orElseThrow()).contains("a disk of broker 1");
+    }
+
+    @Test
+    void onlyTrustedTimeEndsTheTimeForARestore() {
+        deleted("1a", GIB);
+        long untilMs = c.image.undo().deletions().get(0).untilMs();
+        TrustedTime jumped = TrustedTime.at(c.nowMs).jumpedTo(untilMs + 1);
+        MonoTime now = new MonoTime(c.nowMs);
+
+        assertThat(Purges.due(c.image, new Loads(now), now, TrustedTime.NONE)).isEmpty();
+        assertThat(Purges.due(c.image, new Loads(now), now, jumped)).isEmpty();
+        assertThat(Purges.due(c.image, new Loads(now), now, TrustedTime.at(untilMs)))
+                .isPresent();
     }
 
     @Test
