@@ -279,6 +279,8 @@ class ArchitectureTest {
                 .check(brokerClasses);
         uses("latency", "storage.log").check(brokerClasses);
         uses("health.latency", "latency", "api", "net.relay", "security.access").check(brokerClasses);
+        uses("health.hold", with(PARTITIONS, "net.relay", "coordinator.group", "coordinator.state"))
+                .check(brokerClasses);
         uses("health.lag", with(PARTITIONS, "health", "net.relay", "coordinator.group", "api", "security.access"))
                 .check(brokerClasses);
         // Both ends of a connection share one transport, and the core's types that it carries.

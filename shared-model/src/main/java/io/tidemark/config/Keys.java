@@ -232,7 +232,8 @@ public final class Keys {
                 number("log.cleaner.delete.retention.ms", 86_400_000, 0, MAX_LONG)
                         .dynamic()
                         .topics("delete.retention.ms")
-                        .says("Milliseconds for which a tombstone stays after compaction has first met it."),
+                        .says(
+                                "Milliseconds for which a tombstone stays after compaction has first met it. If nobody sets it, unread ones stay."),
                 number(CleanerConfig.BACKOFF, 15_000, 0, MAX_LONG)
                         .dynamic()
                         .says("Milliseconds between two searches for logs to compact."),

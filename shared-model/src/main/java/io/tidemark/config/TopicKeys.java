@@ -36,7 +36,9 @@ public final class TopicKeys {
                     "remote.log.delete.on.disable",
                     "True allows turning the tier off, which deletes the records that only the store has."),
             Map.entry("remote.storage.enable", "True uploads closed segments to the store of the cold tier."),
-            Map.entry("retention.ms", "Milliseconds that closed segments are kept, -1 for ever."),
+            Map.entry(
+                    "retention.ms",
+                    "Milliseconds that closed segments are kept, -1 for ever. If nobody sets it, new and unread records stay."),
             Map.entry(
                     "segment.jitter.ms",
                     "Most milliseconds by which a segment begins earlier, another part for each segment, so that those"

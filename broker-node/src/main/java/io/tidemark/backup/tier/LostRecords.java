@@ -112,6 +112,7 @@ public final class LostRecords {
         for (Damage damage : damages) {
             requireUnchanged(version.objects().contains(damage.object));
             ObjectWriter.Written written = rewrite(damage, before)
+                    .arrivedAt(damage.object.arrivedMs())
                     .finish(RemoteName.object(commit, random.getAsLong()), damage.aborted, damage.object.agesFromMs());
             files.put(written.object().name(), written.content());
             edit.replace(written.object());

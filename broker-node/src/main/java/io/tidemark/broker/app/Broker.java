@@ -142,12 +142,13 @@ public final class Broker {
         });
         storage.afterWatch(hangs::look);
         DiskWiring disks = parts.add(new DiskWiring(broker, storage, threads, quorum, partitions));
-        parts.add(new Upkeep(broker, threads, jobs, storage, loops));
+        Upkeep upkeep = parts.add(new Upkeep(broker, threads, jobs, storage, loops));
         QuorumPort policed = policies.before(quorum.link(), loops.publisher());
         CoordinatorWiring coordinators =
                 parts.add(new CoordinatorWiring(broker, loops, quorum.link(), policed, network, access));
         ConnectionLimits limits = parts.add(new ConnectionLimits(broker, threads.blocking(), network.server()::limits));
         parts.add(new AdminWiring(broker, threads, quorum.link(), policed, loops, coordinators, disks));
+        parts.add(new HoldWiring(broker, partitions, coordinators.groups(), network, upkeep));
         parts.add(new BalanceWiring(broker, quorum.link(), partitions));
         parts.add(new RackWiring(broker, loops.distances()));
         parts.add(new CutWiring(broker, quorum.link(), loops, coordinators, network));

@@ -16,6 +16,8 @@ import io.tidemark.config.LogConfig;
 import io.tidemark.config.QuorumRpc;
 import io.tidemark.config.RecordConfig;
 import io.tidemark.config.TierConfig;
+import io.tidemark.defaults.TopicTerms;
+import io.tidemark.model.metadata.UnsetTimes;
 import io.tidemark.tls.NodeIdentity;
 import java.util.Optional;
 import java.util.function.LongSupplier;
@@ -43,7 +45,8 @@ final class BrokerSettings {
                         tier.localRetentionMs(),
                         tier.localRetentionBytes(),
                         tier.copyLagMs(),
-                        tier.copyLagBytes()));
+                        tier.copyLagBytes()))
+                .withUnset(UnsetTimes.in(TopicTerms.of(config.shown().given())));
     }
 
     private static LogSettings logs(LogConfig log) {

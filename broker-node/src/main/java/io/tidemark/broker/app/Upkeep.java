@@ -10,6 +10,7 @@ import io.tidemark.config.BrokerConfig;
 import io.tidemark.model.TrustedTime;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /** Runs the background work of a broker: the {@link Jobs} of all parts, retention, and the cleaner. */
 final class Upkeep implements Part {
@@ -28,6 +29,8 @@ final class Upkeep implements Part {
     private final AllHosts hosts;
     private final Map<DataDrive, CleanerThread> cleaners;
 
+    private Consumer<TrustedTime> atRetention = time -> {};
+
     Upkeep(BrokerContext broker, BrokerThreads threads, Jobs jobs, Storage storage, LoopWiring loops) {
         this.broker = broker;
         this.threads = threads;
@@ -45,6 +48,11 @@ final class Upkeep implements Part {
                         drive.room(),
                         broker.image(),
                         broker.fatal()));
+    }
+
+    /** Sets the work that begins with each check of retention by time. It gets the time, and must not block. */
+    void atRetention(Consumer<TrustedTime> work) {
+        atRetention = work;
     }
 
     @Override
@@ -100,5 +108,8 @@ final class Upkeep implements Part {
     private void applyRetention() {
         TrustedTime time = broker.clock().trusted();
         hosts.postInSlices(host -> host.upkeep().applyRetention(time));
+        if (time.nowMs() != SegmentLog.NO_CLOCK) {
+            atRetention.accept(time);
+        }
     }
 }

@@ -29,7 +29,11 @@ final class RemovalText {
             text += ", the first at offset " + left.offset()
                     + (Math.min(left.horizonMs(), left.dueMs()) > settling.judgingMs()
                             ? " until " + Instant.ofEpochMilli(left.horizonMs()) + " (delete.retention.ms)"
-                            : left.offset() < bound.offset() ? " for the next round" : " for a replica");
+                            : left.offset() >= bound.offset()
+                                    ? " for a replica"
+                                    : left.offset() < settling.removableTo()
+                                            ? " for the next round"
+                                            : " for the groups and queues that read the topic");
         }
         if (settling.obstacle() >= 0) {
             return text + "; none from offset " + settling.settledTo() + " on goes, because the records at offset "

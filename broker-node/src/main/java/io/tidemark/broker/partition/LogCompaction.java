@@ -78,8 +78,13 @@ public final class LogCompaction implements Cleanable {
                 partition.settings().log(),
                 partition.pointer().localStart(),
                 partition.log().logEndOffset(),
-                !partition.replica().keepsTombstones(wallClockMs));
+                tombstonesKeptFrom(wallClockMs));
         return new Cold(this, coldCleaner, terms);
+    }
+
+    /** Restored tombstones may have expired already, but the restored groups must still read them (M22). */
+    private long tombstonesKeptFrom(long wallClockMs) {
+        return partition.replica().keepsTombstones(wallClockMs) ? 0 : partition.hold.tombstonesFrom();
     }
 
     /** Returns the offset below which tombstones may go. No replica holds back those in the store (H21). */
@@ -121,10 +126,9 @@ public final class LogCompaction implements Cleanable {
             SealedLog log = partition.log().sealed(partition.highWatermark());
             LogSettings.Compaction wanted = partition.settings().log().compaction();
             if (settles) {
-                // Restored tombstones may have expired already, but the restored groups must still read them (M22).
-                long bound = coordinator.loading() || partition.replica().keepsTombstones(time.judging(0))
+                long bound = coordinator.loading()
                         ? 0
-                        : partition.replica().settledBound().offset();
+                        : Math.min(partition.replica().settledBound().offset(), tombstonesKeptFrom(time.judging(0)));
                 partition
                         .log()
                         .cleaned()

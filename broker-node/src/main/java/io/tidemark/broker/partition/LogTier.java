@@ -106,7 +106,11 @@ public final class LogTier {
                 keepsAll
                         ? new RetentionLimit(-1, -1)
                         : new RetentionLimit(tier.localRetentionMs(), tier.localRetentionBytes()),
-                new RetentionLimit(time.lengthened(retention.ms()), retention.bytes()));
+                new RetentionLimit(
+                        time.lengthened(retention.ms()),
+                        retention.bytes(),
+                        partition.settings().unset().retention(),
+                        partition.hold.objectsFrom()));
     }
 
     private LeaderView.Offsets offsets(SealedLog sealed, TrustedTime time) {

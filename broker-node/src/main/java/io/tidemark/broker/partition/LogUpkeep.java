@@ -55,6 +55,10 @@ public final class LogUpkeep {
         partition.work().add(new Round(time, null));
     }
 
+    public LogHold hold() {
+        return partition.hold;
+    }
+
     /** Passes a new pointer to the replica, and deletes the segments that it has left to the cold tier (H9). */
     void pointerMoved(TierPointer pointer) {
         WorkOrder work = partition.work();
@@ -109,6 +113,7 @@ public final class LogUpkeep {
             long limit = limit(time);
             log.retention().release(releasedTo());
             log.retention().lengthen(time.uncountedMs(log.settings().retention().ms()));
+            log.retention().keepFrom(partition.hold.segmentsFrom());
             takesBase = lacksBase();
             if (!takesBase && !log.retention().due(time.nowMs(), limit)) {
                 checked(before);

@@ -55,6 +55,7 @@ final class OpenPartition {
     private final ReplicaSettings replicaSettings;
     private final WorkOrder work;
     final BatchStamper stamper = new BatchStamper();
+    final LogHold hold = new LogHold(this);
     private Tally topicTally;
     /** The bytes that clients have written and read since the last {@link #takeLoad}. */
     private long bytesIn;

@@ -293,7 +293,7 @@ final class BackupRestore extends ClientCommand {
                                 replicationFactor, source.topic().replicationFactor()),
                         settings.ofTopic(name, formerDefaults, source.topic().settings(), tier.isPresent(), configs)),
                 name.equals(source.topic().name()) ? source.topic().offsets() : List.of(),
-                settings.topicDefaults())));
+                settings.defaultsByTimestamps())));
         if (backup.hasUnsureDefaults() && tier.isEmpty()) {
             warnings.addAll(settings.added().doubts());
         }

@@ -12,6 +12,7 @@ import io.tidemark.model.metadata.Protection;
 import io.tidemark.model.metadata.RackSettings;
 import io.tidemark.model.metadata.RackText;
 import io.tidemark.model.metadata.ThrottledReplicas;
+import io.tidemark.model.metadata.UnsetTimes;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumSet;
@@ -51,6 +52,8 @@ final class RestoredSettings {
     private final AddedSettings added = new AddedSettings();
     /** The keys of which some broker applies another value than {@link #topicDefaults} has. */
     private Set<String> unequal = Set.of();
+
+    private boolean retentionIsSet;
 
     /** The racks of the live brokers. */
     private final Set<String> racks;
@@ -98,6 +101,7 @@ final class RestoredSettings {
         topicDefaults.putAll(addedDefaults);
         topicDefaults.putAll(afterwards.corrections());
         unequal = Set.copyOf(afterwards.unequal());
+        retentionIsSet = afterwards.isSet(UnsetTimes.RETENTION);
         alter(true);
     }
 
@@ -157,6 +161,11 @@ final class RestoredSettings {
         return topicDefaults;
     }
 
+    /** Like {@link #topicDefaults}, without a retention that nobody has set: that counts from the restore (G2.20). */
+    Map<String, String> defaultsByTimestamps() {
+        return Maps.filterKeys(topicDefaults, key -> retentionIsSet || !key.equals(UnsetTimes.RETENTION));
+    }
+
     /** Returns the settings that {@link #check} and {@link #ofTopic} have decided to add. */
     AddedSettings added() {
         return added;
@@ -182,6 +191,10 @@ final class RestoredSettings {
                 .removeIf(entry ->
                         !chosen.containsKey(entry.getKey()) && lacksRacks(name, entry.getKey(), entry.getValue()));
         if (merged) {
+            boolean protectedTopic = Protection.isIn(settings);
+            settings.entrySet()
+                    .removeIf(one -> staysUnset(one.getKey(), one.getValue())
+                            && !(protectedTopic && Protection.PINNED.contains(one.getKey())));
             Maps.filterKeys(settings, key -> !chosen.containsKey(key))
                     .forEach((key, value) -> added.add(topic, key, value));
         }
@@ -189,10 +202,14 @@ final class RestoredSettings {
         formerDefaults.forEach((key, value) -> {
             boolean pinned = Protection.isIn(settings) && Protection.PINNED.contains(key);
             boolean differs = unequal.contains(key) || !value.equals(topicDefaults.getOrDefault(key, value));
-            if ((pinned || differs) && settings.putIfAbsent(key, value) == null) {
+            if ((pinned || differs && !staysUnset(key, value)) && settings.putIfAbsent(key, value) == null) {
                 added.add(topic, key, value);
             }
         });
         return settings;
+    }
+
+    private boolean staysUnset(String key, String value) {
+        return !unequal.contains(key) && UnsetTimes.staysUnset(key, value, topicDefaults.get(key));
     }
 }

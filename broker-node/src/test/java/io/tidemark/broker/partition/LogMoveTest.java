@@ -31,6 +31,7 @@ import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.MoveReason;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.ThrottledReplicas;
+import io.tidemark.model.metadata.UnsetTimes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -228,7 +229,8 @@ class LogMoveTest {
                         usual.cleanupPolicy(),
                         all,
                         all,
-                        TierSettings.OFF));
+                        TierSettings.OFF,
+                        UnsetTimes.NONE));
         loop.ports().quotas().leader().rate(1);
         SessionClock session = new SessionClock();
         List<Boolean> served = new ArrayList<>();

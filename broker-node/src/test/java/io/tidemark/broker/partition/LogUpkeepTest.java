@@ -28,6 +28,7 @@ import io.tidemark.model.TrustedTime;
 import io.tidemark.model.metadata.CopyState;
 import io.tidemark.model.metadata.Floor;
 import io.tidemark.model.metadata.PartitionState;
+import io.tidemark.model.metadata.UnsetTimes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -39,6 +40,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** DeleteRecords and retention on the partitions of one loop, and what remains deleted after a power loss. */
@@ -136,6 +138,40 @@ class LogUpkeepTest {
                 new ReplicaEvent.MetadataChanged(
                         state, Map.of(1, new BrokerView(1, 1, true), 2, new BrokerView(2, 2, true)), 1),
                 TopicSettings.defaults(SETTINGS));
+    }
+
+    private long startAfterRetention(PartitionHost host) {
+        host.upkeep().applyRetention(TrustedTime.at(WRITTEN_MS + 2 * DAY_MS));
+        turns(2);
+        return host.log().logStartOffset();
+    }
+
+    /** G2.20. The partition has one segment with ten records. */
+    @ParameterizedTest
+    @CsvSource({"0, 10, 10, 10", "0, 9, 10, 0", "0, 10, 9, 0", "1, 10, 10, 0"})
+    void anUnsetRetentionDeletesOnlyWhatASurveyOfThisEpochHasReleased(
+            int otherEpoch, long unreadFrom, long youngFrom, long start) {
+        leadsWithRecords();
+        PartitionHost host = hosts.get(0);
+        host.settings(TopicSettings.defaults(SETTINGS).withUnset(new UnsetTimes(true, false)));
+        assertThat(startAfterRetention(host)).as("before a survey").isZero();
+        LogHold hold = host.upkeep().hold();
+        assertThat(hold.needsSurvey(WRITTEN_MS)).isFalse();
+        assertThat(hold.needsSurvey(WRITTEN_MS + DAY_MS)).isTrue();
+
+        hold.surveyed(host.state().leaderEpoch() + otherEpoch, unreadFrom, youngFrom);
+        assertThat(startAfterRetention(host)).isEqualTo(start);
+
+        host.settings(TopicSettings.defaults(SETTINGS));
+        assertThat(startAfterRetention(host)).as("once it is set").isEqualTo(10);
+    }
+
+    @Test
+    void aSizeThatIsSetWaitsForNoSurvey() {
+        leadsWithRecords();
+        PartitionHost host = hosts.get(0);
+        host.settings(TopicSettings.defaults(SETTINGS.withRetention(DAY_MS, 0)).withUnset(new UnsetTimes(true, false)));
+        assertThat(startAfterRetention(host)).isEqualTo(10);
     }
 
     private void turns(int count) {

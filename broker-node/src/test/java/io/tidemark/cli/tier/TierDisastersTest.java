@@ -110,6 +110,9 @@ class TierDisastersTest {
             assertThat(fresh.brokers().image().topic("orders").partitions()).hasSize(2);
             assertThat(fresh.brokers().image().topicConfig("orders", "retention.ms"))
                     .isEqualTo("-1");
+            assertThat(fresh.brokers().image().topicConfig("orders", "delete.retention.ms"))
+                    .as("nobody has set it")
+                    .isNull();
 
             Files.delete(oldest);
             assertThat(shell.run(1, "backup restore -t orders --as rest", store).err())

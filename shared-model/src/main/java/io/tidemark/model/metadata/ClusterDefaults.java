@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * Decides a cluster's one default of each topic setting, although its brokers can differ (W13). Backups, restores,
@@ -74,6 +75,12 @@ public record ClusterDefaults(
 
     private boolean isUnequal(String key, String value) {
         return !byBroker(key).values().stream().allMatch(value::equals);
+    }
+
+    /** True if a request or a file has set this key for some broker. */
+    public boolean isSet(String key) {
+        return shared.containsKey(key)
+                || Stream.concat(files.values().stream(), own.values().stream()).anyMatch(set -> set.containsKey(key));
     }
 
     /** Returns the value that each broker applies, in the order of their ids. */

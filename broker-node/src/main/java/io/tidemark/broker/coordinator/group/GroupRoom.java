@@ -7,7 +7,9 @@ import io.tidemark.node.MonoClock;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.message.JoinGroupResponseData;
 import org.apache.kafka.common.protocol.Errors;
@@ -82,6 +84,16 @@ public final class GroupRoom {
         return count == 0
                 ? Optional.empty()
                 : ledger(Cut.partitionOf(group, count)).filter(ledger -> ledger.loaded);
+    }
+
+    /** Returns the groups that have had neither a member nor a record since that wall time. A queue never rests. */
+    public Set<String> restingSince(long wallMs) {
+        long nowMs = clock.now().ms();
+        return ledgers.values().stream()
+                .filter(ledger -> ledger.loaded)
+                .flatMap(ledger -> ledger.resting(wallMs, nowMs).stream())
+                .map(GroupLedger.Resting::id)
+                .collect(Collectors.toSet());
     }
 
     /** Makes room for a request. Returns the error for its client if there is none. */

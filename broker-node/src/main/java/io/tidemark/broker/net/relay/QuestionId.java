@@ -20,7 +20,8 @@ public enum QuestionId {
     CHART_COPIES(-20),
     MIRROR_DRIVER(-21),
     MIRROR_COMMITS(-22),
-    QUEUE_REPORT(-30);
+    QUEUE_REPORT(-30),
+    HOLDS(-86);
 
     private final short number;
 

@@ -149,7 +149,8 @@ final class ManifestFiles implements ManifestPage.Source {
     }
 
     private static RetentionUnit unit(RemoteObject object) {
-        return new RetentionUnit(object.first(), object.end(), object.bytes(), object.agesFromMs());
+        long agesFromMs = object.arrivedMs() < 0 ? object.agesFromMs() : object.maxTimestamp();
+        return new RetentionUnit(object.first(), object.end(), object.bytes(), agesFromMs, object.arrivedMs());
     }
 
     /** Returns the end offset of the last of these objects, or of a later page that is not loaded; 0 if there is neither. */

@@ -106,6 +106,9 @@ final class SegmentObjects {
             look.log().damagedAt(offset);
             throw e;
         }
+        if (look.view().policy().retention().byArrival()) {
+            object.arrivedAt(wallMs);
+        }
         return object.finish(name, look.segments().aborted(object.first(), object.end()), wallMs);
     }
 

@@ -21,9 +21,9 @@ public record ColdLog(
     /**
      * The settings and offsets of the leader's log, on which a round depends.
      *
-     * @param removes false while no tombstone or marker may go
+     * @param keptFrom no tombstone or marker at or above this offset may go
      */
-    public record Terms(LogSettings settings, long localStart, long logEnd, boolean removes) {}
+    public record Terms(LogSettings settings, long localStart, long logEnd, long keptFrom) {}
 
     /**
      * Takes the objects below the local start. A record replaces others only once its marker is in the store too, so that
@@ -43,7 +43,7 @@ public record ColdLog(
         long obstacle = !all.isEmpty() && state.obstacle() >= all.get(0).first() ? state.obstacle() : -1;
         long firstDirty = obstacle < 0 ? settledTo : Math.max(state.firstDirty(), settledTo);
         // The store has the only compacted copy, so its own settled offset is the bound (H21).
-        long removableTo = state.settlement().removableTo(terms.removes ? settledTo : 0);
+        long removableTo = state.settlement().removableTo(terms.keptFrom);
         long quietMs = terms.logEnd > terms.localStart ? 0 : wallMs - manifest.newestMs();
         Settling settling = new Settling(
                 wallMs,

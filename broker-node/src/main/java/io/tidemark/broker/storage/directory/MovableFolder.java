@@ -120,6 +120,16 @@ final class MovableFolder implements Disk {
     }
 
     @Override
+    public long writtenMs(Path path) throws IOException {
+        return get(() -> disk.writtenMs(now(path)));
+    }
+
+    @Override
+    public void setWrittenMs(Path path, long wallMs) throws IOException {
+        run(() -> disk.setWrittenMs(now(path), wallMs));
+    }
+
+    @Override
     public List<String> list(Path directory) throws IOException {
         return get(() -> disk.list(now(directory)));
     }

@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -105,6 +106,20 @@ public final class RealDisk implements Disk {
     @Override
     public long size(Path path) throws IOException {
         return Files.size(path);
+    }
+
+    @Override
+    public long writtenMs(Path path) throws IOException {
+        return Files.getLastModifiedTime(path).toMillis();
+    }
+
+    @Override
+    public void setWrittenMs(Path path, long wallMs) throws IOException {
+        try {
+            Files.setLastModifiedTime(path, FileTime.fromMillis(wallMs));
+        } catch (FileSystemException e) {
+            // Some file systems refuse this. The file then seems newer, and its records only stay longer.
+        }
     }
 
     @Override

@@ -36,6 +36,14 @@ public interface Disk {
     /** Bytes of the file; throws NoSuchFileException if there is none. */
     long size(Path path) throws IOException;
 
+    /** The wall clock at the last write to the file, ms; Long.MAX_VALUE on a disk that keeps no times. */
+    default long writtenMs(Path path) throws IOException {
+        return Long.MAX_VALUE;
+    }
+
+    /** Sets the time that {@link #writtenMs} returns. Not durable by itself. */
+    default void setWrittenMs(Path path, long wallMs) throws IOException {}
+
     /** Names (not paths) of the entries of a directory, in no particular order. */
     List<String> list(Path directory) throws IOException;
 

@@ -86,6 +86,16 @@ public abstract class ForwardingDisk implements Disk {
     }
 
     @Override
+    public long writtenMs(Path path) throws IOException {
+        return disk.writtenMs(path);
+    }
+
+    @Override
+    public void setWrittenMs(Path path, long wallMs) throws IOException {
+        disk.setWrittenMs(path, wallMs);
+    }
+
+    @Override
     public List<String> list(Path directory) throws IOException {
         return disk.list(directory);
     }

@@ -57,6 +57,16 @@ public final class GuardedDisk extends ForwardingDisk {
     }
 
     @Override
+    public long writtenMs(Path path) throws IOException {
+        return guard.get(() -> super.writtenMs(path));
+    }
+
+    @Override
+    public void setWrittenMs(Path path, long wallMs) throws IOException {
+        guard.run(() -> super.setWrittenMs(path, wallMs));
+    }
+
+    @Override
     public List<String> list(Path directory) throws IOException {
         return guard.get(() -> super.list(directory));
     }

@@ -174,6 +174,10 @@ public final class LogCopy {
         }
         if (complete) {
             index.segment(base, piece.end);
+            long arrivedMs = reads.run(piece.segment::arrivedMs);
+            if (arrivedMs != Long.MAX_VALUE) {
+                disk.setWrittenMs(folder.resolve(Segment.fileName(base)), arrivedMs);
+            }
         }
         if (complete && piece.sealed) {
             goOnAt(piece.end);

@@ -39,6 +39,9 @@ public final class LogRetention {
     /** See {@link #lengthen}. */
     private long uncountedMs;
 
+    /** See {@link #keepFrom}. */
+    private long keptFrom = Long.MAX_VALUE;
+
     /** True from a round that has changed the {@link LogBase} until that is in its file. */
     private boolean baseChanged;
 
@@ -52,6 +55,16 @@ public final class LogRetention {
     /** Lets a {@link #round} take the segments below this offset, whose records are in the cold tier (H9). */
     public void release(long offset) {
         releasedTo = offset;
+    }
+
+    /** Keeps a {@link #round} from deleting a record at or above this offset for its age (G2.20). */
+    public void keepFrom(long offset) {
+        keptFrom = offset;
+    }
+
+    /** True if the first segment may have only timestamps before this time. Does not block. */
+    public boolean beginsBefore(long wallMs) {
+        return segments.first().size > 0 && agesFromMs(segments.first()) < wallMs;
     }
 
     /**
@@ -183,6 +196,7 @@ public final class LogRetention {
             // Remote records would go with this segment, and they may have later timestamps.
             boolean first = log.logStartOffset() >= oldest.base();
             if (first
+                    && end <= keptFrom
                     && byAge(nowMs)
                     && agesFromMs(oldest) >= 0
                     && agesFromMs(oldest) < nowMs - uncountedMs - keep.ms()) {

@@ -47,6 +47,7 @@ public final class NewSegment {
     private long end;
     private long originalsEnd;
     private long originalsMs = -1;
+    private long arrivedMs = -1;
     private long maxTimestamp = -1;
     private int lastEpoch = -1;
 
@@ -75,6 +76,7 @@ public final class NewSegment {
         originals.add(original.segment);
         originalsEnd = original.end();
         originalsMs = Math.max(originalsMs, original.agesFromMs());
+        arrivedMs = Math.max(arrivedMs, original.arrivedMs());
     }
 
     /** Called if batches come from another replica, or if a round has purged them (G1.32, G3.5). */
@@ -135,12 +137,15 @@ public final class NewSegment {
         return size;
     }
 
-    /** Syncs and closes the file. */
+    /** Syncs and closes the file. Its records keep their arrival time, or rewritten ones would never expire (G2.20). */
     public void finish() throws IOException {
         Check.that(end == originalsEnd, "a new segment has all offsets of its originals (G1.20)", end, originalsEnd);
         write(buffer.flip());
         file.sync();
         file.close();
+        if (arrivedMs >= 0 && arrivedMs != Long.MAX_VALUE) {
+            disk.setWrittenMs(path, arrivedMs);
+        }
     }
 
     /** Deletes the file, unless a swap has taken it. */

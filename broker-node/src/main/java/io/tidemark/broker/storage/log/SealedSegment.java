@@ -91,6 +91,11 @@ public final class SealedSegment implements SealedFile {
         return agesFromMs;
     }
 
+    /** Blocking: see {@link Segment#arrivedMs}. */
+    long arrivedMs() throws IOException {
+        return segment.arrivedMs();
+    }
+
     @Override
     public long firstTimestamp() throws IOException {
         return timestamp(true);

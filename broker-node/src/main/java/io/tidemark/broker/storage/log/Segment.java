@@ -122,6 +122,15 @@ public final class Segment {
         return path;
     }
 
+    /** Blocking: the time at which the last record arrived here (G2.20), ms; Long.MAX_VALUE if the file is gone. */
+    long arrivedMs() throws IOException {
+        try {
+            return disk.writtenMs(path);
+        } catch (NoSuchFileException e) {
+            return Long.MAX_VALUE;
+        }
+    }
+
     /** Opens the file if necessary. The caller holds a reference. */
     ReopeningFile file() throws IOException {
         file.openOnce();

@@ -7,6 +7,7 @@ import io.tidemark.model.metadata.BrokerKeys;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ThrottledReplicas;
 import io.tidemark.model.metadata.Tiering;
+import io.tidemark.model.metadata.UnsetTimes;
 import java.util.function.BiConsumer;
 import org.apache.kafka.common.internals.Topic;
 
@@ -24,6 +25,7 @@ import org.apache.kafka.common.internals.Topic;
  *     them
  * @param leaderThrottled and {@code followerThrottled}: partitions whose replication is throttled on this broker
  *     (R4.23)
+ * @param unset among the defaults of a broker, the times that its file lacks
  */
 public record TopicSettings(
         LogSettings log,
@@ -36,7 +38,8 @@ public record TopicSettings(
         String cleanupPolicy,
         ThrottledReplicas leaderThrottled,
         ThrottledReplicas followerThrottled,
-        TierSettings tier) {
+        TierSettings tier,
+        UnsetTimes unset) {
 
     /** The first release accepted a {@code segment.bytes} this small, and such a topic keeps its value. */
     private static final long LEAST_STORED_SEGMENT_BYTES = 14;
@@ -65,10 +68,19 @@ public record TopicSettings(
                 cleanupPolicy,
                 ThrottledReplicas.NONE,
                 ThrottledReplicas.NONE,
-                TierSettings.OFF);
+                TierSettings.OFF,
+                UnsetTimes.NONE);
     }
 
     public TopicSettings withTier(TierSettings other) {
+        return with(other, unset);
+    }
+
+    public TopicSettings withUnset(UnsetTimes times) {
+        return with(tier, times);
+    }
+
+    private TopicSettings with(TierSettings other, UnsetTimes times) {
         return new TopicSettings(
                 log,
                 compression,
@@ -80,7 +92,8 @@ public record TopicSettings(
                 cleanupPolicy,
                 leaderThrottled,
                 followerThrottled,
-                other);
+                other,
+                times);
     }
 
     /** Kafka's defaults, with the log settings of the broker. */
@@ -206,7 +219,8 @@ public record TopicSettings(
                 cleanup,
                 ThrottledReplicas.of(image.topicConfig(topic, ThrottledReplicas.LEADER_KEY), brokerId),
                 ThrottledReplicas.of(image.topicConfig(topic, ThrottledReplicas.FOLLOWER_KEY), brokerId),
-                tier);
+                tier,
+                Topic.isInternal(topic) ? UnsetTimes.NONE : defaults.unset().of(image, topic, brokerId, cleanup));
     }
 
     private record Reader(ClusterImage image, String topic, int brokerId, BiConsumer<String, String> unreadable) {

@@ -23,6 +23,7 @@ public final class ObjectWriter {
     private long blockFirst;
     private int blockPosition;
     private long blockTimestamp = -1;
+    private long arrivedMs = -1;
 
     /** @param expectedBytes the size of the batches that wait; a wrong value only costs memory or a copy */
     public ObjectWriter(RemoteSizes sizes, long first, long expectedBytes) {
@@ -82,6 +83,12 @@ public final class ObjectWriter {
         }
     }
 
+    /** Notes that records of this object arrived as late as this (G2.20); -1 notes nothing. */
+    public ObjectWriter arrivedAt(long wallMs) {
+        arrivedMs = Math.max(arrivedMs, wallMs);
+        return this;
+    }
+
     /**
      * Ends an object that has at least one batch.
      *
@@ -100,7 +107,7 @@ public final class ObjectWriter {
                 end,
                 firstTimestamp,
                 newest,
-                newest < 0 ? undatedMs : newest,
+                Math.max(arrivedMs, newest < 0 ? undatedMs : newest),
                 batchBytes,
                 bytes() - batchBytes);
         return new Written(object, footer, content.slice(0, bytes()));

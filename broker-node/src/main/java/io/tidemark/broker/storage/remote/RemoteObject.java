@@ -9,7 +9,8 @@ import java.nio.ByteBuffer;
  * Describes an object in a manifest or a page. The file has {@code bytes} of batches, and then its {@link Footer}.
  *
  * @param firstTimestamp the largest timestamp of the first batch that has one, ms; -1 if none has
- * @param agesFromMs the time from which retention counts the object's age (G2.1)
+ * @param agesFromMs the time from which retention counts the object's age (G2.1). If it is later than the largest
+ *     timestamp, it is the arrival of the records, and counts only while nobody has set the retention (G2.20)
  */
 public record RemoteObject(
         RemoteName name,
@@ -28,6 +29,11 @@ public record RemoteObject(
     @Override
     public int size() {
         return bytes;
+    }
+
+    /** The time at which the records arrived; -1 if it was not noted, or is no later than their timestamps. */
+    public long arrivedMs() {
+        return maxTimestamp >= 0 && agesFromMs > maxTimestamp ? agesFromMs : -1;
     }
 
     /** The size that a listing shows. */

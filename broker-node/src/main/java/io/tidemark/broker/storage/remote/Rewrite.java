@@ -29,6 +29,7 @@ public final class Rewrite {
      */
     public void replaces(RemoteObject original, List<AbortedTransaction> aborted) {
         Check.that(original.first() == originalsEnd, "replaced objects are neighbours", original.first(), originalsEnd);
+        writer.arrivedAt(original.arrivedMs());
         originalsEnd = original.end();
         originalsMs = Math.max(originalsMs, original.agesFromMs());
         abortedByMarker.tailMap(original.first()).clear();

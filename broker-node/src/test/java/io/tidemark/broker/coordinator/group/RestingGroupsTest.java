@@ -153,6 +153,19 @@ class RestingGroupsTest extends HandDrivenGroups {
         assertThat(listed()).hasSize(MOST_GROUPS).contains("first", "second").doesNotContain("old");
     }
 
+    /** G2.21: retention waits for all others, also after a new coordinator has loaded them. */
+    @Test
+    void aGroupRestsFromItsLastRecordOn() throws IOException {
+        start(Map.of());
+        load(List.of(
+                offset(daysAgo(8), "gone", 0),
+                offset(daysAgo(6), "committed", 0),
+                offset(daysAgo(8), "left", 0),
+                classicGroup(daysAgo(6), "left")));
+        turnUntil(() -> listed().size() == 3);
+        assertThat(groups.room().restingSince(daysAgo(7))).containsExactly("gone");
+    }
+
     @Test
     void b43_noGroupGoesBeforeARetentionThatWasSet() throws IOException {
         start(days(30));

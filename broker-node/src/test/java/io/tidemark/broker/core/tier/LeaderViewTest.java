@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.model.Settlement;
 import io.tidemark.model.metadata.TierPointer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
@@ -191,5 +192,15 @@ class LeaderViewTest {
         assertThat(log.view().canUploadAgain(new RetentionUnit(first, end, 1, 1)))
                 .as(name)
                 .isEqualTo(expected);
+    }
+
+    /** G2.20. The objects end at 10, 20, 30 and 40, and the third one arrived at the time 90. */
+    @ParameterizedTest
+    @CsvSource({"true, 99, 20", "true, 19, 10", "true, 0, 0", "false, 99, 40"})
+    void anUnsetRetentionSparesNewAndUnreadObjects(boolean unset, long unreadFrom, long expiredTo) {
+        log.retention = new RetentionLimit(50, -1, unset, unreadFrom);
+        List<RetentionUnit> objects = new ArrayList<>(tens(0, 40));
+        objects.set(2, new RetentionUnit(20, 30, 10, 30, 90));
+        assertThat(log.view().expiredTo(objects)).isEqualTo(expiredTo);
     }
 }

@@ -3,6 +3,7 @@ package io.tidemark.broker.partition.tier;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.broker.core.tier.LeaderView;
+import io.tidemark.broker.core.tier.RetentionLimit;
 import io.tidemark.broker.partition.LogTier;
 import io.tidemark.broker.storage.log.Batches;
 import io.tidemark.broker.storage.log.LogRecovery;
@@ -73,8 +74,14 @@ class SegmentObjectsTest {
         SealedLog log = segment();
         SealedSegment segment = log.segments().get(0);
         TierPointer pointer = new TierPointer(1, "m", 0, remoteEnd, 0, 0, 0, 0, 0, Settlement.NONE, 0);
+        RetentionLimit unset = new RetentionLimit(1, -1, true, 0);
         LeaderView view = new LeaderView(
-                pointer, null, new LeaderView.Offsets(logStart, logStart, 30, 30, 0, 30, 0), List.of(), 0, 0);
+                pointer,
+                new LeaderView.Policy(true, unset, unset, unset),
+                new LeaderView.Offsets(logStart, logStart, 30, 30, 0, 30, 0),
+                List.of(),
+                0,
+                0);
         SegmentObjects objects = new SegmentObjects(
                 new LogTier.Look(null, view, log, null),
                 segment,
@@ -83,8 +90,9 @@ class SegmentObjectsTest {
 
         List<String> ranges = new ArrayList<>();
         while (objects.hasNext()) {
-            ObjectWriter.Written written = objects.next(RemoteName.object(2, ranges.size()), 0);
+            ObjectWriter.Written written = objects.next(RemoteName.object(2, ranges.size()), 5_000);
             RemoteObject object = written.object();
+            assertThat(object.arrivedMs()).as("G2.20").isEqualTo(5_000);
             ranges.add(object.first() + "-" + object.end());
             assertThat(MemoryRecords.readableRecords(written.content().slice(0, object.bytes()))
                             .records())

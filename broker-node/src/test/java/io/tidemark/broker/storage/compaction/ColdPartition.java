@@ -134,7 +134,10 @@ final class ColdPartition {
 
     ColdLog look(long localStart) throws IOException {
         return ColdLog.of(
-                manifest, objects(), new ColdLog.Terms(settings, localStart, end, removes), TrustedTime.at(nowMs));
+                manifest,
+                objects(),
+                new ColdLog.Terms(settings, localStart, end, removes ? Long.MAX_VALUE : 0),
+                TrustedTime.at(nowMs));
     }
 
     /** Returns null if no round is due. */

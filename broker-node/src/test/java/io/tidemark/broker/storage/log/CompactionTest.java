@@ -215,6 +215,26 @@ class CompactionTest {
         assertThat(keyed.shape()).containsExactly("2-2 2:a=2");
     }
 
+    /** G2.20. */
+    @Test
+    void rewrittenAndMovedSegmentsKeepTheArrivalOfTheirRecords(@TempDir Path other) throws IOException {
+        rig.log.settings(SETTINGS.withSegment(1, 1));
+        keyed.write(0, "a=1").write(0, "b=1").seal().write(0, "a=2").seal();
+        rig.disk.setWrittenMs(rig.directory.resolve(Segment.fileName(0)), 5_000);
+        keyed.compact();
+        assertThat(keyed.shape()).noneMatch(batch -> batch.contains("a=1"));
+
+        Arrivals arrivals = new Arrivals(rig.log, 3);
+        assertThat(arrivals.of(1)).isEqualTo(5_000);
+        assertThat(List.of(arrivals.before(5_000), arrivals.before(5_001))).containsExactly(0L, 2L);
+        assertThat(new Arrivals(rig.log, 1).before(5_001)).as("uncommitted").isEqualTo(1);
+
+        LogCopy copy = rig.log.copyTo(rig.disk, other, new MemoryOffsetIndex());
+        copy.rest().run();
+        copy.close();
+        assertThat(rig.disk.writtenMs(other.resolve(Segment.fileName(0)))).isEqualTo(5_000);
+    }
+
     private NewSegment firstNewSegment(DiskRoom room) throws IOException {
         SealedLog sealed = rig.log.sealed(Long.MAX_VALUE);
         try (Round round = new Round(sealed, Backlog.of(sealed, 0), room, 1 << 20, new Random(1))) {

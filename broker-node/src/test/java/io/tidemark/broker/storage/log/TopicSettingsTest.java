@@ -10,6 +10,7 @@ import io.tidemark.model.metadata.ConfigResource;
 import io.tidemark.model.metadata.MetadataEntry;
 import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.QuorumReply;
+import io.tidemark.model.metadata.UnsetTimes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -234,6 +235,41 @@ class TopicSettingsTest {
         assertThat(of(Map.of(), cluster, own, others).log().maxMessageBytes()).isEqualTo(5000);
         assertThat(of(Map.of("max.message.bytes", "4000"), cluster, own).log().maxMessageBytes())
                 .isEqualTo(4000);
+    }
+
+    /** G2.20: a time is set wherever it is set, also to its standard value. */
+    @Test
+    void aTimeIsUnsetOnlyIfNoPlaceSetsIt() {
+        TopicSettings bare = BROKER.withUnset(UnsetTimes.in(Map.of()));
+        Map<String, String> both = Map.of("cleanup.policy", "compact,delete");
+        assertThat(of(bare, both).unset()).isEqualTo(new UnsetTimes(true, true));
+        assertThat(of(bare, Map.of("cleanup.policy", "delete", "retention.ms", "604800000"))
+                        .unset())
+                .isEqualTo(UnsetTimes.NONE);
+        assertThat(of(bare, Map.of("delete.retention.ms", "86400000")).unset()).isEqualTo(UnsetTimes.NONE);
+        for (ConfigResource brokers : List.of(ConfigResource.CLUSTER_DEFAULT, ConfigResource.broker(1))) {
+            assertThat(of(bare, both, new MetadataRecord.ConfigSet(brokers, "log.retention.ms", "604800000"))
+                            .unset())
+                    .isEqualTo(new UnsetTimes(false, true));
+        }
+        assertThat(of(BROKER.withUnset(UnsetTimes.in(Map.of("delete.retention.ms", "86400000"))), both)
+                        .unset())
+                .isEqualTo(new UnsetTimes(true, false));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"604800000, true", "604800001, false"})
+    void theStandardRetentionOfAProtectedTopicCountsAsUnset(String pinned, boolean unset) {
+        Map<String, String> topic =
+                Map.of("cleanup.policy", "delete", "deletion.protection", "true", "retention.ms", pinned);
+        assertThat(of(BROKER.withUnset(UnsetTimes.in(Map.of())), topic).unset().retention())
+                .isEqualTo(unset);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"604800000, 604800000, true", "604800000, -1, true", "604800000, 60000, false", "60000, -1, false"})
+    void aCopyGetsTheStandardRetentionOnlyIfItsClusterKeepsLess(String former, String here, boolean unset) {
+        assertThat(UnsetTimes.staysUnset("retention.ms", former, here)).isEqualTo(unset);
     }
 
     private static TopicSettings of(Map<String, String> configs, MetadataRecord... more) {

@@ -10,6 +10,7 @@ import io.tidemark.model.metadata.MirrorOrder.SourceTopic;
 import io.tidemark.model.metadata.MirrorStatus;
 import io.tidemark.model.metadata.Protection;
 import io.tidemark.model.metadata.TopicState;
+import io.tidemark.model.metadata.UnsetTimes;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -20,8 +21,6 @@ import java.util.TreeSet;
 
 /** Creates the copies of source topics, and keeps their partitions, settings and leader epochs in line (M5, M6, M11). */
 final class TopicCopier {
-    private static final String RETENTION = "retention.ms";
-
     private final SourceCluster source;
     /**
      * By topic, the reason why it could not be created or changed like its source. Only a round that also copies
@@ -122,14 +121,21 @@ final class TopicCopier {
             SourceCluster.Settings topic, Map<String, String> defaults, Set<String> unequal, Mirror.Settings mirror) {
         Map<String, String> values = new TreeMap<>(topic.values());
         // Kafka shows log.retention.hours=-1 as -3600000 ms, which a topic cannot have.
-        values.computeIfPresent(RETENTION, (key, value) -> value.startsWith("-") ? "-1" : value);
+        values.computeIfPresent(UnsetTimes.RETENTION, (key, value) -> value.startsWith("-") ? "-1" : value);
         values.entrySet()
                 .removeIf(one -> !topic.own().contains(one.getKey())
                         && !unequal.contains(one.getKey())
-                        && one.getValue().equals(defaults.getOrDefault(one.getKey(), one.getValue())));
+                        && defaultServes(one.getKey(), one.getValue(), defaults.get(one.getKey())));
         values.keySet().removeIf(key -> mirror.isLocal(key, Map.of()) && !key.equals(Protection.KEY));
         values.compute(ClusterImage.MIN_ISR_KEY, (key, none) -> topic.values().get(key));
         return values;
+    }
+
+    /** A copy must know exactly how long its source keeps tombstones (M20), but it follows the source's log start anyway. */
+    private static boolean defaultServes(String key, String ofSource, String here) {
+        return here == null
+                || here.equals(ofSource)
+                || key.equals(UnsetTimes.RETENTION) && UnsetTimes.staysUnset(key, ofSource, here);
     }
 
     List<String> problems() {

@@ -1,0 +1,95 @@
+package io.tidemark.broker.health.hold;
+
+import com.google.common.collect.Streams;
+import io.tidemark.broker.coordinator.group.CommittedOffsets;
+import io.tidemark.broker.coordinator.group.Groups;
+import io.tidemark.broker.partition.loop.Partitions;
+import io.tidemark.model.PartitionId;
+import io.tidemark.model.metadata.ClusterImage;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/** Answers each {@link HoldQuery} from the groups that this broker coordinates, and from its replicas. Thread-safe. */
+public final class HoldAnswers {
+    /** The asker learns of a full disk here even if the groups cannot be read. Below the timeout of a question. */
+    private static final long PATIENCE_MS = 8_000;
+
+    private record Selected(Map<Integer, Integer> coordinated, Map<PartitionId, HoldQuery.Reader> readers) {
+        static final Selected UNKNOWN = new Selected(Map.of(), Map.of());
+    }
+
+    private record Read(Map<Integer, Integer> coordinated, CommittedOffsets.Reading reading) {}
+
+    private final int brokerId;
+    private final Supplier<ClusterImage> image;
+    private final Partitions partitions;
+    private final Groups groups;
+    private final CommittedOffsets offsets;
+    private final Executor thread;
+
+    /** The reading that has not begun yet, which all questions until then share; or null. Guarded by this. */
+    private CompletableFuture<Read> planned;
+
+    /** @param thread one thread, which may block */
+    public HoldAnswers(
+            int brokerId,
+            Supplier<ClusterImage> image,
+            Partitions partitions,
+            Groups groups,
+            CommittedOffsets offsets,
+            Executor thread) {
+        this.brokerId = brokerId;
+        this.image = image;
+        this.partitions = partitions;
+        this.groups = groups;
+        this.offsets = offsets;
+        this.thread = thread;
+    }
+
+    public CompletableFuture<HoldQuery.Answer> answer(HoldQuery query) {
+        List<CompletableFuture<HoldQuery.Copy>> copies = query.rows().stream()
+                .map(row -> LocalReplicas.copy(partitions, brokerId, row, query.nowMs()))
+                .toList();
+        return nextReading()
+                .thenApplyAsync(read -> select(read, query.nowMs()), thread)
+                .exceptionally(failure -> Selected.UNKNOWN)
+                .completeOnTimeout(Selected.UNKNOWN, PATIENCE_MS, TimeUnit.MILLISECONDS)
+                .thenCombine(
+                        CompletableFuture.allOf(copies.toArray(CompletableFuture<?>[]::new)),
+                        (selected, looked) -> new HoldQuery.Answer(
+                                selected.coordinated,
+                                Streams.zip(
+                                                query.rows().stream(),
+                                                copies.stream(),
+                                                (row, copy) -> new HoldQuery.Finding(
+                                                        selected.readers.get(row.id()), copy.join()))
+                                        .toList()));
+    }
+
+    private Selected select(Read read, long nowMs) {
+        Set<String> resting = groups.room().restingSince(nowMs - Readers.LONGEST_REST_MS);
+        return new Selected(read.coordinated, Readers.slowest(image.get(), read.reading.groups(), resting));
+    }
+
+    private synchronized CompletableFuture<Read> nextReading() {
+        if (planned == null) {
+            planned = CompletableFuture.supplyAsync(this::read, thread);
+        }
+        return planned;
+    }
+
+    private Read read() {
+        synchronized (this) {
+            planned = null;
+        }
+        Supplier<Map<Integer, Integer>> loaded = groups.hosted().watchLoaded();
+        CommittedOffsets.Reading reading = offsets.read();
+        boolean complete = reading.complete() && reading.groups().stream().allMatch(CommittedOffsets.Group::known);
+        return new Read(complete ? loaded.get() : Map.of(), reading);
+    }
+}
