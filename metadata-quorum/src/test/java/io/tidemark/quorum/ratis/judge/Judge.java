@@ -1,5 +1,6 @@
 package io.tidemark.quorum.ratis.judge;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.quorum.ratis.Insides;
 import java.io.IOException;
@@ -10,12 +11,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
@@ -37,6 +42,9 @@ final class Judge {
             super(message, null, false, false);
         }
     }
+
+    /** A promise that a controller seems to break. */
+    record Doubt(String promise, String how) {}
 
     private final long begun = System.nanoTime();
     private final List<String> trace = Collections.synchronizedList(new ArrayList<>());
@@ -140,10 +148,29 @@ final class Judge {
     }
 
     /**
-     * Notes what a running controller has committed and applied. Returns how its members differ from those of its log,
-     * which they may while it stores an append.
+     * Notes what a running controller has committed and applied. Returns a promise that it breaks if it stays as it is: its members
+     * differ from those of its log while it stores an append, and it has stale entries while it installs a snapshot.
      */
-    Optional<String> look(Controller controller) {
+    Optional<Doubt> look(Controller controller) {
+        // Ratis can deadlock on the lock of a failed log. A real process has halted by then, but here its threads
+        // remain.
+        Controller.Life life = controller.life();
+        CompletableFuture<Optional<Doubt>> seen =
+                CompletableFuture.supplyAsync(() -> lookInside(controller), Controller.THREADS);
+        while (true) {
+            try {
+                return Uninterruptibles.getUninterruptibly(seen, Duration.ofMillis(20));
+            } catch (TimeoutException e) {
+                if (!life.runs()) {
+                    return Optional.empty();
+                }
+            } catch (ExecutionException e) {
+                throw new IllegalStateException(e.getCause());
+            }
+        }
+    }
+
+    private Optional<Doubt> lookInside(Controller controller) {
         RaftServer.Division division = controller.division();
         // A stalled sync may hold the lock of the log.
         if (division == null || controller.life().disk.health().blocks()) {
@@ -161,13 +188,30 @@ final class Judge {
                 return Optional.empty();
             }
             applies(controller.id(), image);
+            // Ratis raises the commit index to a received snapshot before it drops the entries that the snapshot
+            // replaces.
+            long replaced = log.getSnapshotIndex();
+            Optional<TermIndex> stale = Stream.ofNullable(entries)
+                    .flatMap(Stream::of)
+                    .map(LogEntryHeader::getTermIndex)
+                    .filter(entry -> entry.getIndex() <= replaced
+                            && committedTerms.getOrDefault(entry.getIndex(), entry.getTerm()) != entry.getTerm())
+                    .findFirst();
+            if (stale.isPresent()) {
+                return Optional.of(new Doubt(
+                        "an index has one digest",
+                        "controller " + controller.id() + " keeps the stale entry " + stale.get()
+                                + " beside its snapshot"));
+            }
             Members inLog = entries == null ? null : read(controller.id(), log, entries, commit);
             List<Members> right =
                     inLog != null ? List.of(inLog) : snapshot == null ? List.of() : membersFrom(snapshot.getIndex());
             return right.isEmpty() || right.contains(inMemory)
                     ? Optional.empty()
-                    : Optional.of("controller " + controller.id() + " has the members " + inMemory + " in memory, but "
-                            + right.get(0) + " in its " + (inLog == null ? "snapshot" : "log"));
+                    : Optional.of(new Doubt(
+                            "the members in memory are those of the log",
+                            "controller " + controller.id() + " has the members " + inMemory + " in memory, but "
+                                    + right.get(0) + " in its " + (inLog == null ? "snapshot" : "log")));
         } catch (IOException | RuntimeException e) {
             // The log was purged, truncated or closed during the look.
             return Optional.empty();

@@ -162,7 +162,7 @@ final class PlayedPeers implements Run {
     }
 
     private void checkMembers() {
-        judge.look(real).ifPresent(problem -> judge.broken("the members in memory are those of the log", problem));
+        judge.look(real).ifPresent(doubt -> judge.broken(doubt.promise(), doubt.how()));
     }
 
     private void disk(Health health) {

@@ -38,7 +38,7 @@ final class RealQuorum implements Run {
     private static final int FIRST_ID = 101;
     private static final int MOST_MEMBERS = 5;
 
-    /** Members in memory may differ from the log while an append is stored, but not in so many looks in a row. */
+    /** A {@link Judge.Doubt} may arise while an append or a snapshot is stored, but not in so many looks in a row. */
     private static final int LOOKS = 30;
 
     private static final Map<String, String> FILES = Map.of(
@@ -374,11 +374,11 @@ final class RealQuorum implements Run {
     private void look() {
         long highest = 0;
         for (Controller one : all()) {
-            Optional<String> problem = judge.look(one);
+            Optional<Judge.Doubt> problem = judge.look(one);
             if (problem.isEmpty()) {
                 wrongLooks.remove(one.id());
             } else if (wrongLooks.merge(one.id(), 1, Integer::sum) >= LOOKS) {
-                judge.broken("the members in memory are those of the log", problem.get());
+                judge.broken(problem.get().promise(), problem.get().how());
             }
             QuorumServer server = one.life().server;
             if (server != null && one.runs() && server.stampMismatches() > 0) {
