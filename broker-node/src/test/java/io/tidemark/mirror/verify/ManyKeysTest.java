@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.primitives.Longs;
 import io.tidemark.broker.app.SmallHeap;
+import io.tidemark.node.ProcessStart;
 import java.nio.file.Path;
 import java.util.stream.LongStream;
 import org.apache.kafka.common.TopicPartition;
@@ -30,6 +31,7 @@ class ManyKeysTest {
         private Comparing() {}
 
         public static void main(String[] arguments) {
+            ProcessStart.begin();
             var comparison = new PartitionComparison(new TopicPartition("t", 0), 0, KEYS, true);
             while (!comparison.isRead()) {
                 FetchedBatches batch = batchAt(comparison.offset());
