@@ -27,14 +27,24 @@ public final class InheritedDefaults {
     /** For each key of which a change was read, whether the last one came from the first entry. */
     private final Map<String, Boolean> copied = new TreeMap<>();
 
+    private long lastIndex = -1;
+
     /** True if the active controller has to read its log, and to submit {@link #command}. */
     public static boolean areUnsorted(ClusterImage image) {
         return !image.configs(ConfigResource.OF_UNKNOWN_ORIGIN).isEmpty();
     }
 
-    /** Takes the next entry of the log. */
-    public void observe(MetadataEntry entry) {
-        for (MetadataRecord record : entry.records()) {
+    /**
+     * Takes the next entry of the log. What came before a gap does not count, since a request in the gap may have changed it.
+     *
+     * @param entry null for an entry of Ratis itself
+     */
+    public void observe(long index, MetadataEntry entry) {
+        if (index != lastIndex + 1) {
+            copied.clear();
+        }
+        lastIndex = index;
+        for (MetadataRecord record : entry == null ? List.<MetadataRecord>of() : entry.records()) {
             if (record instanceof ConfigSet set
                     && set.resource().equals(ConfigResource.CLUSTER_DEFAULT)
                     && FileSettings.KEYS.contains(set.key())) {

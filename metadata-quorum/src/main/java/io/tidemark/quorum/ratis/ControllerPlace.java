@@ -11,7 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Hands the leadership over if {@link ControllerRacks} says so (RK7). That blocks, so it runs on a thread that lives only that long. {@link #tick} is called on one thread.
+ * Hands the leadership over if {@link ControllerRacks} says so (RK7). That blocks, so it runs on a thread that lives only that long.
+ * {@link #tick} is called on one thread.
  */
 final class ControllerPlace {
     private static final Logger LOG = LoggerFactory.getLogger(ControllerPlace.class);

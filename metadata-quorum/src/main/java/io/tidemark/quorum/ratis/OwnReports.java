@@ -79,7 +79,7 @@ final class OwnReports {
                     quorum.submit(report);
                 }
             }
-        } catch (IOException e) {
+        } catch (IOException | RuntimeException e) {
             LOG.debug("cannot report the settings of this controller yet", e);
         } finally {
             reporting.set(false);
@@ -91,9 +91,7 @@ final class OwnReports {
         InheritedDefaults defaults = new InheritedDefaults();
         try (DirectorySource log = new DirectorySource(settings.directory(), finding -> {})) {
             log.read(0, machine.applied().image().index(), entry -> {
-                if (entry.data().length > 0) {
-                    defaults.observe(RecordCodec.decode(entry.data()));
-                }
+                defaults.observe(entry.index(), entry.data().length == 0 ? null : RecordCodec.decode(entry.data()));
                 return true;
             });
         }

@@ -15,6 +15,7 @@ import io.tidemark.model.metadata.RackSettings;
 import io.tidemark.quorum.status.UnheededFiles;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -82,12 +83,14 @@ class FileSettingsTest {
                 .isEqualTo(new QuorumReply.Rows(List.of(QuorumReply.Rows.Row.DONE)));
     }
 
-    /** @param keptFrom the first entry that the log still has */
-    private void upgrade(int keptFrom) {
+    /** @param lost the index of an entry that the log no longer has, or -1 */
+    private void upgrade(int lost) {
         c.run(new QuorumCommand.FinalizeLevel(MetadataLevel.FEATURE, 7, Map.of(101, 7), false, "test"));
         assertThat(InheritedDefaults.areUnsorted(c.image)).isTrue();
         InheritedDefaults log = new InheritedDefaults();
-        c.entries.subList(keptFrom, c.entries.size()).forEach(log::observe);
+        IntStream.range(0, c.entries.size())
+                .filter(index -> index != lost)
+                .forEach(index -> log.observe(index, c.entries.get(index)));
         c.run(log.command());
         assertThat(InheritedDefaults.areUnsorted(c.image)).isFalse();
     }
@@ -134,7 +137,7 @@ class FileSettingsTest {
                 Map.of(key, VALUES.get(key).get(0)));
         report();
         assertThat(c.image.configs().keySet()).containsExactly(ConfigResource.CLUSTER_DEFAULT);
-        upgrade(0);
+        upgrade(-1);
         assertThat(applied(key)).isEqualTo(VALUES.get(key).get(0));
     }
 
@@ -146,22 +149,30 @@ class FileSettingsTest {
                 Map.of(key, VALUES.get(key).get(1)),
                 Map.of(key, VALUES.get(key).get(1)));
         c.configure(ConfigResource.CLUSTER_DEFAULT, key, VALUES.get(key).get(0));
-        upgrade(1);
+        upgrade(0);
         assertThat(applied(key)).isEqualTo(VALUES.get(key).get(0));
     }
 
     @Test
     void valueOfUnknownOriginStaysOnlyIfItKeepsMore() {
         found(6, Map.of(UNCLEAN, "true", MIN_ISR, "3"), Map.of(MIN_ISR, "2"));
-        upgrade(1);
+        upgrade(0);
         assertThat(applied(UNCLEAN)).isNull();
+        assertThat(applied(MIN_ISR)).isEqualTo("3");
+    }
+
+    @Test
+    void requestInAGapOfTheLogIsNotTakenForACopy() {
+        found(6, Map.of(MIN_ISR, "1"), Map.of(MIN_ISR, "1"));
+        c.configure(ConfigResource.CLUSTER_DEFAULT, MIN_ISR, "3");
+        upgrade(c.entries.size() - 1);
         assertThat(applied(MIN_ISR)).isEqualTo("3");
     }
 
     @Test
     void upgradeTurnsNoBalancerOn() {
         found(6, Map.of(MIN_ISR, "1"), Map.of());
-        upgrade(0);
+        upgrade(-1);
         assertThat(BalanceSettings.of(c.image).on()).isFalse();
         assertThat(applied(MIN_ISR)).isNull();
     }

@@ -46,6 +46,8 @@ public final class SafestValue {
                 "group.share.isolation.level",
                 new Row("read_committed", List.of("read_uncommitted", "read_committed")::indexOf));
         ROWS.put("flush.ms", new Row(Long.toString(Long.MAX_VALUE), smaller));
+        // Without a value, only a rule that somebody has set waits for ever.
+        ROWS.put(RackSettings.WAIVE, new Row(Long.toString(Long.MAX_VALUE), larger));
         add(smaller, "flush.messages");
         add(
                 larger,
@@ -60,7 +62,6 @@ public final class SafestValue {
                 BrokerKeys.PRODUCER_EXPIRATION,
                 Deletion.RETENTION,
                 RackSettings.MIN,
-                RackSettings.WAIVE,
                 ClusterImage.MIN_ISR_KEY,
                 DefaultReplicas.KEY);
         DefaultReplicas.KEYS_OF_INTERNAL.values().forEach(key -> ROWS.put(key, ROWS.get(DefaultReplicas.KEY)));

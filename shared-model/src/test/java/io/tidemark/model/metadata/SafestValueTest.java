@@ -46,7 +46,7 @@ class SafestValueTest {
             "undo.retention.ms | 0 . | .",
             "min.insync.racks | 1 2 . | 2",
             "min.insync.racks | 1 . | .",
-            "min.insync.racks.waive.ms | 1000 -1 | -1",
+            "min.insync.racks.waive.ms | 1000 -1 . | -1",
             "min.insync.replicas | 1 . | .",
             "min.insync.replicas | . 2 | 2",
             "default.replication.factor | 1 . 2 | .",
