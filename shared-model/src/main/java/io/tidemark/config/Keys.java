@@ -233,7 +233,7 @@ public final class Keys {
                         .dynamic()
                         .topics("delete.retention.ms")
                         .says(
-                                "Milliseconds for which a tombstone stays after compaction has first met it. If nobody sets it, unread ones stay."),
+                                "Milliseconds for which a tombstone stays after compaction has first met it; if unset, unread ones stay."),
                 number(CleanerConfig.BACKOFF, 15_000, 0, MAX_LONG)
                         .dynamic()
                         .says("Milliseconds between two searches for logs to compact."),

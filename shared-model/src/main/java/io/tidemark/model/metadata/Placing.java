@@ -27,6 +27,6 @@ public record Placing(boolean pinned, MoveReason move, boolean grows) {
     }
 
     public Placing atRest() {
-        return pinned ? PINNED : grows ? GROWING : FREE;
+        return grows ? new Placing(pinned, MoveReason.NONE, true) : pinned ? PINNED : FREE;
     }
 }

@@ -136,6 +136,10 @@ final class DescribeConfigsHandler implements ApiHandler {
                             new TopicConfigs.Origin(key.brokerKey(), key.brokers(), ConfigSource.STATIC_BROKER_CONFIG));
                 }
                 origins.add(new TopicConfigs.Origin(key.brokerKey(), key.standard(), ConfigSource.DEFAULT_CONFIG));
+                if (origins.get(0).value() == null) {
+                    // Tools copy all settings of a group, and could not write this one back.
+                    continue;
+                }
                 entries.add(entry(
                                 key.name(),
                                 origins,
