@@ -178,7 +178,8 @@ class EveryRequestTest {
 
     @Test
     void everyRequestInEveryVersionGetsAResponse() throws Exception {
-        Map<String, String> config = Map.of("offsets.topic.replication.factor", "1");
+        // No coordinator of transactions starts, so the answers do not depend on how soon it has loaded.
+        Map<String, String> config = Map.of("transaction.state.log.replication.factor", "3");
         try (BrokerCluster cluster = new BrokerCluster(root, 1, 1, config)) {
             port = cluster.image().broker(1).endpoints().get(0).port();
             GroupClients.createTopic(cluster, "sample", 2, 1);
