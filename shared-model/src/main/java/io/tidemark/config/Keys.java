@@ -428,13 +428,13 @@ public final class Keys {
                         .dynamicForAll()
                         .topics("min.insync.racks")
                         .says(
-                                "Racks that the in-sync replicas must span before a record commits. If unset, 2 for a partition"
+                                "Racks that the in-sync replicas must span before a record commits; if unset, 2 for a partition"
                                         + " with two replicas in each of two racks."),
                 number("min.insync.racks.waive.ms", -1, -1, MAX_LONG)
                         .dynamicForAll()
                         .topics("min.insync.racks.waive.ms")
                         .says(
-                                "Milliseconds after which a partition commits without a lost rack; -1 for never. If this and"
+                                "Milliseconds after which a partition commits without a lost rack; -1 for never; if this and"
                                         + " min.insync.racks are unset, 10000."),
                 list("preferred.leader.racks", "")
                         .dynamicForAll()
