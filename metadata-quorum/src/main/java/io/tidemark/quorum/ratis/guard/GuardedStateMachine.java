@@ -23,6 +23,7 @@ public abstract class GuardedStateMachine extends BaseStateMachine {
     private final BiConsumer<String, Throwable> fatal;
     private final MembersFile membersFile;
     private final KnownCommit knownCommit;
+    private final LastInstallation installation;
     private final ElectionPause electionPause = new ElectionPause(this);
     private final ReceivedSnapshots receivedSnapshots = new ReceivedSnapshots(this);
 
@@ -31,6 +32,7 @@ public abstract class GuardedStateMachine extends BaseStateMachine {
         this.fatal = fatal;
         this.membersFile = new MembersFile(syncs.group());
         this.knownCommit = new KnownCommit(syncs.group());
+        this.installation = new LastInstallation(syncs.group());
     }
 
     public final KnownCommit knownCommit() {
@@ -50,6 +52,10 @@ public abstract class GuardedStateMachine extends BaseStateMachine {
 
     public final MembersFile membersFile() {
         return membersFile;
+    }
+
+    final LastInstallation installation() {
+        return installation;
     }
 
     final ReceivedSnapshots receivedSnapshots() {
@@ -83,6 +89,7 @@ public abstract class GuardedStateMachine extends BaseStateMachine {
 
     @Override
     public void reinitialize() throws IOException {
+        installation.loads();
         syncs.snapshotInstalled();
     }
 

@@ -95,7 +95,8 @@ public final class ReceivedSnapshots {
         }
         if (probe == AppendResult.SUCCESS
                 || log.getFlushIndex() < log.getNextIndex() - 1
-                || machine.getLifeCycleState() != LifeCycle.State.RUNNING) {
+                || machine.getLifeCycleState() != LifeCycle.State.RUNNING
+                || !machine.installation().isOver(machine.division().getInfo().getLastAppliedIndex())) {
             throw new IOException("the metadata log still waits for its disk");
         }
         if (!part.getSnapshotChunk().getDone()) {
@@ -131,6 +132,7 @@ public final class ReceivedSnapshots {
             }
         }
         LogEntryProto members = lastPart.getLastRaftConfigurationLogEntryProto();
+        machine.syncs().orEnd(() -> machine.installation().begins(index, log.getNextIndex()));
         machine.syncs().snapshotReceived();
         machine.syncs().orEnd(() -> machine.membersFile().keep(index, members));
         machine.membersFile().applied(members);
