@@ -13,6 +13,7 @@ import java.util.function.Consumer;
 public final class LogHold {
     private final OpenPartition partition;
     private int leaderEpoch = -1;
+    private long neededFrom;
     private long unreadFrom;
     private long youngFrom;
 
@@ -53,10 +54,12 @@ public final class LogHold {
     /**
      * Takes the result of a survey that began in this leader epoch.
      *
-     * @param unreadFrom the first offset that a group or a queue is waited for
+     * @param neededFrom the first offset that a group or a queue has not finished
+     * @param unreadFrom the same, unless a full disk has ended the wait
      * @param youngFrom the first offset that may have arrived within the retention time
      */
-    public void surveyed(int leaderEpoch, long unreadFrom, long youngFrom) {
+    public void surveyed(int leaderEpoch, long neededFrom, long unreadFrom, long youngFrom) {
+        this.neededFrom = neededFrom;
         this.leaderEpoch = leaderEpoch;
         this.unreadFrom = unreadFrom;
         this.youngFrom = youngFrom;
@@ -66,9 +69,9 @@ public final class LogHold {
         return from(unset().retention(), Math.min(unreadFrom, youngFrom));
     }
 
-    /** The objects of the cold tier have their own arrival times. */
+    /** The objects of the cold tier have their own arrival times, and their deletion would free no disk. */
     long objectsFrom() {
-        return from(unset().retention(), unreadFrom);
+        return from(unset().retention(), neededFrom);
     }
 
     long tombstonesFrom() {

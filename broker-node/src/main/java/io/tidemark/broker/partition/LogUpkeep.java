@@ -112,7 +112,7 @@ public final class LogUpkeep {
             WorkOrder work = partition.work();
             long limit = limit(time);
             log.retention().release(releasedTo());
-            log.retention().lengthen(time.uncountedMs(log.settings().retention().ms()));
+            log.retention().lengthen(time);
             log.retention().keepFrom(partition.hold.segmentsFrom());
             takesBase = lacksBase();
             if (!takesBase && !log.retention().due(time.nowMs(), limit)) {

@@ -159,8 +159,9 @@ class LogUpkeepTest {
         assertThat(hold.needsSurvey(WRITTEN_MS)).isFalse();
         assertThat(hold.needsSurvey(WRITTEN_MS + DAY_MS)).isTrue();
 
-        hold.surveyed(host.state().leaderEpoch() + otherEpoch, unreadFrom, youngFrom);
+        hold.surveyed(host.state().leaderEpoch() + otherEpoch, 3, unreadFrom, youngFrom);
         assertThat(startAfterRetention(host)).isEqualTo(start);
+        assertThat(hold.objectsFrom()).as("whatever the disks allow").isEqualTo(otherEpoch == 0 ? 3 : 0);
 
         host.settings(TopicSettings.defaults(SETTINGS));
         assertThat(startAfterRetention(host)).as("once it is set").isEqualTo(10);

@@ -151,7 +151,9 @@ public final class HoldSurvey {
         loop.slices().execute(() -> {
             PartitionHost host = loop.host(asker.id);
             if (host != null && host.log() != null) {
-                host.upkeep().hold().surveyed(asker.leaderEpoch, hold.unreadFrom(), hold.youngFrom());
+                host.upkeep()
+                        .hold()
+                        .surveyed(asker.leaderEpoch, hold.neededFrom(), hold.unreadFrom(), hold.youngFrom());
                 if (asker.agedMs >= 0) {
                     host.upkeep().applyRetention(time);
                 }

@@ -3,6 +3,7 @@ package io.tidemark.broker.storage.log;
 import io.tidemark.broker.storage.io.OffsetIndex;
 import io.tidemark.broker.storage.io.SegmentSummary;
 import io.tidemark.broker.storage.log.DeletedSegments.Reason;
+import io.tidemark.model.TrustedTime;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.EnumSet;
@@ -38,6 +39,8 @@ public final class LogRetention {
 
     /** See {@link #lengthen}. */
     private long uncountedMs;
+
+    private long gapsEndMs;
 
     /** See {@link #keepFrom}. */
     private long keptFrom = Long.MAX_VALUE;
@@ -75,9 +78,10 @@ public final class LogRetention {
         baseAt(segments.first().base());
     }
 
-    /** Lets a {@link #round} keep records for so much longer than retention.ms (R3.18). */
-    public void lengthen(long ms) {
-        uncountedMs = ms;
+    /** Lets a {@link #round} keep records longer by the gaps in that time, unless they are dated after all gaps (R3.18). */
+    public void lengthen(TrustedTime time) {
+        uncountedMs = time.uncountedMs(log.settings().retention().ms());
+        gapsEndMs = time.gaps().stream().mapToLong(TrustedTime.Gap::toMs).max().orElse(0);
     }
 
     /** The record from the future because of which retention.ms deletes nothing, as of the last round (G2.3). */
@@ -199,7 +203,7 @@ public final class LogRetention {
                     && end <= keptFrom
                     && byAge(nowMs)
                     && agesFromMs(oldest) >= 0
-                    && agesFromMs(oldest) < nowMs - uncountedMs - keep.ms()) {
+                    && agesFromMs(oldest) < nowMs - (agesFromMs(oldest) < gapsEndMs ? uncountedMs : 0) - keep.ms()) {
                 return Reason.AGE;
             }
             if (keep.bytes() >= 0 && segments.bytesBehind(oldest, oldest.size) >= keep.bytes()) {

@@ -2,6 +2,7 @@ package io.tidemark.broker.storage.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.model.TrustedTime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,6 +45,15 @@ class LogRetentionTest {
 
     private int retain(long nowMs) throws IOException {
         return LogRig.deleteOldSegments(rig.log, nowMs, ALL, Runnable::run).segments();
+    }
+
+    /** R3.18: otherwise a short retention would fill the disk for a day after a downtime. */
+    @Test
+    void gapOfTheClockKeepsOnlyTheRecordsFromBeforeItsEnd() throws IOException {
+        segments(900, 50_100, 51_500);
+        rig.log.retention().lengthen(TrustedTime.at(1_000).jumpedTo(50_000));
+        assertThat(retain(50_800)).isZero();
+        assertThat(retain(51_600)).isEqualTo(2);
     }
 
     /** G2.1: their age counts from the check that found them sealed, whatever happens later. */
