@@ -11,6 +11,8 @@ import io.tidemark.model.metadata.Acl;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ConfigResource;
 import io.tidemark.model.metadata.QuotaEntity;
+import io.tidemark.model.metadata.RackSettings;
+import io.tidemark.model.metadata.SafestValue;
 import io.tidemark.model.metadata.ScramKeys;
 import io.tidemark.model.metadata.ScramUser;
 import java.util.Base64;
@@ -163,8 +165,8 @@ public record Contents(
                 image.configs().keySet().stream()
                         .filter(resource -> resource.type() != ConfigResource.Type.TOPIC
                                 && resource.type() != ConfigResource.Type.FILE)
-                        .map(resource -> new Settings(
-                                resource.type().name(), resource.name(), new TreeMap<>(image.configs(resource))))
+                        .map(resource ->
+                                new Settings(resource.type().name(), resource.name(), settingsOf(image, resource)))
                         .sorted(Comparator.comparing(Settings::type).thenComparing(Settings::name))
                         .toList());
     }
@@ -197,5 +199,20 @@ public record Contents(
             }
         }
         return logs;
+    }
+
+    /** A restore sets these values by requests, which no file overrides. So it gets no value of the files that keeps less than the default. */
+    private static Map<String, String> settingsOf(ClusterImage image, ConfigResource resource) {
+        Map<String, String> values = new TreeMap<>(image.configs(resource));
+        if (resource.equals(ConfigResource.CLUSTER_DEFAULT)) {
+            image.configs(ConfigResource.FROM_FILES).forEach((key, value) -> {
+                if (SafestValue.keys().contains(key)
+                        && !SafestValue.isAsSafe(key, value, SafestValue.standard(key))
+                        && !key.equals(RackSettings.WAIVE)) {
+                    values.remove(key);
+                }
+            });
+        }
+        return values;
     }
 }

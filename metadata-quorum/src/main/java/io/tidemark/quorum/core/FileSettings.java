@@ -161,6 +161,10 @@ public final class FileSettings {
     /** Returns the records that give each key without a request the value of the files. */
     private static List<MetadataRecord> following(ClusterImage image) {
         List<MetadataRecord> records = new ArrayList<>();
+        if (InheritedDefaults.areUnsorted(image)) {
+            // The level has just been raised, and other controllers may still report safer values.
+            return records;
+        }
         Map<String, String> present = image.configs(ConfigResource.CLUSTER_DEFAULT);
         for (String key : KEYS) {
             String value = ofFiles(image, key);

@@ -10,6 +10,7 @@ import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.MetadataRecord.ConfigSet;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumReply;
+import io.tidemark.model.metadata.RackSettings;
 import io.tidemark.model.metadata.SafestValue;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +30,7 @@ public final class InheritedDefaults {
 
     private long lastIndex = -1;
 
-    /** True if the active controller has to read its log, and to submit {@link #command}. */
+    /** True if the active controller has to read its log and submit {@link #command}, once all controllers have reported their files. */
     public static boolean areUnsorted(ClusterImage image) {
         return !image.configs(ConfigResource.OF_UNKNOWN_ORIGIN).isEmpty();
     }
@@ -86,7 +87,9 @@ public final class InheritedDefaults {
         List<MetadataRecord> records = FileSettings.changes(image, ConfigResource.OF_UNKNOWN_ORIGIN, Map.of());
         new TreeMap<>(image.configs(ConfigResource.OF_UNKNOWN_ORIGIN)).forEach((key, value) -> {
             String ofFiles = FileSettings.ofFiles(image, key);
-            boolean harmless = value.equals(ofFiles) || SafestValue.isAsSafe(key, ofFiles, value);
+            // Without its waiver, a cluster would stop its writes when a site is lost.
+            boolean harmless = value.equals(ofFiles)
+                    || (!key.equals(RackSettings.WAIVE) && SafestValue.isAsSafe(key, ofFiles, value));
             if (origins.copied().contains(key)
                     || (harmless && !origins.requested().contains(key))) {
                 records.add(new ConfigSet(ConfigResource.FROM_FILES, key, value));

@@ -101,10 +101,10 @@ public final class ReplicaGrowth {
                 && !state.adding().isEmpty();
     }
 
-    /** True if the new replica's broker has left before it was in sync. A min ISR that somebody has set may wait for it. */
+    /** True if the new replica's broker or disk has left before it was in sync. A min ISR that somebody has set may wait for it. */
     private static boolean isStuck(ClusterImage image, PartitionState state) {
         int added = state.adding().get(0);
-        return !PartitionMoves.active(image, added)
+        return (!PartitionMoves.active(image, added) || image.disks().isOffline(added, state.id()))
                 && !state.isr().contains(added)
                 && !state.elr().contains(added);
     }

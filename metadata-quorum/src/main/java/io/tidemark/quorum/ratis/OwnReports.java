@@ -2,6 +2,7 @@ package io.tidemark.quorum.ratis;
 
 import io.tidemark.model.codec.RecordCodec;
 import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.NodeValues;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumQuery;
 import io.tidemark.node.Threads;
@@ -52,8 +53,11 @@ final class OwnReports {
         if (ControllerRacks.isNews(image, settings.nodeId(), settings.rack())) {
             reports.add(new QuorumCommand.PlaceController(settings.nodeId(), settings.rack()));
         }
-        decisions.fileReport(image, active ? members(image) : List.of()).ifPresent(reports::add);
-        boolean sorts = active && InheritedDefaults.areUnsorted(image);
+        List<Integer> members = active ? members(image) : List.of();
+        decisions.fileReport(image, members).ifPresent(reports::add);
+        boolean sorts = InheritedDefaults.areUnsorted(image)
+                && !members.isEmpty()
+                && NodeValues.ofControllers(image).files().keySet().containsAll(members);
         if (sorts || !reports.isEmpty()) {
             reporting.set(true);
             Threads.daemon("controller-" + settings.nodeId() + "-report")

@@ -170,6 +170,20 @@ class FileSettingsTest {
     }
 
     @Test
+    void waiverOfUnknownOriginStays() {
+        found(6, Map.of(RackSettings.WAIVE, "10000"), Map.of());
+        upgrade(0);
+        assertThat(applied(RackSettings.WAIVE)).isEqualTo("10000");
+    }
+
+    @Test
+    void noSingleFileCountsWhenTheLevelIsRaised() {
+        found(6, Map.of(MIN_ISR, "1"), Map.of(UNCLEAN, "true"));
+        c.run(new QuorumCommand.FinalizeLevel(MetadataLevel.FEATURE, 7, Map.of(101, 7, 102, 7), false, "test"));
+        assertThat(applied(UNCLEAN)).isNull();
+    }
+
+    @Test
     void upgradeTurnsNoBalancerOn() {
         found(6, Map.of(MIN_ISR, "1"), Map.of());
         upgrade(-1);

@@ -21,10 +21,14 @@ public final class GhostClock implements NodeClock {
         return haunted.get() != null;
     }
 
-    /** Called just before a decision. */
+    /** Called just before a decision, and by other threads that compare clocks. */
     @Override
     public WallTime wall() {
-        PendingImage pending = haunted.getAndSet(null);
+        boolean decides = waits()
+                && StackWalker.getInstance()
+                        .walk(frames ->
+                                frames.anyMatch(frame -> frame.getClassName().equals(Proposals.class.getName())));
+        PendingImage pending = decides ? haunted.getAndSet(null) : null;
         if (pending != null) {
             pending.ghost();
         }
