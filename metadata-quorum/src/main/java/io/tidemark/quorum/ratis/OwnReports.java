@@ -91,13 +91,16 @@ final class OwnReports {
     }
 
     /** Reads all entries that this controller has kept. */
-    private QuorumCommand origins() throws IOException {
+    private QuorumCommand origins() {
         InheritedDefaults defaults = new InheritedDefaults();
         try (DirectorySource log = new DirectorySource(settings.directory(), finding -> {})) {
             log.read(0, machine.applied().image().index(), entry -> {
-                defaults.observe(entry.index(), entry.data().length == 0 ? null : RecordCodec.decode(entry.data()));
+                defaults.observe(entry.index(), entry.isMetadata() ? RecordCodec.decode(entry.data()) : null);
                 return true;
             });
+        } catch (IOException | RuntimeException e) {
+            LOG.warn("cannot read the metadata log, so no default of the cluster counts as copied from a file", e);
+            return new InheritedDefaults().command();
         }
         return defaults.command();
     }
