@@ -99,6 +99,7 @@ public final class LogTier {
         // Replicas that were compacted apart differ. They keep their segments until the store has a complete log (H22).
         long completeFrom = Math.max(
                 partition.log().cleaned().completeFrom(), partition.pointer().compactedTo());
+        boolean byArrival = partition.settings().unset().retention();
         boolean keepsAll = partition.pointer().remoteEnd() < completeFrom;
         return new LeaderView.Policy(
                 tier.enabled() && !tier.copyDisabled(),
@@ -107,9 +108,10 @@ public final class LogTier {
                         ? new RetentionLimit(-1, -1)
                         : new RetentionLimit(tier.localRetentionMs(), tier.localRetentionBytes()),
                 new RetentionLimit(
-                        time.lengthened(retention.ms()),
+                        time.lengthened(retention.ms()
+                                + (byArrival && retention.ms() >= 0 ? RetentionUnit.UNNOTED_DELAY_MS : 0)),
                         retention.bytes(),
-                        partition.settings().unset().retention(),
+                        byArrival,
                         partition.hold.objectsFrom()));
     }
 

@@ -1,5 +1,6 @@
 package io.tidemark.broker.storage.remote;
 
+import io.tidemark.broker.core.tier.RetentionUnit;
 import io.tidemark.broker.storage.io.AbortedTransaction;
 import io.tidemark.broker.storage.log.BatchHeader;
 import io.tidemark.model.Check;
@@ -107,7 +108,9 @@ public final class ObjectWriter {
                 end,
                 firstTimestamp,
                 newest,
-                Math.max(arrivedMs, newest < 0 ? undatedMs : newest),
+                newest < 0
+                        ? Math.max(arrivedMs, undatedMs)
+                        : arrivedMs - newest > RetentionUnit.UNNOTED_DELAY_MS ? arrivedMs : newest,
                 batchBytes,
                 bytes() - batchBytes);
         return new Written(object, footer, content.slice(0, bytes()));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.broker.core.tier.LeaderView;
 import io.tidemark.broker.core.tier.RetentionLimit;
+import io.tidemark.broker.core.tier.RetentionUnit;
 import io.tidemark.broker.partition.LogTier;
 import io.tidemark.broker.storage.log.Batches;
 import io.tidemark.broker.storage.log.LogRecovery;
@@ -90,9 +91,10 @@ class SegmentObjectsTest {
 
         List<String> ranges = new ArrayList<>();
         while (objects.hasNext()) {
-            ObjectWriter.Written written = objects.next(RemoteName.object(2, ranges.size()), 5_000);
+            long twoDaysMs = 2 * RetentionUnit.UNNOTED_DELAY_MS;
+            ObjectWriter.Written written = objects.next(RemoteName.object(2, ranges.size()), twoDaysMs);
             RemoteObject object = written.object();
-            assertThat(object.arrivedMs()).as("G2.20").isEqualTo(5_000);
+            assertThat(object.arrivedMs()).as("G2.20").isEqualTo(twoDaysMs);
             ranges.add(object.first() + "-" + object.end());
             assertThat(MemoryRecords.readableRecords(written.content().slice(0, object.bytes()))
                             .records())
