@@ -106,6 +106,7 @@ final class LeaderDuties implements AutoCloseable {
                 // everything.
                 machine.membership().divisionClosed();
             } else if (info.isLeader() && info.isLeaderReady()) {
+                machine.forgetFailedTransfer();
                 if (ticks++ % MEMBERS_EVERY == 0 || info.getCurrentTerm() != announcedTerm) {
                     machine.members().look();
                 }

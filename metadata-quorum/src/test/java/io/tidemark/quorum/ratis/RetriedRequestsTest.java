@@ -7,13 +7,19 @@ import io.tidemark.config.QuorumVoter;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.node.Threads;
 import java.io.IOException;
+import java.lang.reflect.Method;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.TransferLeadershipRequest;
+import org.apache.ratis.server.RaftServer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -93,6 +99,37 @@ class RetriedRequestsTest {
         quorum.startNode(successor);
         assertThat(active.get(QuorumHarness.PATIENCE.toSeconds(), TimeUnit.SECONDS))
                 .isEqualTo(successor);
+    }
+
+    /** Ratis leaves this state behind if the successor refuses the connection faster than the request returns. */
+    @Test
+    void transferThatWasAnsweredAtOnceBlocksNoCommand() throws Exception {
+        int successor = quorum.follower().nodeId();
+        quorum.kill(successor);
+        QuorumServer leader = quorum.leader();
+        // The successor now lacks an entry, so the transfer waits for it.
+        quorum.order(new QuorumCommand.NoOp());
+        RaftGroupId group = leader.machine().getGroupId();
+        RaftServer ratis = leader.machine().getServer().join();
+        TransferLeadershipRequest request = new TransferLeadershipRequest(
+                ClientId.randomId(),
+                ratis.getId(),
+                group,
+                1,
+                RatisProperties.peerId(successor),
+                TimeUnit.HOURS.toMillis(1));
+        // Only the division hands out the future that it keeps.
+        RaftServer.Division division = ratis.getDivision(group);
+        Method transfer =
+                division.getClass().getDeclaredMethod("transferLeadershipAsync", TransferLeadershipRequest.class);
+        transfer.setAccessible(true);
+        CompletableFuture<?> answer = (CompletableFuture<?>) transfer.invoke(division, request);
+        assertThat(answer.cancel(false)).isTrue();
+        Awaitility.await("a command")
+                .atMost(QuorumHarness.PATIENCE)
+                .ignoreExceptions()
+                .until(() ->
+                        leader.commands().send(new QuorumCommand.NoOp()).join().isSuccess());
     }
 
     @Test

@@ -50,6 +50,11 @@ public abstract class GuardedStateMachine extends BaseStateMachine {
         return inLog != null || snapshot == null ? inLog : snapshot.getTermIndex();
     }
 
+    /** Called regularly on the active controller; see {@link FailedTransfer}. */
+    public final void forgetFailedTransfer() {
+        FailedTransfer.forget(division());
+    }
+
     public final MembersFile membersFile() {
         return membersFile;
     }
