@@ -174,6 +174,9 @@ public final class LiveCluster implements BackupSource, AutoCloseable {
                             .filter(origin -> origin.source() != ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG
                                     && origin.source() != ConfigEntry.ConfigSource.DYNAMIC_BROKER_CONFIG)
                             .findFirst()
+                            // An unset min ISR depends on each topic's replicas, so it is no default of the cluster.
+                            .filter(origin -> origin.source() != ConfigEntry.ConfigSource.DEFAULT_CONFIG
+                                    || !entry.name().equals(ClusterImage.MIN_ISR_KEY))
                             .map(ConfigEntry.ConfigSynonym::value)
                             .ifPresent(value -> defaults.put(entry.name(), TopicTerms.legal(entry.name(), value)));
                 }

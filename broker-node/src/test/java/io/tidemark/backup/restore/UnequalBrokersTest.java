@@ -138,7 +138,11 @@ class UnequalBrokersTest {
                     .get();
         }
         await().atMost(PATIENCE).until(() -> target.image().topic("orders") != null);
-        assertThat(settings(target, "orders")).isEqualTo(ADDED);
+        assertThat(settings(target, "orders"))
+                .as("a copy also gets the min ISR of its source")
+                .hasSize(ADDED.size() + 1)
+                .containsAllEntriesOf(ADDED)
+                .containsEntry("min.insync.replicas", "2");
     }
 
     @Test
