@@ -7,7 +7,6 @@ import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ConfigResource;
 import io.tidemark.model.metadata.Deletion;
 import io.tidemark.model.metadata.ErrorCode;
-import io.tidemark.model.metadata.MetadataEntry;
 import io.tidemark.model.metadata.MetadataEntry.Cause;
 import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.MetadataRecord;
@@ -108,9 +107,7 @@ final class ConfigChanges {
 
     /** Adds the elections of leaderless partitions that the new configuration allows. */
     private Decision electing(Decision decision, OutOfService outOfService, EntryBound most) {
-        MetadataEntry entry = new MetadataEntry(
-                image.tip(), image.timestampMs(), decision.cause(), decision.records(), decision.reply());
-        ClusterImage configured = image.apply(image.index() + 1, entry);
+        ClusterImage configured = Decision.after(image, decision.records());
         PartitionMoves.Elections elections =
                 PartitionMoves.electLeaderless(configured, outOfService, most.beside(records));
         List<MetadataRecord> all = new ArrayList<>(records);

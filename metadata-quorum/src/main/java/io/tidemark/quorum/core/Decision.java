@@ -1,6 +1,7 @@
 package io.tidemark.quorum.core;
 
 import io.tidemark.model.PartitionId;
+import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.MetadataEntry;
 import io.tidemark.model.metadata.MetadataRecord;
@@ -68,5 +69,15 @@ public record Decision(
 
     Decision because(MetadataEntry.Cause other) {
         return new Decision(records, reply, other, isolated, electionsOwed);
+    }
+
+    /** Returns the image as it would be after these records, for a decision that goes on from them. */
+    static ClusterImage after(ClusterImage image, List<MetadataRecord> records) {
+        if (records.isEmpty()) {
+            return image;
+        }
+        MetadataEntry entry = new MetadataEntry(
+                image.tip(), image.timestampMs(), Causes.controller("NoOp", ""), records, new QuorumReply.Done());
+        return image.apply(image.index() + 1, entry);
     }
 }

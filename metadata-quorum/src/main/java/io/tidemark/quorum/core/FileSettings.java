@@ -55,13 +55,13 @@ public final class FileSettings {
             return rules.apply(image);
         }
         List<MetadataRecord> before = isNews(image, settings.file()) ? upToDate(image, settings) : List.of();
-        ClusterImage current = after(image, before);
+        ClusterImage current = Decision.after(image, before);
         Decision decision = rules.apply(current);
         List<MetadataRecord> aboutFiles =
                 decision.records().stream().filter(FileSettings::concernsFiles).toList();
         boolean asked = command instanceof QuorumCommand.NoteFile;
         List<MetadataRecord> behind =
-                aboutFiles.isEmpty() && !asked ? List.of() : upToDate(after(current, aboutFiles), settings);
+                aboutFiles.isEmpty() && !asked ? List.of() : upToDate(Decision.after(current, aboutFiles), settings);
         if (before.isEmpty() && behind.isEmpty()) {
             return decision;
         }
@@ -81,15 +81,6 @@ public final class FileSettings {
                                 || set.resource().equals(ConfigResource.CLUSTER_DEFAULT)));
     }
 
-    private static ClusterImage after(ClusterImage image, List<MetadataRecord> records) {
-        MetadataEntry.Cause cause = Causes.controller("NoteFile", "");
-        return records.isEmpty()
-                ? image
-                : image.apply(
-                        image.index() + 1,
-                        new MetadataEntry(image.tip(), image.timestampMs(), cause, records, new QuorumReply.Done()));
-    }
-
     private static boolean isNews(ClusterImage image, ControllerSettings.File file) {
         return file != null
                 && image.level() >= MetadataLevel.NODE_FILES
@@ -101,7 +92,7 @@ public final class FileSettings {
         ControllerSettings.File file = settings.file();
         List<MetadataRecord> records =
                 isNews(image, file) ? noted(image, file.controllerId(), file.values()) : new ArrayList<>();
-        records.addAll(following(after(image, records)));
+        records.addAll(following(Decision.after(image, records)));
         return records;
     }
 

@@ -50,6 +50,12 @@ final class PartitionChange {
             return new Assignment(state.replicas(), state.adding(), state.removing());
         }
 
+        /** Returns the effective min ISR that the partition has with these replicas (B3). */
+        int minIsr(ClusterImage image, PartitionState state) {
+            return image.effectiveMinIsr(
+                    image.anyTopic(state.id().topicId()).name(), size(), replicas.size() - adding.size());
+        }
+
         /** Number of replicas after the reassignment. */
         int size() {
             return replicas.size() - removing.size();

@@ -4,6 +4,7 @@ import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.CopyState;
+import io.tidemark.model.metadata.DefaultReplicas;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.MetadataRecord.PartitionCreated;
@@ -25,7 +26,7 @@ import java.util.Set;
  */
 final class PartitionGrowth {
     /** Coordinators find the partition of a group or a transactional id by the number of partitions. */
-    static final Set<String> INTERNAL = Set.of("__consumer_offsets", "__transaction_state", "__share_group_state");
+    static final Set<String> INTERNAL = DefaultReplicas.KEYS_OF_INTERNAL.keySet();
 
     private final ClusterImage image;
     private final ControllerSettings settings;

@@ -152,19 +152,12 @@ final class Reassignments {
     private boolean leavesOneCopy(PartitionState state, Assignment former) {
         List<Integer> members = new ArrayList<>(state.isr());
         members.addAll(state.eligible());
-        return members.removeAll(state.adding()) && members.size() == 1 && minIsr(state, former) > 1;
-    }
-
-    private int minIsr(PartitionState state, Assignment assignment) {
-        return image.effectiveMinIsr(
-                image.anyTopic(state.id().topicId()).name(),
-                assignment.size(),
-                assignment.replicas().size() - assignment.adding().size());
+        return members.removeAll(state.adding()) && members.size() == 1 && former.minIsr(image, state) > 1;
     }
 
     private PartitionChange change(PartitionState state, Assignment assignment) {
         return new PartitionChange(state, image.level(), PartitionMoves.acceptable(image, outOfService, state))
                 .placing(Placing.byClient(image.level()))
-                .assignment(assignment, minIsr(state, assignment), image);
+                .assignment(assignment, assignment.minIsr(image, state), image);
     }
 }

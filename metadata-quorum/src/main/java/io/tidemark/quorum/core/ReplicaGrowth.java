@@ -158,11 +158,10 @@ public final class ReplicaGrowth {
             }
             next.ifPresent(assignment -> {
                 assignment.adding().forEach(broker -> added.merge(broker, 1, Integer::sum));
-                int former = assignment.size() - assignment.adding().size();
                 new PartitionChange(
                                 state, image.level(), PartitionMoves.acceptable(image, context.outOfService(), state))
                         .placing(Placing.GROWING)
-                        .assignment(assignment, image.effectiveMinIsr(topic.name(), assignment.size(), former), image)
+                        .assignment(assignment, assignment.minIsr(image, state), image)
                         .build()
                         .ifPresent(records::add);
             });

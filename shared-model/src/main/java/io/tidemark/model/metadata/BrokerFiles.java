@@ -23,10 +23,11 @@ public record BrokerFiles(NodeValues all, Map<String, Optional<String>> safest) 
     /** Returns the value that a broker applies in place of its file's; null if its file stands. */
     public String instead(int brokerId, String key) {
         Optional<String> value = safest.get(key);
-        if (value == null || value.isPresent()) {
-            return value == null ? null : value.get();
+        if (value == null) {
+            return null;
         }
-        return all.files().getOrDefault(brokerId, Map.of()).containsKey(key) ? SafestValue.standard(key) : null;
+        boolean inOwnFile = all.files().getOrDefault(brokerId, Map.of()).containsKey(key);
+        return value.orElse(inOwnFile ? SafestValue.standard(key) : null);
     }
 
     /** Returns a broker's values as they apply. */

@@ -13,7 +13,7 @@ public record ConfigResource(Type type, String name) {
         GROUP,
         /** A subscription to the metrics of clients. */
         CLIENT_METRICS,
-        /** What the controllers note about their files. Requests cannot name it. */
+        /** The controllers keep the values of their files here. Requests cannot name it. */
         FILE
     }
 

@@ -27,7 +27,7 @@ public final class RackSettings {
 
     /**
      * Returns the {@link RackRule#configured} value for these values of {@link #MIN} and of the min ISR, which may be null.
-     * Whoever has set a min ISR of 1 wants a single replica to commit, so no rule of racks comes unasked.
+     * A min ISR of 1 lets a single replica commit, so such a topic gets no default rule of racks.
      */
     public static int configured(int level, String value, String minIsr) {
         if (level >= MetadataLevel.SAFE_RACKS && value == null && !"1".equals(minIsr)) {

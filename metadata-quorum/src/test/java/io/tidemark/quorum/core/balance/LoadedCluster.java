@@ -78,7 +78,7 @@ final class LoadedCluster {
     /** True if brokers with several directories report only their sum. */
     boolean oldBrokers;
 
-    /** What the brokers that are added from now on report of their files. */
+    /** Brokers that are added from now on report these values of their files. */
     FileDefaults file = FileDefaults.UNKNOWN;
 
     long movedBytes;
