@@ -181,7 +181,9 @@ groups:
           summary: >-
             In {{ $value | humanizeDuration }}, retention may delete records of {{ $labels.topic }} that the group
             {{ $labels.consumergroup }} has not read.
-          description: "Raise the topic's retention.ms until the group has caught up."
+          description: >-
+            Set the topic's retention.ms to -1 until the group has caught up. A retention that nobody has set waits for a
+            live group by itself, but only until a disk is 80 % full.
 
       # Needs backups with --every. If a scheduler starts them, compare the age with your own limit.
       - alert: TidemarkBackupOverdue

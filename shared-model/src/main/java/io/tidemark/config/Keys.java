@@ -319,11 +319,11 @@ public final class Keys {
                 number("log.message.timestamp.before.max.ms", MAX_LONG, 0, MAX_LONG)
                         .dynamic()
                         .topics("message.timestamp.before.max.ms")
-                        .says("Milliseconds that a producer's timestamp may be behind the broker's clock."),
+                        .says("Milliseconds that a producer's timestamp may be behind the cluster's time."),
                 number("log.message.timestamp.after.max.ms", 3_600_000, 0, MAX_LONG)
                         .dynamic()
                         .topics("message.timestamp.after.max.ms")
-                        .says("Milliseconds that a producer's timestamp may be ahead of the broker's clock."),
+                        .says("Milliseconds that a producer's timestamp may be ahead of the cluster's time."),
                 list("log.cleanup.policy", "delete")
                         .dynamic()
                         .topics("cleanup.policy")
