@@ -107,7 +107,8 @@ public final class Keys {
                                 "HTTP port for health and metrics: 0 for any free port, -1 for none; by default 1000 above"
                                         + " the port that the node serves on."),
                 text("health.host", null)
-                        .says("Address that the port for health and metrics listens on; empty for every interface."),
+                        .says("Address that the port for health and metrics listens on: empty for every interface; by"
+                                + " default the address that the node serves on."),
                 flag("health.ssl", false)
                         .says("Whether the port for health and metrics speaks HTTPS, with the node's certificate."),
                 text("health.token.file", null)
@@ -295,7 +296,9 @@ public final class Keys {
                 integer("max.decompressed.message.bytes", LARGEST_ARRAY, 1, LARGEST_ARRAY)
                         .dynamic()
                         .topics("max.decompressed.message.bytes")
-                        .says("Size in bytes of the largest record of a compressed batch, decompressed."),
+                        .says(
+                                "Size in bytes of the largest record of a compressed batch, decompressed; the whole batch may"
+                                        + " unpack to 64 MiB, or to max.message.bytes if that is more."),
                 oneOf("compression.type", "producer", "uncompressed", "zstd", "lz4", "snappy", "gzip")
                         .dynamic()
                         .topics("compression.type")
