@@ -39,6 +39,12 @@ final class ReplicaRules {
                 "has all its replicas on one machine.",
                 "The loss of that machine loses its records.",
                 "Run each broker on a machine of its own."),
+        COMMITS_ON_ONE_MACHINE(
+                DANGER,
+                "has enough replicas on one machine to meet its min ISR.",
+                "While the others are down or lag, that machine acknowledges records alone, and its loss then loses them.",
+                "Run each broker on a machine of its own, or give the brokers of one machine the same broker.rack"
+                        + " and set min.insync.racks=2."),
         MIN_ISR_OF_ONE(
                 DANGER,
                 "has a min ISR of 1.",
@@ -217,9 +223,12 @@ final class ReplicaRules {
             return List.of(Weakness.ONE_REPLICA);
         }
         List<Weakness> found = new ArrayList<>();
-        int together = mostOnOneMachine(survey, partition.replicas()).size();
+        List<Integer> most = mostOnOneMachine(survey, partition.replicas());
+        int together = most.size();
         if (together == replicas) {
             found.add(Weakness.ONE_MACHINE);
+        } else if (together > 1 && partition.racks().withWaiver(0, 0).isEnough(most, partition.minIsr())) {
+            found.add(Weakness.COMMITS_ON_ONE_MACHINE);
         } else if (together > 1 && replicas - together < partition.minIsr()) {
             found.add(Weakness.NO_SPARE_MACHINE);
         }

@@ -172,8 +172,8 @@ class RulesTest {
                         "one more replica",
                         c -> c.topic("__consumer_offsets", 1, 2)),
                 planted(
-                        "warning replicas topic orders",
-                        "broker.rack",
+                        "danger replicas topic orders",
+                        "min.insync.racks=2",
                         c -> c.set(2, "/process/machine", "m1").set(2, "/disks/0/device", "/dev/sdc")),
                 planted(
                         "warning replicas brokers 1 and 2",
@@ -226,6 +226,16 @@ class RulesTest {
                 .containsExactly(
                         "A partition has all its replicas on one machine.",
                         "A partition has no more replicas than its min ISR.");
+    }
+
+    @Test
+    void twoReplicasOnAMachineOnlyStopTheWritesIfTheMinIsrIsThree() {
+        SoundCluster cluster = new SoundCluster().set(2, "/process/machine", "m1");
+        assertThat(cluster.setting(ORDERS, "min.insync.replicas", "3").findings())
+                .filteredOn(finding -> finding.check().equals("replicas"))
+                .allMatch(finding -> finding.is(Finding.Level.WARNING))
+                .extracting(Finding::measured)
+                .contains("A partition has several replicas on one machine.");
     }
 
     private static Arguments sound(String name, Consumer<SoundCluster> change) {

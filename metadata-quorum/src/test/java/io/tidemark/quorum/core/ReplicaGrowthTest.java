@@ -122,9 +122,10 @@ class ReplicaGrowthTest {
         assertThat(step()).isFalse();
     }
 
-    @Test
-    void newReplicaGoesToAnotherRack() {
-        c.racks.putAll(Map.of(1, "east", 2, "east", 3, "west"));
+    @ParameterizedTest
+    @CsvSource({"true, east, east, west", "true, east, 'Ea st', west", "false, h1, h1, h2"})
+    void newReplicaGoesToAnotherRackOrHost(boolean named, String first, String second, String third) {
+        (named ? c.racks : c.hosts).putAll(Map.of(1, first, 2, second, 3, third));
         found(1, Map.of(), Map.of());
         create("t", 1, -1);
         c.start(2, Map.of());
