@@ -93,7 +93,7 @@ final class OffsetsToSave {
                         .findFirst()
                         .orElse(named == null ? Iterables.getLast(byName.get(name), null) : null);
         return deletion == null
-                        || deletion.untilMs() <= now.timestampMs()
+                        || now.topic(deletion.topicId()) != null && deletion.untilMs() <= now.timestampMs()
                         || named != null && named.id().equals(deletion.topicId())
                 ? null
                 : deletion;

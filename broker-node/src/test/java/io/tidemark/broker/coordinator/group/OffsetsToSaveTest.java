@@ -34,6 +34,16 @@ class OffsetsToSaveTest {
                 .isEmpty();
     }
 
+    /** A jump of the only machine's clock moves the time of the metadata, but purges no topic (R3.18). */
+    @Test
+    void offsetsAreSavedAsLongAsTheirTopicIsHidden() {
+        MetadataRecord created = new MetadataRecord.TopicCreated("orders", ID);
+        MetadataRecord hidden = new MetadataRecord.TopicHidden(ID, 6, "", 7);
+        assertThat(topicsToSave(created, hidden)).containsExactly(ID);
+        assertThat(topicsToSave(created, hidden, new MetadataRecord.TopicRestored(ID, "other", 8)))
+                .isEmpty();
+    }
+
     private static Set<TopicId> topicsToSave(MetadataRecord... records) {
         ClusterImage image = ClusterImage.EMPTY.apply(
                 0,
