@@ -6,14 +6,20 @@ import io.tidemark.node.ClusterClock.Memory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileVisitOption;
+import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.LongStream;
 import java.util.zip.CRC32C;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -62,9 +68,33 @@ public final class ClockFile {
         } catch (NoSuchFileException e) {
             return Optional.empty();
         } catch (IOException e) {
-            LOG.warn("cannot read {}, so the time of the last stop is unknown: {}", path, e.toString());
+            LOG.warn("cannot read {}, so the times of other files tell when the node stopped: {}", path, e.toString());
             return Optional.empty();
         }
+    }
+
+    /** Returns the times of a folder's chosen files, two levels deep, for {@link ClusterClock#recallWrites}. Blocks. */
+    public static LongStream writesIn(Path folder, Predicate<String> names) {
+        LongStream.Builder times = LongStream.builder();
+        try {
+            Files.walkFileTree(folder, Set.of(FileVisitOption.FOLLOW_LINKS), 2, new SimpleFileVisitor<>() {
+                @Override
+                public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
+                    if (names.test(file.getFileName().toString())) {
+                        times.add(attributes.lastModifiedTime().toMillis());
+                    }
+                    return FileVisitResult.CONTINUE;
+                }
+
+                @Override
+                public FileVisitResult visitFileFailed(Path file, IOException problem) {
+                    return FileVisitResult.CONTINUE;
+                }
+            });
+        } catch (IOException e) {
+            LOG.warn("cannot list {}, so the time of the last stop may be unknown: {}", folder, e.toString());
+        }
+        return times.build();
     }
 
     /** Blocks. A failure is left to the other users of the disk, and the next call tries again. */

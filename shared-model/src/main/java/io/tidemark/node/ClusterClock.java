@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 
 /**
  * Gives a node the cluster's time, which no single machine's clock can move (R3.18). {@link #wallMs} dates what is
@@ -85,6 +86,17 @@ public final class ClusterClock {
                 own.wallMs() - own.monoMs(),
                 own.wallMs() - own.monoMs(),
                 memory.time().gaps());
+    }
+
+    /**
+     * Replaces {@link #recall} if the memory is lost or was never stored. The node has run at least until it last wrote a
+     * file.
+     *
+     * @param writtenMs the times of its files; those that this process has written do not count
+     */
+    public synchronized void recallWrites(LongStream writtenMs) {
+        long startMs = certainOffsetMs + startedMs;
+        writtenMs.filter(ms -> ms < startMs).max().ifPresent(ms -> recall(new Memory(TrustedTime.at(ms), 0)));
     }
 
     public synchronized Memory memory() {

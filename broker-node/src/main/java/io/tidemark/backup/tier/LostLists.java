@@ -87,7 +87,7 @@ public final class LostLists {
         lost.add(pointer.manifest());
         ObjectChain chain = ObjectChain.choose(
                 describe(stored, Set.of()), pointer.remoteStart(), pointer.remoteEnd(), pointer.sizeBytes());
-        ReplayedEnd end = ReplayedEnd.of(files, chain.objects(), pointer, wallMs, bytesRead);
+        ReplayedEnd end = ReplayedEnd.of(files, chain.objects(), pointer, bytesRead);
         // The next round of compaction reads all keys that are not settled, and looks for tombstones anew.
         Compacted compacted = pointer.compactedTo() == 0 && pointer.settlement().equals(Settlement.NONE)
                 ? Compacted.NEVER
@@ -141,7 +141,8 @@ public final class LostLists {
         List<RemoteObject> found = new ArrayList<>();
         for (RemoteName name : stored.names()) {
             if (name.kind() == RemoteName.Kind.OBJECT && name.commit() <= pointer.number() && !except.contains(name)) {
-                Optional.ofNullable(StoredPartition.unlessLost(() -> files.describe(name, stored.size(name), wallMs)))
+                Optional.ofNullable(StoredPartition.unlessLost(
+                                () -> files.describe(name, stored.size(name), pointer.newestMs())))
                         .ifPresent(found::add);
             }
         }

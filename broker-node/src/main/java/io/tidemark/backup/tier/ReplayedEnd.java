@@ -19,16 +19,20 @@ record ReplayedEnd(ProducerStates producers, EpochHistory epochs) {
     /** A replay of months must forget idle producers. It waits longer than the default of a day, which a cluster may have raised. */
     private static final long PRODUCER_EXPIRY_MS = TimeUnit.DAYS.toMillis(7);
 
+    /** The replay's time follows the timestamps, but by at most this for each object: one producer's clock may be wrong. */
+    private static final long LONGEST_STEP_MS = TimeUnit.DAYS.toMillis(1);
+
     /**
      * Reads all objects, and passes over their damaged blocks. Lost batches may have had the markers of open transactions,
      * so those count as ended until their producers write again. Blocks.
      */
-    static ReplayedEnd of(
-            RemoteFiles files, List<RemoteObject> objects, TierPointer pointer, long wallMs, LongConsumer bytesRead)
+    static ReplayedEnd of(RemoteFiles files, List<RemoteObject> objects, TierPointer pointer, LongConsumer bytesRead)
             throws IOException {
         ProducerStates producers = new ProducerStates();
         EpochHistory epochs = EpochHistory.EMPTY;
         long readTo = -1;
+        long newestMs = 0;
+        long passedMs = 0;
         for (RemoteObject object : objects) {
             for (Footer.Block block : files.footer(object).blocks()) {
                 ByteBuffer batches = StoredPartition.unlessLost(() -> files.block(object, block));
@@ -40,7 +44,9 @@ record ReplayedEnd(ProducerStates producers, EpochHistory epochs) {
                     readTo = block.end();
                 }
             }
-            producers.expire(wallMs, PRODUCER_EXPIRY_MS);
+            passedMs += Math.min(LONGEST_STEP_MS, Math.max(newestMs, object.maxTimestamp()) - newestMs);
+            newestMs = Math.max(newestMs, object.maxTimestamp());
+            producers.expire(ProducerStates.Search.at(passedMs), PRODUCER_EXPIRY_MS);
             bytesRead.accept(object.bytes());
         }
         long end = pointer.remoteEnd();

@@ -3,11 +3,14 @@ package io.tidemark.broker.app;
 import com.google.common.util.concurrent.RateLimiter;
 import io.tidemark.broker.controllers.link.QuorumLink;
 import io.tidemark.broker.disks.drive.DataDrive;
+import io.tidemark.broker.storage.directory.DataDirectory;
+import io.tidemark.broker.storage.log.Segment;
 import io.tidemark.node.ClockFile;
 import io.tidemark.node.ClusterClock;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.LongStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,11 +31,19 @@ final class ClockWiring implements Part {
         this.broker = broker;
         this.drives = drives;
         this.link = link;
-        drives.stream()
-                .filter(DataDrive::usable)
+        List<DataDrive> usable = drives.stream().filter(DataDrive::usable).toList();
+        usable.stream()
                 .flatMap(drive -> file(drive).read().stream())
                 .max(Comparator.comparingLong(memory -> memory.time().nowMs()))
-                .ifPresent(broker.clock()::recall);
+                .ifPresentOrElse(
+                        broker.clock()::recall,
+                        () -> broker.clock().recallWrites(usable.stream().flatMapToLong(ClockWiring::writesIn)));
+    }
+
+    /** Other files, such as the lock, may have been written since the broker last ran. */
+    private static LongStream writesIn(DataDrive drive) {
+        return ClockFile.writesIn(
+                drive.path(), name -> name.equals(DataDirectory.HIGH_WATERMARKS) || Segment.baseOf(name) >= 0);
     }
 
     private static ClockFile file(DataDrive drive) {

@@ -28,6 +28,7 @@ final class HoldWiring implements Part {
         this.answers = new HoldAnswers(
                 broker.id(),
                 broker.image(),
+                broker.clock()::trusted,
                 partitions,
                 groups,
                 new CommittedOffsets(groups, Caller.BROKER.asking(ApiKeys.OFFSET_FETCH)),

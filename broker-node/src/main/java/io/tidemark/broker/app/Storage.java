@@ -92,7 +92,7 @@ final class Storage implements Part {
                 config.security(),
                 broker.node(),
                 broker.sharesNode(),
-                () -> new RealDisk(machine::wrote, synced, descriptors.forDirectory()),
+                () -> new RealDisk(machine::wrote, synced, descriptors.forDirectory(), broker.clock()::wallMs),
                 broker.epoch(),
                 broker.stopping(),
                 broker.fatal());

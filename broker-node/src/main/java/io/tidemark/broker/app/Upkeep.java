@@ -100,9 +100,7 @@ final class Upkeep implements Part {
 
     private void expireProducers() {
         TrustedTime time = broker.clock().trusted();
-        if (time.nowMs() != SegmentLog.NO_CLOCK) {
-            hosts.postInSlices(host -> host.upkeep().forgetSilentProducers(time));
-        }
+        hosts.postInSlices(host -> host.upkeep().forgetSilentProducers(time));
     }
 
     private void applyRetention() {

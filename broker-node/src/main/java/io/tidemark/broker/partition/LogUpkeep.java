@@ -4,9 +4,12 @@ import io.tidemark.broker.core.replica.ReplicaEvent;
 import io.tidemark.broker.partition.work.Work;
 import io.tidemark.broker.partition.work.WorkOrder;
 import io.tidemark.broker.storage.log.DeletedSegments;
+import io.tidemark.broker.storage.log.ProducerStates;
 import io.tidemark.broker.storage.log.SegmentLog;
 import io.tidemark.broker.storage.log.TimestampLookup;
 import io.tidemark.model.TrustedTime;
+import io.tidemark.model.metadata.CopyState;
+import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.TierPointer;
 import java.time.Instant;
 
@@ -39,12 +42,22 @@ public final class LogUpkeep {
 
             @Override
             public ReplicaEvent run() {
-                long keepMs = partition.log().settings().producerIdExpirationMs();
-                partition.log().forgetSilentProducers(time.judging(keepMs));
+                partition.log().forgetSilentProducers(search(time));
                 partition.countProducers();
                 return null;
             }
         });
+    }
+
+    private ProducerStates.Search search(TrustedTime time) {
+        PartitionState state = partition.replica().state();
+        long keepMs = partition.log().settings().producerIdExpirationMs();
+        return new ProducerStates.Search(
+                partition.loop().now().ms(),
+                state != null
+                        && state.isr().contains(partition.replicaSettings().self())
+                        && state.copy().mode() == CopyState.Mode.WRITABLE,
+                partition.loop().ports().producers().isNearlyFull() ? time.judging(keepMs) - keepMs : Long.MIN_VALUE);
     }
 
     /**

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Counts the producers that all logs of this broker remember, those of followers too (B44). No producer is forgotten to
- * make room, because its retry would be appended again. May be called on any thread.
+ * Counts the producers that all logs of this broker remember, those of followers too (B44). No producer that is known
+ * to have written lately is forgotten to make room, because its retry would be appended again. May be called on any thread.
  */
 public final class ProducerRoom {
     private final long limit;
@@ -34,12 +34,16 @@ public final class ProducerRoom {
         return used.get() < ClientLimit.withReserve(limit);
     }
 
+    boolean isNearlyFull() {
+        return ClientLimit.isNear(used.get(), limit);
+    }
+
     public String describe() {
         return ClientLimit.PRODUCERS.describe("the broker", used.get(), limit);
     }
 
     /** Returns a line if the limit is nearly reached. */
     public List<String> warnings() {
-        return ClientLimit.isNear(used.get(), limit) ? List.of(describe()) : List.of();
+        return isNearlyFull() ? List.of(describe()) : List.of();
     }
 }

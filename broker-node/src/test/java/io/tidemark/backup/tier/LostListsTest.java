@@ -26,6 +26,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Rebuilds the manifest and the pages of a stored log (H24). */
 @Tag("core")
 class LostListsTest extends StoredTransactions {
+    /** The clock of the machine that runs the command must not matter (R3.18). */
+    private static final long WRONG_CLOCK_MS = 4_000_000_000_000L;
+
     private TierPointer pointer;
     private List<RemoteObject> objects;
     private Map<Long, ControlRecordType> outcomes;
@@ -47,7 +50,7 @@ class LostListsTest extends StoredTransactions {
                 StoredPartition.list(store, "c", folder.partition()),
                 pointer,
                 () -> new LostLists.Topic("t", 1, 1, Map.of()),
-                0,
+                WRONG_CLOCK_MS,
                 bytes -> {});
     }
 
@@ -77,6 +80,18 @@ class LostListsTest extends StoredTransactions {
                 .usingRecursiveComparison()
                 .ignoringFields("number", "manifest")
                 .isEqualTo(pointer);
+    }
+
+    /** G2.20: by their timestamps, retention would delete them at once. */
+    @Test
+    void objectsWithOldRecordsKeepTheirArrival() throws IOException {
+        arrivedMs = 1_800_000_000_000L;
+        upload();
+        lose(manifest.name());
+
+        assertThat(rebuild().allObjects(files))
+                .extracting(RemoteObject::arrivedMs)
+                .containsOnly(arrivedMs);
     }
 
     @Test

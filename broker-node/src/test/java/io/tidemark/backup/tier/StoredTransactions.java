@@ -48,6 +48,8 @@ abstract class StoredTransactions {
     MemoryStore store;
     RemoteFiles files;
     Manifest manifest;
+    /** The time of the upload. All records have the timestamp 1. */
+    long arrivedMs = -1;
 
     void write() throws IOException {
         store = new MemoryStore();
@@ -56,7 +58,7 @@ abstract class StoredTransactions {
         List<MemoryRecords> batches = batches(aborted);
         ManifestEdit edit = new ManifestEdit(0);
         for (int first = 0; first < END; first += 30) {
-            ObjectWriter writer = new ObjectWriter(SIZES, first, 0);
+            ObjectWriter writer = new ObjectWriter(SIZES, first, 0).arrivedAt(arrivedMs);
             batches.subList(first, first + 30).forEach(batch -> writer.append(batch.buffer(), 0));
             ObjectWriter.Written written = writer.finish(
                     RemoteName.object(1, first), new Footer(List.of(), aborted).aborted(first, writer.end()), 0);

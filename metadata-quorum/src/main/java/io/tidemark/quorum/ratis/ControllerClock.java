@@ -5,6 +5,7 @@ import io.tidemark.model.metadata.QuorumQuery;
 import io.tidemark.node.ClockFile;
 import io.tidemark.node.ClusterClock;
 import io.tidemark.node.check.ProcessFacts;
+import java.nio.file.Path;
 
 /**
  * Keeps the {@link ClusterClock} of a controller going (R7.139). Every broker compares its clock with every controller,
@@ -22,7 +23,9 @@ final class ControllerClock {
                 settings.nodeId(), ProcessFacts.thisMachine(), () -> own.wall().ms(), own::mono);
         this.file = new ClockFile(settings.directory().resolve(ClockFile.OF_CONTROLLER));
         this.writeAtMs = own.mono().ms();
-        file.read().ifPresent(cluster::recall);
+        Path group = QuorumStorage.group(settings.directory(), settings.clusterId());
+        file.read()
+                .ifPresentOrElse(cluster::recall, () -> cluster.recallWrites(ClockFile.writesIn(group, any -> true)));
         cluster.judge();
     }
 

@@ -5,6 +5,7 @@ import io.tidemark.broker.coordinator.group.CommittedOffsets;
 import io.tidemark.broker.coordinator.group.Groups;
 import io.tidemark.broker.partition.loop.Partitions;
 import io.tidemark.model.PartitionId;
+import io.tidemark.model.TrustedTime;
 import io.tidemark.model.metadata.ClusterImage;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +28,7 @@ public final class HoldAnswers {
 
     private final int brokerId;
     private final Supplier<ClusterImage> image;
+    private final Supplier<TrustedTime> trusted;
     private final Partitions partitions;
     private final Groups groups;
     private final CommittedOffsets offsets;
@@ -39,12 +41,14 @@ public final class HoldAnswers {
     public HoldAnswers(
             int brokerId,
             Supplier<ClusterImage> image,
+            Supplier<TrustedTime> trusted,
             Partitions partitions,
             Groups groups,
             CommittedOffsets offsets,
             Executor thread) {
         this.brokerId = brokerId;
         this.image = image;
+        this.trusted = trusted;
         this.partitions = partitions;
         this.groups = groups;
         this.offsets = offsets;
@@ -52,8 +56,9 @@ public final class HoldAnswers {
     }
 
     public CompletableFuture<HoldQuery.Answer> answer(HoldQuery query) {
+        TrustedTime own = trusted.get();
         List<CompletableFuture<HoldQuery.Copy>> copies = query.rows().stream()
-                .map(row -> LocalReplicas.copy(partitions, brokerId, row, query.nowMs()))
+                .map(row -> LocalReplicas.copy(partitions, brokerId, row, query.nowMs(), own))
                 .toList();
         return nextReading()
                 .thenApplyAsync(read -> select(read, query.nowMs()), thread)

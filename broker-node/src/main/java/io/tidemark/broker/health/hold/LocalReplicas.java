@@ -6,6 +6,7 @@ import io.tidemark.broker.partition.loop.Partitions;
 import io.tidemark.broker.storage.directory.DiskRoom;
 import io.tidemark.broker.storage.log.Arrivals;
 import io.tidemark.model.PartitionId;
+import io.tidemark.model.TrustedTime;
 import io.tidemark.model.metadata.DiskFill;
 import io.tidemark.model.metadata.TierPointer;
 import java.util.concurrent.Callable;
@@ -22,15 +23,31 @@ final class LocalReplicas {
 
     private LocalReplicas() {}
 
-    /** A replica outside the ISR may lack old records or have just copied them, so it says nothing on their arrival. */
-    static CompletableFuture<HoldQuery.Copy> copy(Partitions partitions, int brokerId, HoldQuery.Row row, long nowMs) {
-        // The files have the times of this machine. If its clock is behind, they seem older by that much.
-        long agedMs = row.agedMs() - Math.max(0, nowMs - System.currentTimeMillis());
+    /**
+     * A replica outside the ISR may lack old records or have just copied them, so it says nothing on their arrival.
+     *
+     * @param nowMs the asker's time
+     * @param own this broker's time, which may have gaps that a newer broker does not know
+     */
+    static CompletableFuture<HoldQuery.Copy> copy(
+            Partitions partitions, int brokerId, HoldQuery.Row row, long nowMs, TrustedTime own) {
+        // A file has the time of this machine until it is synced. If that clock is behind, it seems older by that much.
+        long askedMs = row.agedMs() - Math.max(0, nowMs - System.currentTimeMillis());
         return look(partitions, row.id(), (host, arrivals) -> {
             DiskRoom room = host.directory().room();
             double used = room.low() ? 1 : DiskFill.used(room.totalBytes(), room.freeBytes());
-            boolean tells = row.agedMs() >= 0 && host.state().isr().contains(brokerId);
-            return () -> new HoldQuery.Copy(used, tells ? arrivals.before(agedMs) : -1);
+            if (row.agedMs() < 0 || !host.state().isr().contains(brokerId)) {
+                return () -> new HoldQuery.Copy(used, -1);
+            }
+            if (own.nowMs() < 0) {
+                return () -> new HoldQuery.Copy(used, arrivals.before(askedMs));
+            }
+            long ownMs = own.nowMs()
+                    - own.lengthened(host.log().settings().retention().ms());
+            return () -> {
+                arrivals.correct(own.nowMs());
+                return new HoldQuery.Copy(used, arrivals.before(Math.min(askedMs, ownMs)));
+            };
         });
     }
 

@@ -144,13 +144,13 @@ final class ManifestFiles implements ManifestPage.Source {
                 .map(listed::get)
                 .filter(Objects::nonNull)
                 .sorted(Comparator.comparingLong(RemoteObject::first))
-                .map(ManifestFiles::unit)
+                .map(object -> unit(object, object.arrivedMs()))
                 .toList();
     }
 
-    private static RetentionUnit unit(RemoteObject object) {
+    private static RetentionUnit unit(RemoteObject object, long arrivedMs) {
         long agesFromMs = object.arrivedMs() < 0 ? object.agesFromMs() : object.maxTimestamp();
-        return new RetentionUnit(object.first(), object.end(), object.bytes(), agesFromMs, object.arrivedMs());
+        return new RetentionUnit(object.first(), object.end(), object.bytes(), agesFromMs, arrivedMs);
     }
 
     /** Returns the end offset of the last of these objects, or of a later page that is not loaded; 0 if there is neither. */
@@ -171,7 +171,10 @@ final class ManifestFiles implements ManifestPage.Source {
         List<RemoteObject> first = manifest.pages().isEmpty()
                 ? manifest.objects()
                 : page(manifest.pages().get(0)).objects();
-        return first.stream().limit(OLDEST_KNOWN).map(ManifestFiles::unit).toList();
+        return first.stream()
+                .limit(OLDEST_KNOWN)
+                .map(object -> unit(object, manifest.arrivedMs(object, first, tier.wallMs())))
+                .toList();
     }
 
     /** Writes the new pages and then the manifest. The objects are in the store already. */

@@ -5,6 +5,7 @@ import io.tidemark.broker.storage.io.Gate;
 import io.tidemark.broker.storage.io.LostWritesException;
 import io.tidemark.broker.storage.io.OpenFiles;
 import io.tidemark.broker.storage.io.UnreadableException;
+import io.tidemark.node.ClusterClock;
 import io.tidemark.node.FileLookup;
 import io.tidemark.node.MemoryBudget;
 import java.io.File;
@@ -24,6 +25,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
@@ -38,6 +40,7 @@ public final class RealDisk implements Disk {
     private final LongConsumer wrote;
     private final LongConsumer synced;
     private final OpenFiles openFiles;
+    private final LongSupplier wallMs;
     private final Deletions deletions = new Deletions();
     private final DirectReads directReads = new DirectReads(this::openDirect, this::open);
     /** The block size of the file system, 0 until it is needed. Java reads the table of all mounts to find it. */
@@ -48,24 +51,35 @@ public final class RealDisk implements Disk {
     }
 
     public RealDisk(OpenFiles openFiles) {
-        this(ms -> {}, ms -> {}, openFiles);
+        this(ms -> {}, ms -> {}, openFiles, System::currentTimeMillis);
     }
 
-    /** The two listeners receive the duration of each small write and sync in milliseconds, on any thread. */
-    public RealDisk(LongConsumer wrote, LongConsumer synced, OpenFiles openFiles) {
-        this(Set.of(StandardOpenOption.READ, StandardOpenOption.WRITE), wrote, synced, openFiles);
+    /**
+     * The two listeners receive the duration of each small write and sync in milliseconds, on any thread.
+     *
+     * @param wallMs the cluster's time, which a synced file gets if this machine's clock is wrong (G2.20)
+     */
+    public RealDisk(LongConsumer wrote, LongConsumer synced, OpenFiles openFiles, LongSupplier wallMs) {
+        this(Set.of(StandardOpenOption.READ, StandardOpenOption.WRITE), wrote, synced, openFiles, wallMs);
     }
 
-    private RealDisk(Set<StandardOpenOption> access, LongConsumer wrote, LongConsumer synced, OpenFiles openFiles) {
+    private RealDisk(
+            Set<StandardOpenOption> access,
+            LongConsumer wrote,
+            LongConsumer synced,
+            OpenFiles openFiles,
+            LongSupplier wallMs) {
         this.access = access;
         this.wrote = wrote;
         this.synced = synced;
         this.openFiles = openFiles;
+        this.wallMs = wallMs;
     }
 
     /** For tools that only read: files can then belong to another user, or to a read-only copy. */
     public static RealDisk readOnly() {
-        return new RealDisk(Set.of(StandardOpenOption.READ), ms -> {}, ms -> {}, OpenFiles.UNLIMITED);
+        return new RealDisk(
+                Set.of(StandardOpenOption.READ), ms -> {}, ms -> {}, OpenFiles.UNLIMITED, System::currentTimeMillis);
     }
 
     @Override
@@ -317,15 +331,19 @@ public final class RealDisk implements Disk {
 
         @Override
         public void sync() throws IOException {
+            long bytes = unsyncedBytes.getAndSet(0);
             try {
                 long startNanos = System.nanoTime();
-                long bytes = unsyncedBytes.getAndSet(0);
                 channel.force(false);
                 report(synced, bytes, startNanos);
             } catch (ClosedChannelException e) {
                 throw e;
             } catch (IOException e) {
                 throw new LostWritesException(path, e);
+            }
+            long nowMs = wallMs.getAsLong();
+            if (bytes > 0 && Math.abs(nowMs - System.currentTimeMillis()) > ClusterClock.TOLERANCE_MS) {
+                setWrittenMs(path, nowMs);
             }
         }
 

@@ -1,5 +1,7 @@
 package io.tidemark.broker.storage.log;
 
+import com.google.common.collect.Lists;
+import io.tidemark.node.ClusterClock;
 import java.io.IOException;
 import java.util.List;
 
@@ -15,6 +17,22 @@ public final class Arrivals {
     public Arrivals(SegmentLog log, long highWatermark) {
         this.segments = List.copyOf(log.segments().all());
         this.end = Math.min(highWatermark, log.logEndOffset());
+    }
+
+    /**
+     * Corrects the times that a clock far ahead has written, which would keep all later segments until then. Such a
+     * segment arrived no later than the next one, or than now.
+     */
+    public void correct(long nowMs) throws IOException {
+        long latestMs = nowMs;
+        for (Segment segment : Lists.reverse(segments)) {
+            long arrivedMs = segment.arrivedMs();
+            if (arrivedMs <= nowMs + ClusterClock.TOLERANCE_MS) {
+                latestMs = arrivedMs;
+            } else if (arrivedMs != Long.MAX_VALUE) {
+                segment.arrivedAt(latestMs);
+            }
+        }
     }
 
     /** Returns the offset below which all records had arrived before this time; 0 if none is known to have. */

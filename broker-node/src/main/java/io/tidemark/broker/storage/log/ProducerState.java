@@ -7,9 +7,17 @@ import java.util.List;
  * What the broker remembers of one producer id: its epoch, its newest batches of that epoch (at most five, oldest
  * first), the largest timestamp of its last batch (ms), the start offset of its open transaction (-1 if none), and the
  * coordinator epoch of its last marker (-1 if none). Immutable.
+ *
+ * @param silence null until a search for silent producers has met the last batch. Only this replica knows it, and no
+ *     snapshot stores it
  */
 public record ProducerState(
-        short epoch, List<Batch> batches, long lastTimestamp, long openTransactionStart, int coordinatorEpoch) {
+        short epoch,
+        List<Batch> batches,
+        long lastTimestamp,
+        long openTransactionStart,
+        int coordinatorEpoch,
+        Silence silence) {
     /** The number of batches remembered for each producer (R5.30). */
     static final int WINDOW = 5;
 
@@ -18,6 +26,18 @@ public record ProducerState(
     public ProducerState {
         batches = List.copyOf(batches);
     }
+
+    ProducerState(
+            short epoch, List<Batch> batches, long lastTimestamp, long openTransactionStart, int coordinatorEpoch) {
+        this(epoch, batches, lastTimestamp, openTransactionStart, coordinatorEpoch, null);
+    }
+
+    /**
+     * The time of the first search that has met a producer's last batch (R5.35).
+     *
+     * @param witnessed false if the log has loaded or copied that batch, so that it may be much older
+     */
+    public record Silence(long sinceMs, boolean witnessed) {}
 
     /** One remembered batch. */
     public record Batch(int firstSequence, int lastSequence, long firstOffset, long lastOffset, long timestamp) {}
@@ -45,7 +65,11 @@ public record ProducerState(
     }
 
     ProducerState withoutTransaction() {
-        return new ProducerState(epoch, batches, lastTimestamp, -1, coordinatorEpoch);
+        return new ProducerState(epoch, batches, lastTimestamp, -1, coordinatorEpoch, silence);
+    }
+
+    ProducerState with(Silence changed) {
+        return new ProducerState(epoch, batches, lastTimestamp, openTransactionStart, coordinatorEpoch, changed);
     }
 
     /**

@@ -1,6 +1,8 @@
 package io.tidemark.broker.storage.log;
 
+import com.google.common.collect.Maps;
 import io.tidemark.broker.storage.io.AbortedTransaction;
+import io.tidemark.broker.storage.log.ProducerState.Silence;
 import io.tidemark.model.Check;
 import io.tidemark.model.ProducerVerdict;
 import java.nio.BufferUnderflowException;
@@ -23,11 +25,33 @@ public final class ProducerStates {
     private static final byte VERSION = 3;
     private static final int BATCH_BYTES = 4 + 4 + 8 + 8 + 8;
 
+    /**
+     * One search for silent producers.
+     *
+     * @param nowMs of a clock that never jumps
+     * @param live true if the log gets its batches when their producers send them, and so copies no older ones
+     * @param staleMs a producer of unknown arrival goes early if its last timestamp is before this time (B44)
+     */
+    public record Search(long nowMs, boolean live, long staleMs) {
+        /** Returns a search that forgets no producer early. */
+        public static Search at(long nowMs) {
+            return new Search(nowMs, true, Long.MIN_VALUE);
+        }
+
+        private boolean forgets(ProducerState state, long expirationMs) {
+            long silentMs = nowMs - state.silence().sinceMs();
+            boolean stale = !state.silence().witnessed() && state.lastTimestamp() < staleMs;
+            return silentMs >= expirationMs || stale && silentMs >= StrandedBatches.KEPT_MS;
+        }
+    }
+
     private final Map<Long, ProducerState> byId;
     private final UnstableTransactions unstable;
     private final StrandedBatches stranded;
     /** The offset of the newest marker that has aborted a transaction; -1 if there is none. */
     private long newestAborted;
+    /** {@link Search#live} of the last search; false before the first. */
+    private boolean live;
 
     public ProducerStates() {
         this(new HashMap<>(), new UnstableTransactions(), new StrandedBatches(), -1);
@@ -237,12 +261,15 @@ public final class ProducerStates {
     }
 
     /**
-     * R5.35: forgets producers that have not written for {@code expirationMs}, except those with an open transaction.
+     * R5.35: forgets the producers whose last batch a search has met {@code expirationMs} ago, except those with an open
+     * transaction. The timestamps of the batches come from the clients' clocks, so they do not tell that.
      */
-    public void expire(long nowMs, long expirationMs) {
-        byId.values()
-                .removeIf(state -> state.openTransactionStart() < 0 && nowMs - state.lastTimestamp() >= expirationMs);
-        stranded.expire(nowMs, byId.keySet());
+    public void expire(Search search, long expirationMs) {
+        Silence begun = new Silence(search.nowMs, live && search.live);
+        live = search.live;
+        byId.replaceAll((id, state) -> state.silence() == null ? state.with(begun) : state);
+        byId.values().removeIf(state -> state.openTransactionStart() < 0 && search.forgets(state, expirationMs));
+        stranded.expire(search.nowMs, byId.keySet());
     }
 
     /** The start offset of the oldest open transaction, if there is one (part of R1.3). */
@@ -330,15 +357,19 @@ public final class ProducerStates {
         }
     }
 
-    /** Compares the producers only: the ended transactions depend on the high watermark, too. */
+    /** Compares the stored state of the producers only: the ended transactions depend on the high watermark, too. */
     @Override
     public boolean equals(Object other) {
-        return other instanceof ProducerStates states && states.byId.equals(byId);
+        return other instanceof ProducerStates states && states.stored().equals(stored());
+    }
+
+    private Map<Long, ProducerState> stored() {
+        return Maps.transformValues(byId, state -> state.with(null));
     }
 
     @Override
     public int hashCode() {
-        return byId.hashCode();
+        return stored().hashCode();
     }
 
     @Override

@@ -131,6 +131,11 @@ public final class Segment {
         }
     }
 
+    /** Blocking: changes {@link #arrivedMs}. */
+    void arrivedAt(long wallMs) throws IOException {
+        disk.setWrittenMs(path, wallMs);
+    }
+
     /** Opens the file if necessary. The caller holds a reference. */
     ReopeningFile file() throws IOException {
         file.openOnce();

@@ -364,9 +364,9 @@ public final class SegmentLog {
     }
 
     /** Forgets producers that have not written for too long (R5.35). */
-    public void forgetSilentProducers(long nowMs) {
+    public void forgetSilentProducers(ProducerStates.Search search) {
         int before = producers().size();
-        producers().expire(nowMs, settings.producerIdExpirationMs());
+        producers().expire(search, settings.producerIdExpirationMs());
         flushes.forgot(before - producers().size(), producers().size());
     }
 

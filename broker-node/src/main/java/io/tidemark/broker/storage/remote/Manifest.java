@@ -1,5 +1,6 @@
 package io.tidemark.broker.storage.remote;
 
+import com.google.common.collect.Streams;
 import io.tidemark.broker.storage.log.ProducerStates;
 import io.tidemark.model.Check;
 import io.tidemark.model.EpochAndOffset;
@@ -78,6 +79,31 @@ public record Manifest(
                         objects.stream().mapToLong(RemoteObject::agesFromMs))
                 .max()
                 .orElse(-1);
+    }
+
+    /**
+     * Returns {@link RemoteObject#arrivedMs}. If a clock far ahead has written that, it returns the time of the next object
+     * that is not from the future, because objects are uploaded in order (G2.20).
+     *
+     * @param neighbours the objects of its page
+     */
+    public long arrivedMs(RemoteObject object, List<RemoteObject> neighbours, long nowMs) {
+        if (object.arrivedMs() <= nowMs) {
+            return object.arrivedMs();
+        }
+        return Streams.concat(
+                        neighbours.stream()
+                                .dropWhile(one -> one.first() < object.end())
+                                .mapToLong(RemoteObject::agesFromMs),
+                        pages.stream()
+                                .dropWhile(one -> one.first() < object.end())
+                                .mapToLong(ManifestPage.Ref::oldestMs),
+                        objects.stream()
+                                .dropWhile(one -> one.first() < object.end())
+                                .mapToLong(RemoteObject::agesFromMs))
+                .filter(ms -> ms <= nowMs)
+                .findFirst()
+                .orElse(object.arrivedMs());
     }
 
     /** The leader epoch of the last record; -1 if it is unknown. */

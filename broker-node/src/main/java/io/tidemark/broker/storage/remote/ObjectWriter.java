@@ -1,6 +1,5 @@
 package io.tidemark.broker.storage.remote;
 
-import io.tidemark.broker.core.tier.RetentionUnit;
 import io.tidemark.broker.storage.io.AbortedTransaction;
 import io.tidemark.broker.storage.log.BatchHeader;
 import io.tidemark.model.Check;
@@ -108,9 +107,7 @@ public final class ObjectWriter {
                 end,
                 firstTimestamp,
                 newest,
-                newest < 0
-                        ? Math.max(arrivedMs, undatedMs)
-                        : arrivedMs - newest > RetentionUnit.UNNOTED_DELAY_MS ? arrivedMs : newest,
+                RemoteObject.agesFromMs(newest, newest < 0 ? Math.max(arrivedMs, undatedMs) : arrivedMs),
                 batchBytes,
                 bytes() - batchBytes);
         return new Written(object, footer, content.slice(0, bytes()));

@@ -44,9 +44,9 @@ public record RemoteFiles(Store store, RemoteFolder folder) implements ManifestP
      * Returns the entry that a manifest needs for an object, from the object's footer. The entry takes the largest
      * timestamp of the first block for that of the first batch, so that no records are read.
      *
-     * @param undatedMs the time from which the age counts if no record has a timestamp (G2.1)
+     * @param arrivedMs the latest time at which the records may have arrived (G2.20), since the footer does not tell
      */
-    public RemoteObject describe(RemoteName name, long fileBytes, long undatedMs) throws IOException {
+    public RemoteObject describe(RemoteName name, long fileBytes, long arrivedMs) throws IOException {
         String path = folder.path(name);
         int footerBytes = fileBytes <= FileFrame.TRAILER_BYTES
                 ? 0
@@ -68,7 +68,7 @@ public record RemoteFiles(Store store, RemoteFolder folder) implements ManifestP
                 footer.end(),
                 newest < 0 ? -1 : dates[0],
                 newest,
-                newest < 0 ? undatedMs : newest,
+                RemoteObject.agesFromMs(newest, arrivedMs),
                 (int) bytes,
                 footerBytes);
     }

@@ -1,6 +1,7 @@
 package io.tidemark.broker.storage.remote;
 
 import com.google.common.io.ByteArrayDataOutput;
+import io.tidemark.broker.core.tier.RetentionUnit;
 import io.tidemark.broker.storage.log.SealedFile;
 import io.tidemark.model.Check;
 import java.nio.ByteBuffer;
@@ -24,6 +25,11 @@ public record RemoteObject(
         implements TierSpan, SealedFile {
     public RemoteObject {
         Check.that(bytes > 0 && footerBytes > 0, "an object has batches and a footer");
+    }
+
+    /** Returns the time from which an object's age counts. */
+    static long agesFromMs(long maxTimestamp, long arrivedMs) {
+        return maxTimestamp < 0 || arrivedMs - maxTimestamp > RetentionUnit.UNNOTED_DELAY_MS ? arrivedMs : maxTimestamp;
     }
 
     @Override

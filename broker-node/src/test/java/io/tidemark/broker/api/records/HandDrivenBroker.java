@@ -103,7 +103,8 @@ abstract class HandDrivenBroker {
     }
 
     void start(int loops, LogSettings settings) throws IOException {
-        RealDisk disk = new RealDisk(tookMs -> nowMs += writeMs, tookMs -> {}, OpenFiles.UNLIMITED);
+        RealDisk disk =
+                new RealDisk(tookMs -> nowMs += writeMs, tookMs -> {}, OpenFiles.UNLIMITED, System::currentTimeMillis);
         Path data = Files.createDirectory(
                 root.resolve("data-" + loops + settings.disk().synced()));
         index = RocksDbIndex.open(disk, data.resolve("index"));

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 /** Checks the limit of producers with a heap of one megabyte (B44). */
 @Tag("cluster")
 class ProducerLimitTest extends HandDrivenBroker {
+    private static final long DAY_MS = 86_400_000;
     private static final long LIMIT = ClientLimit.PRODUCERS.forHeap(1);
     private static final long WITH_RESERVE = ClientLimit.withReserve(LIMIT);
 
@@ -52,6 +53,47 @@ class ProducerLimitTest extends HandDrivenBroker {
         return PassingClients.errors(call.answer.join());
     }
 
+    /** Lets the time pass, and then searches for silent producers. All timestamps are decades behind the cluster's time. */
+    private void searchAfter(long ms, TopicState topic) {
+        nowMs += ms;
+        turn();
+        loop.host(topic.partition(0).id()).upkeep().forgetSilentProducers(TrustedTime.at(20_000 * DAY_MS + nowMs));
+        settle();
+    }
+
+    @Test
+    void r5_35_producerWithOldTimestampsStaysForADayAfterItsLastBatchAlsoAtTheLimit() {
+        TopicState topic = open("slow");
+        searchAfter(0, topic);
+        for (int producer = 0; producer < LIMIT; producer++) {
+            write(topic, producer, 0);
+        }
+        searchAfter(0, topic);
+        assertThat(write(topic, 7, 1).baseOffset()).isEqualTo(LIMIT);
+        searchAfter(DAY_MS - 60_000, topic);
+        assertThat(write(topic, 3, 0).baseOffset()).as("a retry").isEqualTo(3);
+
+        searchAfter(60_000, topic);
+        assertThat(partitions.producers().describe()).contains("holds 1 ");
+        assertThat(write(topic, 7, 1).baseOffset()).as("a retry").isEqualTo(LIMIT);
+    }
+
+    /** The first search cannot tell the producers that have just written from those that the log has loaded. */
+    @Test
+    void b44_producersOfUnknownArrivalGoByTheirTimestampsOnlyNearTheLimit() {
+        TopicState few = withProducers("few", 3);
+        searchAfter(0, few);
+        searchAfter(DAY_MS / 2, few);
+        assertThat(partitions.producers().describe()).contains("holds 3 ");
+
+        TopicState many = withProducers("many", LIMIT);
+        searchAfter(0, many);
+        searchAfter(300_000, many);
+        assertThat(write(many, 7, 0).baseOffset()).as("a retry").isEqualTo(7);
+        searchAfter(300_000, many);
+        assertThat(partitions.producers().describe()).contains("holds 3 ");
+    }
+
     @Test
     void b44_newProducersAreRefusedFirstAndKnownOnesNever() {
         TopicState first = withProducers("first", LIMIT - 1);
@@ -71,8 +113,8 @@ class ProducerLimitTest extends HandDrivenBroker {
     void b44_expiryAndDeletionMakeRoom() {
         TopicState topic = withProducers("expiring", LIMIT);
         assertThat(partitions.producers().warnings()).hasSize(1);
-        loop.host(topic.partition(0).id()).upkeep().forgetSilentProducers(TrustedTime.at(Long.MAX_VALUE / 2));
-        settle();
+        searchAfter(0, topic);
+        searchAfter(DAY_MS, topic);
         assertThat(partitions.producers().describe()).contains("holds 0 ");
 
         withProducers("deleted", 3);

@@ -44,7 +44,7 @@ class WaitsForFoldersTest extends PendingFolders {
     @Test
     void moveDoesNotWaitForAllOtherFolders() throws IOException {
         TopicState topic = withoutFolders("large", 400);
-        RealDisk disk = new RealDisk(tookMs -> {}, tookMs -> {}, OpenFiles.UNLIMITED);
+        RealDisk disk = new RealDisk(OpenFiles.UNLIMITED);
         Path other = Files.createDirectory(root.resolve("other"));
         try (DataDirectory files = DataDirectory.open(disk, other, new MemoryOffsetIndex(), "boot", "run")) {
             files.startLoading();

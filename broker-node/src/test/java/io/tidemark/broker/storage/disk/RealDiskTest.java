@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.broker.storage.io.Disk;
+import io.tidemark.broker.storage.io.OpenFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -30,6 +31,23 @@ class RealDiskTest {
         assertThatThrownBy(() -> disk.exists(loop.resolve("checkpoint"))).isInstanceOf(IOException.class);
         assertThat(disk.exists(root.resolve("gone/checkpoint"))).isFalse();
         assertThat(disk.exists(root)).isTrue();
+    }
+
+    /** G2.20: after the correction of a clock that was behind, the records would seem to have arrived long ago. */
+    @Test
+    void writtenFileGetsTheClustersTimeIfTheMachinesClockIsWrong() throws IOException {
+        long clusterMs = 4_000_000_000_000L;
+        RealDisk behind = new RealDisk(ms -> {}, ms -> {}, OpenFiles.UNLIMITED, () -> clusterMs);
+        Path path = root.resolve("f");
+        try (Disk.File file = behind.create(path)) {
+            file.write(new ByteBuffer[] {ByteBuffer.allocate(8)}, 0);
+            file.sync();
+            assertThat(behind.writtenMs(path)).isEqualTo(clusterMs);
+
+            behind.setWrittenMs(path, 5_000);
+            file.sync();
+            assertThat(behind.writtenMs(path)).as("without a write").isEqualTo(5_000);
+        }
     }
 
     @Test

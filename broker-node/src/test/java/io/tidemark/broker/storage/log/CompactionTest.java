@@ -107,7 +107,7 @@ class CompactionTest {
 
         assertThat(keyed.shape()).containsExactly("0-1", "2-2", "3-3", "4-4", "5-5", "6-6 6:a=6");
         assertThat(rig.log.producers()).isEqualTo(before);
-        rig.log.forgetSilentProducers(Long.MAX_VALUE);
+        LogRig.forgetProducers(rig.log);
         keyed.write(0, "a=7").seal().compact();
         assertThat(keyed.shape()).containsExactly("0-7 7:a=7");
     }

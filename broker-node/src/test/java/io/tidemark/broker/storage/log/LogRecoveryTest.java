@@ -433,7 +433,7 @@ class LogRecoveryTest {
         for (int producer = 0; producer < expired; producer++) {
             rig.append(0, Batches.idempotent(producer, 0, 1, producer, (short) 0, 0));
         }
-        rig.log.forgetSilentProducers(Long.MAX_VALUE / 2);
+        LogRig.forgetProducers(rig.log);
         rig.append(0, Batches.idempotent(expired, 0, 1, expired, (short) 0, 0));
         rig.flush();
         rig.kill();

@@ -84,6 +84,12 @@ public final class LogRig implements AutoCloseable {
         return expired;
     }
 
+    /** Lets all producers without an open transaction expire. */
+    static void forgetProducers(SegmentLog log) {
+        log.forgetSilentProducers(ProducerStates.Search.at(0));
+        log.forgetSilentProducers(ProducerStates.Search.at(Long.MAX_VALUE));
+    }
+
     static LogRecovery.Known clean() {
         return new LogRecovery.Known(true, true, 0, 0, 0);
     }

@@ -2,6 +2,7 @@ package io.tidemark.broker.storage.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.broker.storage.log.ProducerStates.Search;
 import io.tidemark.model.ProducerVerdict;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -107,10 +108,10 @@ class ProducerStatesTest {
     @Test
     void batchesOfAFormerLeaderAreForgottenAfterSomeMinutes() {
         writeUnderLeaders(2);
-        states.expire(1_000, Long.MAX_VALUE);
-        states.expire(1_000 + StrandedBatches.KEPT_MS - 1, Long.MAX_VALUE);
+        states.expire(Search.at(1_000), Long.MAX_VALUE);
+        states.expire(Search.at(1_000 + StrandedBatches.KEPT_MS - 1), Long.MAX_VALUE);
         assertThat(retry(3, 70, 10, 0)).isInstanceOf(ProducerVerdict.Duplicate.class);
-        states.expire(1_000 + StrandedBatches.KEPT_MS, Long.MAX_VALUE);
+        states.expire(Search.at(1_000 + StrandedBatches.KEPT_MS), Long.MAX_VALUE);
         assertThat(retry(3, 70, 10, 0)).isInstanceOf(ProducerVerdict.OutOfOrderSequence.class);
     }
 
@@ -171,7 +172,8 @@ class ProducerStatesTest {
                     0));
         }
         assertThat(states.oldestOpenTransaction()).isEqualTo(OptionalLong.of(10));
-        states.expire(Long.MAX_VALUE / 2, 1);
+        states.expire(Search.at(0), 1);
+        states.expire(Search.at(1), 1);
         assertThat(states.size()).as("an open transaction keeps its producer").isEqualTo(1);
 
         append(Batches.marker(12, 0, ID, 1, true, 7));
@@ -219,11 +221,26 @@ class ProducerStatesTest {
 
     @Test
     void silentProducersAreForgotten() {
-        write(0, 0, 10); // newest timestamp 9
-        states.expire(108, 100);
+        write(0, 0, 10);
+        states.expire(Search.at(1_000), 100);
+        assertThat(ProducerStates.fromBytes(states.toBytes())).contains(states);
+        states.expire(Search.at(1_099), 100);
         assertThat(states.size()).isEqualTo(1);
-        states.expire(109, 100);
+        states.expire(Search.at(1_100), 100);
         assertThat(states.size()).isZero();
+    }
+
+    /** B44: a replica that catches up meets the producers of all the days that its log keeps. */
+    @ParameterizedTest
+    @CsvSource({"true, true, 1", "false, true, 0", "true, false, 0"})
+    void onlyCopiedProducersGoByTheirTimestamps(boolean liveBefore, boolean liveAfter, int left) {
+        states.expire(new Search(0, liveBefore, 10), Long.MAX_VALUE);
+        write(0, 0, 10); // newest timestamp 9
+        states.expire(new Search(0, liveAfter, 10), Long.MAX_VALUE);
+        states.expire(new Search(StrandedBatches.KEPT_MS, true, 9), Long.MAX_VALUE);
+        assertThat(states.size()).isOne();
+        states.expire(new Search(StrandedBatches.KEPT_MS, true, 10), Long.MAX_VALUE);
+        assertThat(states.size()).isEqualTo(left);
     }
 
     @Test

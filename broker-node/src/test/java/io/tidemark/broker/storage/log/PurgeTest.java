@@ -103,7 +103,7 @@ class PurgeTest {
     @Test
     void expiredProducersLeaveOneBatch() throws IOException {
         TransactionalLog rig = new TransactionalLog(1).write("1:a=1; 2:b=1; 1:commit; 2:abort; 1:c=1; 1:commit; seal");
-        rig.log.forgetSilentProducers(Long.MAX_VALUE / 2);
+        LogRig.forgetProducers(rig.log);
 
         rig.keyed().settle(ALL, 0).settle(ALL, DAY_MS);
 
@@ -129,7 +129,7 @@ class PurgeTest {
     void oldSnapshotOpensNoTransactionWhoseMarkerIsGone() throws IOException {
         TransactionalLog rig = new TransactionalLog(1).write("1:a=1; seal; 1:commit; b=1; seal");
         rig.log.settings(rig.log.settings().withSegment(100, Long.MAX_VALUE));
-        rig.log.forgetSilentProducers(Long.MAX_VALUE / 2);
+        LogRig.forgetProducers(rig.log);
         rig.keyed().settle(ALL, 0).settle(ALL, DAY_MS);
 
         rig.index.deleteSnapshots(LogRig.ID, 2, ALL);
@@ -209,7 +209,7 @@ class PurgeTest {
                 new TransactionalLog(1).write("1:a=1; 2:a=2; 3:a=3; a=9; seal; 1:commit; 2:commit; 3:commit; seal");
         rig.log.settings(rig.log.settings().withSegment(100, Long.MAX_VALUE));
         rig.keyed().settle(ALL, 0);
-        rig.log.forgetSilentProducers(Long.MAX_VALUE / 2);
+        LogRig.forgetProducers(rig.log);
 
         rig.keyed().settle(ALL, DAY_MS).settle(ALL, DAY_MS);
 
@@ -418,7 +418,7 @@ class PurgeTest {
         long expiredMs = DAY_MS + rig.log.settings().producerIdExpirationMs();
         assertThat(due(rig, ALL, expiredMs - 1)).isFalse();
 
-        rig.log.forgetSilentProducers(Long.MAX_VALUE / 2);
+        LogRig.forgetProducers(rig.log);
 
         assertThat(due(rig, ALL, expiredMs)).isTrue();
         assertThat(rig.keyed().settle(ALL, expiredMs).batches()).noneMatch(RecordBatch::hasProducerId);

@@ -28,6 +28,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("core")
 class RemoteFormatTest {
@@ -73,6 +75,26 @@ class RemoteFormatTest {
                 assertThatThrownBy(() -> reader.read(damaged)).isInstanceOf(DamagedFileException.class);
             }
         }
+    }
+
+    /** G2.20. A page has two objects, and the first objects were uploaded under a clock far ahead. */
+    @ParameterizedTest
+    @CsvSource({"1, 1", "4, 4", "5, 6", "9, 9"})
+    void objectFromTheFutureArrivedNoLaterThanTheNextOneThatIsKnown(int fromFuture, int next) {
+        long nowMs = 1_800_000_000_000L;
+        ManifestEdit edit = new ManifestEdit(0);
+        for (int i = 0; i < 11; i++) {
+            long arrivedMs = i < fromFuture ? 2 * nowMs : nowMs - 100 + i;
+            edit.append(new RemoteObject(RemoteName.object(1, i), i, i + 1, 1, 1, arrivedMs, 1, 1));
+        }
+        ManifestEdit.Result result = edit.finish(1, 4, new Random(1)::nextLong, TOPIC, 99, SIZES);
+        List<RemoteObject> page = result.pages().get(0).objects();
+
+        assertThat(result.manifest().arrivedMs(page.get(0), page, nowMs)).isEqualTo(nowMs - 100 + next);
+        assertThat(result.manifest().arrivedMs(page.get(0), page, 2 * nowMs)).isEqualTo(2 * nowMs);
+        assertThat(result.manifest().arrivedMs(page.get(0), page, 5))
+                .as("all from the future")
+                .isEqualTo(2 * nowMs);
     }
 
     @Test
