@@ -70,7 +70,8 @@ public final class ReplicaGrowth {
         int usual = settings.chosenReplicas(image).orElse(DefaultReplicas.FULL);
         for (TopicState topic : image.topics().values()) {
             for (PartitionState state : topic.partitions()) {
-                if (state.replicas().size() < Math.min(image.brokers().size(), wanted(image, topic, state, usual))) {
+                if (state.replicas().size() - state.adding().size()
+                        < Math.min(image.brokers().size(), wanted(image, topic, state, usual))) {
                     unfinished = true;
                     if (copied.size() + steps.size() < AT_ONCE
                             && !targets(image, state, full).isEmpty()) {

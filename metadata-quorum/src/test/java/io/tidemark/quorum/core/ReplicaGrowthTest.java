@@ -11,6 +11,7 @@ import io.tidemark.model.metadata.Floor;
 import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.Mirror;
 import io.tidemark.model.metadata.MirrorOrder;
+import io.tidemark.model.metadata.MoveReason;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumCommand.IsrMember;
@@ -86,6 +87,26 @@ class ReplicaGrowthTest {
         assertThat(state("t").replicas()).hasSize(replicas);
         assertThat(state("t").minIsr()).isEqualTo(minIsr);
         assertThat(step()).isFalse();
+    }
+
+    @Test
+    void partitionGrowsAfterAMoveThatMadeItSeemComplete() {
+        found(2, Map.of(), Map.of());
+        create("t", 1, -1);
+        c.start(3, Map.of());
+        PartitionState two = state("t");
+        c.run(new QuorumCommand.MoveReplicas(
+                List.of(new QuorumCommand.ReplicaMove(two.id(), two.partitionEpoch(), 1, 3, MoveReason.EVEN)), ""));
+        assertThat(state("t").replicas()).hasSize(3);
+        assertThat(step()).isFalse();
+        c.run(new QuorumCommand.MoveReplicas(
+                List.of(new QuorumCommand.ReplicaMove(two.id(), state("t").partitionEpoch(), 1, 3, MoveReason.NONE)),
+                ""));
+        assertThat(state("t").replicas()).hasSize(2);
+
+        grow();
+
+        assertThat(state("t").isr()).hasSize(3);
     }
 
     @Test
