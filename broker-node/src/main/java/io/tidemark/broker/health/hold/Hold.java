@@ -29,9 +29,10 @@ record Hold(HoldQuery.Reader reader, boolean complete, double diskUsed, long you
 
     /**
      * Joins the findings of the brokers. More than half of the replicas decide on the arrival: so neither a replica that
-     * was copied lately keeps records for longer, nor does one with a wrong clock delete them.
+     * was copied lately keeps records for longer, nor does one with a wrong clock delete them. One of several replicas
+     * decides alone only when a disk is full.
      */
-    static Hold of(List<HoldQuery.Finding> findings, boolean complete) {
+    static Hold of(List<HoldQuery.Finding> findings, boolean complete, int replicas) {
         List<HoldQuery.Copy> copies = findings.stream()
                 .map(HoldQuery.Finding::copy)
                 .filter(Objects::nonNull)
@@ -41,15 +42,18 @@ record Hold(HoldQuery.Reader reader, boolean complete, double diskUsed, long you
                 .filter(offset -> offset >= 0)
                 .sorted()
                 .toArray();
+        double diskUsed =
+                copies.stream().mapToDouble(HoldQuery.Copy::diskUsed).max().orElse(0);
+        int witnesses = replicas > 1 && diskUsed < FULL ? 2 : 1;
         return new Hold(
                 findings.stream()
                         .map(HoldQuery.Finding::reader)
                         .filter(Objects::nonNull)
                         .reduce(HoldQuery.Reader::slower)
                         .orElse(null),
-                complete,
-                copies.stream().mapToDouble(HoldQuery.Copy::diskUsed).max().orElse(0),
-                agedTo.length == 0 ? 0 : agedTo[(agedTo.length - 1) / 2]);
+                complete && findings.stream().noneMatch(HoldQuery.Finding::unlisted),
+                diskUsed,
+                agedTo.length < witnesses ? 0 : agedTo[(agedTo.length - 1) / 2]);
     }
 
     /** True if every partition of {@code __consumer_offsets} was read by its present leader, or by a later one. */

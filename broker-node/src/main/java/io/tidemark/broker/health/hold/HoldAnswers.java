@@ -13,6 +13,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongFunction;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /** Answers each {@link HoldQuery} from the groups that this broker coordinates, and from its replicas. Thread-safe. */
@@ -24,14 +26,15 @@ public final class HoldAnswers {
         static final Selected UNKNOWN = new Selected(Map.of(), Map.of());
     }
 
-    private record Read(Map<Integer, Integer> coordinated, CommittedOffsets.Reading reading) {}
+    record Read(Map<Integer, Integer> coordinated, List<CommittedOffsets.Group> groups) {}
 
     private final int brokerId;
     private final Supplier<ClusterImage> image;
     private final Supplier<TrustedTime> trusted;
     private final Partitions partitions;
-    private final Groups groups;
-    private final CommittedOffsets offsets;
+    private final Supplier<Read> reader;
+    private final LongFunction<Set<String>> restingSince;
+    private final LongSupplier machineMs;
     private final Executor thread;
 
     /** The reading that has not begun yet, which all questions until then share; or null. Guarded by this. */
@@ -46,19 +49,43 @@ public final class HoldAnswers {
             Groups groups,
             CommittedOffsets offsets,
             Executor thread) {
+        this(
+                brokerId,
+                image,
+                trusted,
+                partitions,
+                () -> read(groups, offsets),
+                ms -> groups.room().restingSince(ms),
+                System::currentTimeMillis,
+                thread);
+    }
+
+    /** @param machineMs the clock that dates this machine's files */
+    HoldAnswers(
+            int brokerId,
+            Supplier<ClusterImage> image,
+            Supplier<TrustedTime> trusted,
+            Partitions partitions,
+            Supplier<Read> reader,
+            LongFunction<Set<String>> restingSince,
+            LongSupplier machineMs,
+            Executor thread) {
         this.brokerId = brokerId;
         this.image = image;
         this.trusted = trusted;
         this.partitions = partitions;
-        this.groups = groups;
-        this.offsets = offsets;
+        this.reader = reader;
+        this.restingSince = restingSince;
+        this.machineMs = machineMs;
         this.thread = thread;
     }
 
     public CompletableFuture<HoldQuery.Answer> answer(HoldQuery query) {
+        ClusterImage before = image.get();
+        long behindMs = Math.max(0, query.nowMs() - machineMs.getAsLong());
         TrustedTime own = trusted.get();
         List<CompletableFuture<HoldQuery.Copy>> copies = query.rows().stream()
-                .map(row -> LocalReplicas.copy(partitions, brokerId, row, query.nowMs(), own))
+                .map(row -> LocalReplicas.copy(partitions, brokerId, row, behindMs, own))
                 .toList();
         return nextReading()
                 .thenApplyAsync(read -> select(read, query.nowMs()), thread)
@@ -71,14 +98,18 @@ public final class HoldAnswers {
                                 Streams.zip(
                                                 query.rows().stream(),
                                                 copies.stream(),
-                                                (row, copy) -> new HoldQuery.Finding(
-                                                        selected.readers.get(row.id()), copy.join()))
+                                                (row, copy) -> finding(row.id(), selected, copy.join(), before))
                                         .toList()));
     }
 
+    private HoldQuery.Finding finding(PartitionId id, Selected selected, HoldQuery.Copy copy, ClusterImage before) {
+        boolean unlisted = !selected.coordinated.isEmpty() && !Readers.areListed(id.topicId(), before, image.get());
+        return new HoldQuery.Finding(selected.readers.get(id), copy, unlisted);
+    }
+
     private Selected select(Read read, long nowMs) {
-        Set<String> resting = groups.room().restingSince(nowMs - Readers.LONGEST_REST_MS);
-        return new Selected(read.coordinated, Readers.slowest(image.get(), read.reading.groups(), resting));
+        Set<String> resting = restingSince.apply(nowMs - Readers.LONGEST_REST_MS);
+        return new Selected(read.coordinated, Readers.slowest(image.get(), read.groups, resting));
     }
 
     private synchronized CompletableFuture<Read> nextReading() {
@@ -92,9 +123,13 @@ public final class HoldAnswers {
         synchronized (this) {
             planned = null;
         }
+        return reader.get();
+    }
+
+    private static Read read(Groups groups, CommittedOffsets offsets) {
         Supplier<Map<Integer, Integer>> loaded = groups.hosted().watchLoaded();
         CommittedOffsets.Reading reading = offsets.read();
         boolean complete = reading.complete() && reading.groups().stream().allMatch(CommittedOffsets.Group::known);
-        return new Read(complete ? loaded.get() : Map.of(), reading);
+        return new Read(complete ? loaded.get() : Map.of(), reading.groups());
     }
 }

@@ -35,9 +35,10 @@ public record HoldQuery(long nowMs, List<Row> rows) {
     /**
      * @param reader the slowest of the broker's groups in the partition; null if none reads it
      * @param copy null if the broker has no open replica of the partition
+     * @param unlisted true if the broker coordinates groups, but may have missed their offsets in this topic
      */
     @JsonFormat(shape = JsonFormat.Shape.ARRAY)
-    record Finding(Reader reader, Copy copy) {}
+    record Finding(Reader reader, Copy copy, boolean unlisted) {}
 
     /** @param offset the first offset that the group has not finished */
     @JsonFormat(shape = JsonFormat.Shape.ARRAY)

@@ -10,7 +10,6 @@ import io.tidemark.model.PartitionId;
 import io.tidemark.model.TrustedTime;
 import io.tidemark.model.metadata.ClusterImage;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -33,7 +32,8 @@ public final class HoldSurvey {
     private static final int MOST_WARNINGS = 5;
 
     /** A replica as it was when the survey began. */
-    private record Asker(PartitionId id, String name, boolean hidden, boolean leads, int leaderEpoch, long agedMs) {}
+    record Asker(
+            PartitionId id, String name, boolean hidden, boolean leads, int leaderEpoch, int replicas, long agedMs) {}
 
     private final Supplier<ClusterImage> image;
     private final Partitions partitions;
@@ -74,7 +74,6 @@ public final class HoldSurvey {
     }
 
     private List<String> survey(TrustedTime time) {
-        long nowMs = time.nowMs();
         List<Asker> askers =
                 OnLoops.askThoseThatTurn(partitions.loops(), loop -> askers(loop, time), PATIENCE_MS).stream()
                         .filter(Objects::nonNull)
@@ -83,20 +82,31 @@ public final class HoldSurvey {
         if (askers.isEmpty()) {
             return List.of();
         }
+        List<HoldQuery.Answer> answers =
+                relay
+                        .survey(HoldQuery.QUESTION, query(askers, time), PATIENCE_MS, Runnable::run)
+                        .join()
+                        .values()
+                        .stream()
+                        .flatMap(Optional::stream)
+                        .toList();
+        return shortened(conclude(askers, answers, time).stream()
+                .flatMap(warning -> warning.join().stream())
+                .sorted()
+                .toList());
+    }
+
+    static HoldQuery query(List<Asker> askers, TrustedTime time) {
         List<HoldQuery.Row> rows = askers.stream()
                 .map(one -> new HoldQuery.Row(one.id.topicId().toString(), one.id.partition(), one.agedMs))
                 .toList();
-        Collection<HoldQuery.Answer> answers = relay
-                .survey(
-                        HoldQuery.QUESTION,
-                        new HoldQuery(time.judging(Readers.LONGEST_REST_MS), rows),
-                        PATIENCE_MS,
-                        Runnable::run)
-                .join()
-                .values()
-                .stream()
-                .flatMap(Optional::stream)
-                .toList();
+        return new HoldQuery(time.judging(Readers.LONGEST_REST_MS), rows);
+    }
+
+    /** Gives each replica its result, and returns the warnings. Does not block. */
+    List<CompletableFuture<Optional<String>>> conclude(
+            List<Asker> askers, List<HoldQuery.Answer> answers, TrustedTime time) {
+        long nowMs = time.nowMs();
         List<Map<Integer, Integer>> coordinated =
                 answers.stream().map(HoldQuery.Answer::coordinated).toList();
         boolean complete = Hold.coverAllGroups(image.get(), coordinated);
@@ -108,21 +118,20 @@ public final class HoldSurvey {
             Asker asker = askers.get(i);
             // The offsets in a deleted topic are put aside, and return if the topic does.
             Hold hold = Hold.of(
-                    answers.stream().map(answer -> answer.rows().get(row)).toList(), complete && !asker.hidden);
+                    answers.stream().map(answer -> answer.rows().get(row)).toList(),
+                    complete && !asker.hidden,
+                    asker.replicas);
             if (warns && asker.leads && !asker.hidden && hold.neededFrom() != Long.MAX_VALUE) {
                 found.add(LocalReplicas.arrivalOf(partitions, asker.id, hold.neededFrom())
                         .thenApply(ms -> Optional.ofNullable(ms).flatMap(at -> hold.warning(asker.name, nowMs - at))));
             }
             apply(asker, hold, time);
         }
-        return shortened(found.stream()
-                .flatMap(warning -> warning.join().stream())
-                .sorted()
-                .toList());
+        return found;
     }
 
     /** Records that are a day old may need a warning already. */
-    private static List<Asker> askers(PartitionLoop loop, TrustedTime time) {
+    static List<Asker> askers(PartitionLoop loop, TrustedTime time) {
         long nowMs = time.nowMs();
         List<Asker> askers = new ArrayList<>();
         for (PartitionHost host : loop.hosts()) {
@@ -140,6 +149,7 @@ public final class HoldSurvey {
                         host.hidden(),
                         leads,
                         host.state().leaderEpoch(),
+                        host.state().replicas().size(),
                         agedMs));
             }
         }

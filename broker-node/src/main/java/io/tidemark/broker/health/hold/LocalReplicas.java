@@ -26,13 +26,13 @@ final class LocalReplicas {
     /**
      * A replica outside the ISR may lack old records or have just copied them, so it says nothing on their arrival.
      *
-     * @param nowMs the asker's time
+     * @param behindMs how far this machine's clock is behind the asker's time
      * @param own this broker's time, which may have gaps that a newer broker does not know
      */
     static CompletableFuture<HoldQuery.Copy> copy(
-            Partitions partitions, int brokerId, HoldQuery.Row row, long nowMs, TrustedTime own) {
+            Partitions partitions, int brokerId, HoldQuery.Row row, long behindMs, TrustedTime own) {
         // A file has the time of this machine until it is synced. If that clock is behind, it seems older by that much.
-        long askedMs = row.agedMs() - Math.max(0, nowMs - System.currentTimeMillis());
+        long askedMs = row.agedMs() - behindMs;
         return look(partitions, row.id(), (host, arrivals) -> {
             DiskRoom room = host.directory().room();
             double used = room.low() ? 1 : DiskFill.used(room.totalBytes(), room.freeBytes());

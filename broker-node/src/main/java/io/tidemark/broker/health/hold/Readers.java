@@ -2,11 +2,13 @@ package io.tidemark.broker.health.hold;
 
 import io.tidemark.broker.coordinator.group.CommittedOffsets;
 import io.tidemark.model.PartitionId;
+import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.TopicState;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -34,6 +36,16 @@ final class Readers {
             }
         }
         return slowest;
+    }
+
+    /**
+     * True if a reading of the groups between these two images lists their offsets in the topic. Those in a deleted topic
+     * are put aside, and the asker may know of its deletion or its return earlier or later than the coordinator.
+     */
+    static boolean areListed(TopicId topic, ClusterImage before, ClusterImage after) {
+        return before.topic(topic) != null
+                && after.topic(topic) != null
+                && Objects.equals(before.undo().deletion(topic), after.undo().deletion(topic));
     }
 
     /** A queue needs all of a partition that was added to its topic while no worker ran. So does an unknown offset. */

@@ -27,16 +27,20 @@ class HoldTest {
     private static final HoldQuery.Reader SLOW = new HoldQuery.Reader("billing", false, 40);
 
     private static HoldQuery.Finding replica(double diskUsed, long agedTo) {
-        return new HoldQuery.Finding(null, new HoldQuery.Copy(diskUsed, agedTo));
+        return new HoldQuery.Finding(null, new HoldQuery.Copy(diskUsed, agedTo), false);
+    }
+
+    private static HoldQuery.Finding reader(HoldQuery.Reader slowest) {
+        return new HoldQuery.Finding(slowest, null, false);
     }
 
     private static long youngFrom(long... agedTo) {
-        return Hold.of(Arrays.stream(agedTo).mapToObj(one -> replica(0, one)).toList(), true)
+        return Hold.of(Arrays.stream(agedTo).mapToObj(one -> replica(0, one)).toList(), true, agedTo.length)
                 .youngFrom();
     }
 
     private static Hold behind(double diskUsed, boolean complete) {
-        return Hold.of(List.of(replica(0.1, 70), replica(diskUsed, 70), new HoldQuery.Finding(SLOW, null)), complete);
+        return Hold.of(List.of(replica(0.1, 70), replica(diskUsed, 70), reader(SLOW)), complete, 2);
     }
 
     @Test
@@ -52,17 +56,38 @@ class HoldTest {
 
     @Test
     void onlyTheReplicasThatKnowTheArrivalDecide() {
-        assertThat(youngFrom(100, -1, -1)).isEqualTo(100);
+        assertThat(youngFrom(100, 100, -1)).isEqualTo(100);
         assertThat(youngFrom(-1)).isZero();
     }
 
     @Test
+    void oneOfSeveralReplicasDecidesAloneOnlyOnAFullDisk() {
+        assertThat(youngFrom(100, -1, -1)).isZero();
+        assertThat(Hold.of(List.of(replica(0.79, 100)), true, 2).youngFrom()).isZero();
+        assertThat(Hold.of(List.of(replica(0.8, 100)), true, 2).youngFrom()).isEqualTo(100);
+        assertThat(youngFrom(100)).as("the only replica").isEqualTo(100);
+    }
+
+    @Test
+    void aCoordinatorForWhichTheTopicIsDeletedKnowsNoneOfItsReaders() {
+        ClusterImage there = imageWith("orders");
+        MetadataEntry.Cause cause = new MetadataEntry.Cause("test", -1, -1, "", "");
+        List<MetadataRecord> hiding = List.of(new MetadataRecord.TopicHidden(TOPIC, 1, "", 9));
+        ClusterImage hidden = there.apply(1, new MetadataEntry(there.tip(), 1, cause, hiding, new QuorumReply.Done()));
+
+        assertThat(Readers.areListed(TOPIC, there, there)).isTrue();
+        assertThat(Readers.areListed(TOPIC, there, hidden)).isFalse();
+        assertThat(Readers.areListed(TOPIC, hidden, there)).isFalse();
+        HoldQuery.Finding blind = new HoldQuery.Finding(null, null, true);
+        assertThat(Hold.of(List.of(replica(0, 70), blind), true, 1).unreadFrom())
+                .isZero();
+    }
+
+    @Test
     void theSlowestGroupOfAllCoordinatorsCounts() {
-        HoldQuery.Finding ahead = new HoldQuery.Finding(new HoldQuery.Reader("jobs", true, 90), null);
-        assertThat(Hold.of(List.of(ahead, new HoldQuery.Finding(SLOW, null)), true)
-                        .unreadFrom())
-                .isEqualTo(40);
-        assertThat(Hold.of(List.of(replica(0, 0)), true).unreadFrom()).isEqualTo(Long.MAX_VALUE);
+        HoldQuery.Finding ahead = reader(new HoldQuery.Reader("jobs", true, 90));
+        assertThat(Hold.of(List.of(ahead, reader(SLOW)), true, 1).unreadFrom()).isEqualTo(40);
+        assertThat(Hold.of(List.of(replica(0, 0)), true, 1).unreadFrom()).isEqualTo(Long.MAX_VALUE);
     }
 
     @Test
@@ -131,8 +156,7 @@ class HoldTest {
     @Test
     void aQuestionAndItsAnswerTravelAsJson() throws IOException {
         HoldQuery query = new HoldQuery(9, List.of(new HoldQuery.Row(TOPIC.toString(), 1, -1)));
-        HoldQuery.Answer answer =
-                new HoldQuery.Answer(Map.of(3, 4), List.of(replica(0.5, 70), new HoldQuery.Finding(SLOW, null)));
+        HoldQuery.Answer answer = new HoldQuery.Answer(Map.of(3, 4), List.of(replica(0.5, 70), reader(SLOW)));
         for (Object sent : List.of(query, answer)) {
             assertThat(Mappers.lenient().readValue(Mappers.lenient().writeValueAsBytes(sent), sent.getClass()))
                     .isEqualTo(sent);
