@@ -236,6 +236,7 @@ final class Checks implements Controllers.Observer {
                 }
                 boolean requested = entry.cause().kind().equals("ElectLeaders");
                 changed.forEach(id -> elections.changed(imageBefore.partition(id), after, requested));
+                changed.forEach(id -> sim.copies().changed(imageBefore.partition(id), after.partition(id), after));
                 changed.forEach(id -> committed(after.partition(id)));
                 if (entry.cause().kind().equals("AlterPartition")
                         && entry.cause().reason().contains(" is at epoch ")) {

@@ -28,6 +28,7 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 
 /**
  * Simulates three controllers, with the real rules over one ordered log that stands for Raft. What the leader appends
@@ -54,8 +55,7 @@ final class Controllers {
     /** One controller. */
     private final class Controller {
         final int id;
-        final DecisionMaker decisions = new CoreDecisions(
-                new ControllerSettings(clusterId, 1, 3), SESSION_MS, HEARTBEAT_MS, new BalanceSchedule(7_000, 0));
+        final DecisionMaker decisions;
         final PendingImage pending = new PendingImage();
         final Map<Long, Consumer<QuorumReply.Answer>> waiting = new HashMap<>();
         final List<Runnable> followers = new ArrayList<>();
@@ -72,8 +72,9 @@ final class Controllers {
         long lastEntryMicros;
         boolean applying;
 
-        Controller(int id) {
+        Controller(int id, ControllerSettings settings) {
             this.id = id;
+            this.decisions = new CoreDecisions(settings, SESSION_MS, HEARTBEAT_MS, new BalanceSchedule(7_000, 0));
         }
 
         boolean acts() {
@@ -210,7 +211,6 @@ final class Controllers {
     private final Trace trace;
     private final Chance chance;
     private final Observer observer;
-    private final String clusterId;
     private final QuorumCommand.Bootstrap bootstrap;
     private final BiFunction<QuorumCommand, ClusterImage, QuorumCommand> allowed;
     private final List<Controller> all = new ArrayList<>();
@@ -235,11 +235,10 @@ final class Controllers {
             Trace trace,
             Chance chance,
             Observer observer,
-            String clusterId,
+            IntFunction<ControllerSettings> settings,
             QuorumCommand.Bootstrap bootstrap,
             BiFunction<QuorumCommand, ClusterImage, QuorumCommand> allowed) {
         this.allowed = allowed;
-        this.clusterId = clusterId;
         this.bootstrap = bootstrap;
         this.queue = queue;
         this.clocks = new SimClocks(queue);
@@ -247,7 +246,7 @@ final class Controllers {
         this.chance = chance;
         this.observer = observer;
         for (int i = 0; i < COUNT; i++) {
-            Controller controller = new Controller(FIRST_ID + i);
+            Controller controller = new Controller(FIRST_ID + i, settings.apply(FIRST_ID + i));
             all.add(controller);
             queue.after(chance.between(0, (int) TICK_MICROS), controller::tick);
         }

@@ -61,6 +61,9 @@ final class Convergence {
         if (state.reassigning()) {
             return "reassignment under way";
         }
+        if (sim.copies().missing(state) != null) {
+            return sim.copies().missing(state);
+        }
         if (!new HashSet<>(state.isr()).equals(new HashSet<>(state.replicas()))) {
             Replica leader = replica(state.leader(), state);
             return "the ISR is not full" + (leader == null ? "" : ", its leader knows " + LeaderProbe.known(leader));

@@ -15,7 +15,8 @@ import java.util.Set;
  * data is acknowledged, unsynced data may be lost at any time, on all machines at once.
  *
  * <p>A cluster with a {@link Schedule} has a simpler rule, which does not ask the cluster: one machine may lose its
- * data at any time, or those of one site, and no other.
+ * data at any time, or those of one site, and no other. Only a cluster that begins with too few replicas is spared until
+ * it has them.
  */
 final class FaultAtlas {
     private final Simulation sim;
@@ -39,7 +40,8 @@ final class FaultAtlas {
             return false;
         }
         if (sim.scheduled()) {
-            return Sites.victims(sim.plan().schedule()).contains(broker);
+            return Sites.victims(sim.plan().schedule()).contains(broker)
+                    && !sim.copies().areTooFew();
         }
         ClusterImage image = sim.controllers().newest();
         suspects.keySet().removeIf(other -> registeredSince(image, other));
@@ -75,9 +77,12 @@ final class FaultAtlas {
                                 state -> state.reassigning() || state.replicas().equals(List.of(broker)));
     }
 
-    /** Returns false after such a restore: a reassignment could remove the only replica that has the records. */
+    /**
+     * Returns false after such a restore: a reassignment could remove the only replica that has the records. It would also
+     * end the growth of a partition.
+     */
     boolean mayReassign() {
-        return !sim.checks().restores().inDoubt();
+        return !sim.checks().restores().inDoubt() && !sim.copies().areTooFew();
     }
 
     /**

@@ -43,7 +43,7 @@ final class LogContent {
                 : sim.transactions().checks().scan(host);
         this.machine = machine;
         this.host = host;
-        this.keepsRecords = (sim.backups() != null || sim.tier() != null)
+        this.keepsRecords = (sim.backups() != null || sim.tier() != null || sim.unsetTimes() != null)
                 && history.mirrored == null
                 && !Topic.isInternal(host.name().topic());
         this.start = Math.max(localStart(host), history.copiedTo());

@@ -114,6 +114,11 @@ public final class Machine {
         return sim;
     }
 
+    /** Returns the time of this machine's own clock, which may be wrong. */
+    long wallMs() {
+        return sim.controllers().clocks.machineMs(id);
+    }
+
     Boot boot() {
         return new Boot("machine-" + id + "-boot-" + boots, "");
     }
@@ -162,7 +167,7 @@ public final class Machine {
     }
 
     void start() {
-        if (process == null && !keptDown) {
+        if (process == null && !keptDown && sim.queue().now() >= sim.copies().joinsAt(id)) {
             for (Volume volume : volumes) {
                 if (volume.afterFailedSync()) {
                     lostUnsynced();

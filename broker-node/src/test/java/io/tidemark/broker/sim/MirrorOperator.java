@@ -7,7 +7,6 @@ import io.tidemark.mirror.Patience;
 import io.tidemark.mirror.Rejoin;
 import io.tidemark.mirror.Rewind;
 import io.tidemark.mirror.Switch;
-import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.CopyState;
 import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.Mirror;
@@ -18,7 +17,6 @@ import io.tidemark.model.metadata.TopicState;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.List;
-import java.util.Map;
 
 /**
  * Plays the operator of a mirror. It runs the real procedures of the tool one after the other, chosen by the mirror's
@@ -228,8 +226,8 @@ final class MirrorOperator {
                 name,
                 MirrorWork.TOPICS,
                 0,
-                sim.replicas(),
-                Map.of(ClusterImage.MIN_ISR_KEY, String.valueOf(sim.profile().minIsr())),
+                sim.copies().replicas(),
+                sim.copies().minIsr(),
                 true);
         run("start", (local, source, patience) -> local.give(new MirrorOrder.Start(name, local.version(), settings)));
     }

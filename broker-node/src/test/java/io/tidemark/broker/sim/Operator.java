@@ -2,7 +2,6 @@ package io.tidemark.broker.sim;
 
 import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.model.PartitionId;
-import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ConfigResource;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.QuorumCommand;
@@ -80,16 +79,22 @@ final class Operator {
         for (int i = 0; i < sim.profile().partitions(); i++) {
             assignment.add(sim.sites().replicasFrom(i, sim.replicas()));
         }
-        Map<String, String> settings = new HashMap<>();
-        settings.put(ClusterImage.MIN_ISR_KEY, String.valueOf(sim.profile().minIsr()));
+        Map<String, String> settings = new HashMap<>(sim.copies().minIsr());
         if (sim.trial() != null && sim.trial().topicSynced()) {
             settings.put(FLUSH, "1");
             topicSyncedFrom = 0;
         }
         List<QuorumCommand.NewTopic> topics = new ArrayList<>();
-        topics.add(new QuorumCommand.NewTopic(TOPIC, -1, -1, assignment, settings));
+        topics.add(
+                sim.copies().replicasAreUnset()
+                        ? new QuorumCommand.NewTopic(TOPIC, assignment.size(), -1, List.of(), settings)
+                        : new QuorumCommand.NewTopic(TOPIC, -1, -1, assignment, settings));
         if (sim.transactions() != null) {
             topics.addAll(sim.transactions().topics());
+        } else if (sim.unsetTimes() != null) {
+            Map<String, String> internal = new HashMap<>(sim.copies().minIsr());
+            internal.put("cleanup.policy", "compact");
+            topics.add(sim.copies().internal(GroupStandIn.TOPIC, 1, internal));
         }
         quorum.submit(new QuorumCommand.CreateTopics(topics, false, "operator")).whenComplete((answer, failure) -> {
             if (sim.topic() == null) {

@@ -85,7 +85,7 @@ final class PartitionHistory {
     /** Producers that send a batch only after the one before was exposed. */
     private final Set<Long> lossless = new HashSet<>();
 
-    /** The records of each batch as it was written; empty unless the seed has backups or a cold tier. */
+    /** The records of each batch as it was written; empty unless the seed has backups, a cold tier or an unset retention. */
     private final Map<Batch, List<StoredRecord>> records = new HashMap<>();
     /** The size of each batch as it was written. */
     private final Map<Batch, Integer> sizes = new HashMap<>();

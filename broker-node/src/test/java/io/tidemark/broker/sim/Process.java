@@ -44,6 +44,7 @@ import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumQuery;
 import io.tidemark.model.metadata.QuorumReply;
 import io.tidemark.model.metadata.SeatReport;
+import io.tidemark.model.metadata.UnsetTimes;
 import io.tidemark.node.ClusterClock;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -106,6 +107,9 @@ public final class Process {
     private SimTier tier;
     /** Null unless the seed has queues. */
     private SimShares shares;
+
+    /** Null if the retention is set. */
+    private SimHolds holds;
 
     private long connections;
     private List<OpenedLog> recovered;
@@ -187,6 +191,10 @@ public final class Process {
 
     SimShares shares() {
         return shares;
+    }
+
+    SimHolds holds() {
+        return holds;
     }
 
     boolean alive() {
@@ -403,14 +411,15 @@ public final class Process {
         }
         partitions = new Partitions(built);
         TopicSettings topics = new TopicSettings(
-                sim.profile().log(),
-                "producer",
-                CompressionLevels.DEFAULTS,
-                false,
-                Long.MAX_VALUE,
-                3_600_000,
-                Integer.MAX_VALUE - 8,
-                sim.compacts() ? "compact,delete" : "delete");
+                        sim.profile().log(),
+                        "producer",
+                        CompressionLevels.DEFAULTS,
+                        false,
+                        Long.MAX_VALUE,
+                        3_600_000,
+                        Integer.MAX_VALUE - 8,
+                        sim.compacts() ? "compact,delete" : "delete")
+                .withUnset(sim.unsetTimes() == null ? UnsetTimes.NONE : UnsetTimes.in(Map.of()));
         ReplicaSettings replicas =
                 ReplicaSettings.of(id(), sim.profile().lagTimeMaxMs(), sim.slows() ? 30 : 0, 200, lease);
         replicas.distances().set(sim.sites().roundTripsMs(id()));
@@ -476,6 +485,9 @@ public final class Process {
             shares = new SimShares(sim.queues().states, this, loops, partitions, topics, quorum);
             handlers.putAll(shares.handlers());
         }
+        if (sim.unsetTimes() != null) {
+            holds = new SimHolds(sim, this, partitions, chance.fork());
+        }
         if (drives != null) {
             drives.keep(quorum, partitions, chance);
         }
@@ -494,30 +506,29 @@ public final class Process {
             return;
         }
         List<Endpoint> endpoints = List.of(new Endpoint(SimCall.LISTENER, "sim", id()));
-        quorum.submit(
-                        drives != null
-                                ? QuorumCommand.RegisterBroker.of(
-                                        sim.clusterId(),
-                                        id(),
-                                        incarnation,
-                                        endpoints,
-                                        sim.sites().rackOf(id()),
-                                        drives.found())
-                                : new QuorumCommand.RegisterBroker(
-                                        sim.clusterId(),
-                                        id(),
-                                        incarnation,
-                                        List.of(machine.directoryId()),
-                                        endpoints,
-                                        sim.sites().rackOf(id()),
-                                        previousEpoch,
-                                        directory.evidence(
-                                                sim.profile().log().disk().synced()),
-                                        nothingLost,
-                                        MetadataLevel.OLDEST,
-                                        MetadataLevel.LATEST,
-                                        reports,
-                                        directory.state()))
+        QuorumCommand.RegisterBroker registration = drives != null
+                ? QuorumCommand.RegisterBroker.of(
+                        sim.clusterId(),
+                        id(),
+                        incarnation,
+                        endpoints,
+                        sim.sites().rackOf(id()),
+                        drives.found())
+                : new QuorumCommand.RegisterBroker(
+                        sim.clusterId(),
+                        id(),
+                        incarnation,
+                        List.of(machine.directoryId()),
+                        endpoints,
+                        sim.sites().rackOf(id()),
+                        previousEpoch,
+                        directory.evidence(sim.profile().log().disk().synced()),
+                        nothingLost,
+                        MetadataLevel.OLDEST,
+                        MetadataLevel.LATEST,
+                        reports,
+                        directory.state());
+        quorum.submit(registration.with(sim.copies().ofBroker()))
                 .whenComplete((answer, failure) -> later(10, () -> registered(answer)));
     }
 
@@ -554,6 +565,9 @@ public final class Process {
                         : () -> drives.write(one -> one.files().checkpointRecoveryPoints()));
         every(Controllers.HEARTBEAT_MS, this::checkLease);
         every(RETENTION_MS, this::applyRetention);
+        if (holds != null) {
+            every(SimHolds.SURVEY_MS, holds::begin);
+        }
         if (tier != null) {
             every(SimTier.TICK_MS, tier::tick);
         }
@@ -745,9 +759,9 @@ public final class Process {
     private void applyRetention() {
         for (PartitionLoop loop : loops()) {
             loop.post(() -> List.copyOf(loop.hosts()).forEach(host -> {
-                // Only the topics of a cluster with a cold tier have a retention by time.
-                boolean byTime =
-                        sim.tier() != null && !Topic.isInternal(host.name().topic());
+                // Only a cold tier or an unset retention gives the topics a retention by time.
+                boolean byTime = (tier != null || holds != null)
+                        && !Topic.isInternal(host.name().topic());
                 host.upkeep().applyRetention(byTime ? trusted() : TrustedTime.NONE);
             }));
         }

@@ -113,7 +113,7 @@ final class Producer {
             byte[] value = new byte[chance.between(12, 120)];
             byte[] name = ("p" + node + "-" + number + "." + i).getBytes(StandardCharsets.UTF_8);
             System.arraycopy(name, 0, value, 0, Math.min(name.length, value.length));
-            long timeMs = Simulation.WALL_START_MS + sim.queue().now() / 1000;
+            long timeMs = sim.timestampMs();
             records[i] = sim.compacts()
                     ? new SimpleRecord(
                             timeMs,

@@ -60,6 +60,9 @@ final class QueueChecks {
     /** The records that a worker has tried to accept or to reject. */
     private final Set<Delivery> finished = new HashSet<>();
 
+    /** Their offsets. A reset keeps them, because it may come after a broker has asked for the group's position. */
+    private final Set<Long> everFinished = new HashSet<>();
+
     /** The time at which a worker was told that a job is finished. */
     private final Map<Place, Long> confirmed = new HashMap<>();
 
@@ -141,6 +144,7 @@ final class QueueChecks {
     void acknowledges(Map<Job, Verdict> verdicts) {
         for (Job job : finishedBy(verdicts)) {
             finished.add(job.record());
+            everFinished.add(job.offset());
             judged.ifPresent(log -> log.finishes(group, job.offset()));
         }
     }
@@ -160,6 +164,10 @@ final class QueueChecks {
                 .filter(one -> one.getValue() == Verdict.ACCEPT || one.getValue() == Verdict.REJECT)
                 .map(Map.Entry::getKey)
                 .toList();
+    }
+
+    boolean hasEverFinished(long offset) {
+        return everFinished.contains(offset);
     }
 
     // ---- the stored state ----

@@ -163,6 +163,9 @@ final class ReplicaChecks {
                 sim.brief() ? 0L : state.partitionEpoch());
         if (!now.equals(one.checkedAt)) {
             one.checkedAt = now;
+            if (sim.unsetTimes() != null && !Topic.isInternal(host.name().topic())) {
+                sim.unsetTimes().purged(process.machine(), host, history);
+            }
             history.compaction.check(process.machine(), host);
         }
     }

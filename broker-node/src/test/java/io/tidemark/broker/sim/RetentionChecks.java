@@ -46,6 +46,9 @@ record RetentionChecks(Simulation sim) {
                         || known + unsyncedBytes(host) + grownBytes(machine, host, history, logStart) >= bytes)) {
             saw("retention by size");
             return true;
+        } else if (sim.unsetTimes() != null) {
+            sim.unsetTimes().expired(machine.id(), history, logStart);
+            return true;
         } else if (sim.tier() == null || sim.tier().retentionMs < 0 || history.mirrored != null) {
             return false;
         }

@@ -83,6 +83,8 @@ record Schedule(
     String problem() {
         if (!Feature.goTogether(features)) {
             return "the features " + features + " do not go together";
+        } else if (get(Setting.UNSET_RETENTION_MS) >= 0 && !UnsetTimesWork.suits(features)) {
+            return "the features " + features + " do not go with an unset retention";
         }
         for (Step step : steps) {
             int other = step.other() < Controllers.FIRST_ID ? step.other() : 0;

@@ -3,11 +3,15 @@ package io.tidemark.broker.sim;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
 /** Draws the {@link Schedule} of a seed. Each cluster gets about half of the kinds of faults, at a pace of its own. */
 final class ScheduleDraw {
+    /** So many seeds at the start of each mode set all keys, because tests and planted faults rely on their runs. */
+    static final int PINNED = 1_000;
+
     private final Chance chance;
 
     /** The schedule without its steps. */
@@ -26,8 +30,9 @@ final class ScheduleDraw {
         }
         Chance chance = new Chance(seed * 0xD1B54A32D192ED03L).fork();
         Set<Feature> features = Feature.draw(mode, chance.fork());
-        Schedule cluster =
-                new Schedule(mode, seed, features, Setting.draw(mode, features, chance.fork()), List.of(), List.of());
+        boolean mayBeUnset = mode != Schedule.Mode.LOSS && seed - mode.firstSeed >= PINNED;
+        Map<Setting, Integer> settings = Setting.draw(mode, features, mayBeUnset, chance.fork());
+        Schedule cluster = new Schedule(mode, seed, features, settings, List.of(), List.of());
         return cluster.withSteps(new ScheduleDraw(chance, cluster).steps());
     }
 
@@ -47,11 +52,21 @@ final class ScheduleDraw {
                 int atMs = chance.between(8_000, Schedule.FAULTS_UNTIL_MS - 1);
                 steps.add(step(atMs, false, Fault.SITE_DESTROYED_FOR_GOOD));
             }
-        } else if (chance.oneIn(6)) {
+        } else if (chance.oneIn(6) && cluster.get(Setting.LATE_BROKERS) == 0) {
+            // A partition that has not grown yet may need its victim.
             List<Fault> lasting = Stream.of(Fault.values())
                     .filter(fault -> fault.staysForGood() && !fault.isOfSites())
                     .toList();
             steps.add(step(chance.between(8_000, Schedule.FAULTS_UNTIL_MS - 1), false, chance.of(lasting)));
+        }
+        if (cluster.get(Setting.UNSET_COPIES) == 1 && fits(Fault.CLOCK_JUMP, false)) {
+            // The defaults must hold under a wrong clock, so these seeds get more of them.
+            for (int i = chance.between(0, 3); i > 0; i--) {
+                steps.add(step(
+                        chance.between(Schedule.FAULTS_FROM_MS, Schedule.FAULTS_UNTIL_MS - 1),
+                        false,
+                        Fault.CLOCK_JUMP));
+            }
         }
         steps.sort(Comparator.comparingInt(Step::atMs));
         return steps;

@@ -1,6 +1,7 @@
 package io.tidemark.broker.sim;
 
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -72,7 +73,17 @@ enum Setting {
     /** All machines in the rack of the victim may lose data, and no waiver leaves the commits to them. */
     WHOLE_SITE(0, chance -> 0),
     /** The broker of the victim's rack that may move to another one, and loses nothing; 0 for none. */
-    MOVER(0, chance -> 0);
+    MOVER(0, chance -> 0),
+
+    // The rest leave keys to the defaults of the product (leaveUnset).
+    /** Nobody sets a min ISR, nor a number of replicas unless the topics want racks ({@link UnsetCopies}). */
+    UNSET_COPIES(0, chance -> 0),
+    /** So many brokers join after the topics were created. */
+    LATE_BROKERS(0, chance -> 0),
+    /** The time between the starts of two such brokers. */
+    JOIN_MS(1_000, chance -> 1_000),
+    /** What stands for the seven days of a retention that nobody has set ({@link UnsetTimesWork}); -1 if the times are set. */
+    UNSET_RETENTION_MS(-1, chance -> -1);
 
     final int usual;
 
@@ -89,9 +100,10 @@ enum Setting {
     }
 
     /** Draws all settings, and adapts them to the features. Returns those that differ from their usual values. */
-    static Map<Setting, Integer> draw(Schedule.Mode mode, Set<Feature> features, Chance chance) {
+    static Map<Setting, Integer> draw(Schedule.Mode mode, Set<Feature> features, boolean mayBeUnset, Chance chance) {
         Map<Setting, Integer> drawn = new EnumMap<>(Setting.class);
-        for (Setting setting : values()) {
+        // A further draw in this loop would change the sites of every seed.
+        for (Setting setting : EnumSet.range(BROKERS, MOVER)) {
             drawn.put(setting, setting.draw.applyAsInt(chance.fork()));
         }
         if (features.contains(Feature.BALANCER)) {
@@ -109,7 +121,30 @@ enum Setting {
             drawn.merge(PARTITIONS, 2, Math::min);
             drawn.merge(THINK_MS, 350 * drawn.get(PRODUCERS), Math::max);
         }
+        if (mayBeUnset) {
+            leaveUnset(drawn, mode, features, chance.fork());
+        }
         drawn.entrySet().removeIf(entry -> entry.getValue() == entry.getKey().usual);
         return drawn;
+    }
+
+    private static void leaveUnset(
+            Map<Setting, Integer> drawn, Schedule.Mode mode, Set<Feature> features, Chance chance) {
+        if (chance.oneIn(3)) {
+            return;
+        }
+        drawn.put(UNSET_COPIES, 1);
+        boolean twoSites = drawn.get(RACKS) == 2 && drawn.get(MOVER) == 0;
+        if (mode == Schedule.Mode.SITES ? twoSites && drawn.get(REPLICAS) == 4 : twoSites && chance.oneIn(2)) {
+            drawn.putAll(Map.of(REPLICAS, 4, MIN_RACKS, 2, WAIVE_MS, Sites.KEYS_UNSET_MS, PREFERRED, 0));
+            drawn.merge(BROKERS, features.contains(Feature.BALANCER) ? 5 : 4, Math::max);
+        } else if (mode == Schedule.Mode.STRICT && chance.oneIn(3)) {
+            drawn.put(LATE_BROKERS, drawn.get(BROKERS) - chance.between(1, 2));
+            drawn.put(JOIN_MS, chance.between(3, 25) * 100);
+        }
+        // A single replica has only its own machine's word on the arrival of its records.
+        if (UnsetTimesWork.suits(features) && drawn.get(BROKERS) - drawn.getOrDefault(LATE_BROKERS, 0) > 1) {
+            drawn.put(UNSET_RETENTION_MS, chance.between(10, 80) * 100);
+        }
     }
 }

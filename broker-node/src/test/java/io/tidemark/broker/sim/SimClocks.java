@@ -18,6 +18,7 @@ final class SimClocks {
 
     private int wrongMachine = -1;
     private long errorMs;
+    private boolean wasBehind;
 
     SimClocks(EventQueue queue) {
         this.queue = queue;
@@ -38,18 +39,25 @@ final class SimClocks {
     void setWrong(int node, long ms) {
         wrongMachine = wrongMachine < 0 ? machineOf(node) : wrongMachine;
         errorMs = ms + Long.signum(ms) * LEAST_ERROR_MS;
+        wasBehind |= ms < 0;
+    }
+
+    boolean wasBehind() {
+        return wasBehind;
     }
 
     /** Returns the clock of a new process of that node. */
     ClusterClock start(int node) {
-        int machine = machineOf(node);
-        ClusterClock clock = new ClusterClock(
-                node, "machine-" + machine, () -> trueMs() + (machine == wrongMachine ? errorMs : 0), queue::mono);
+        ClusterClock clock = new ClusterClock(node, "machine-" + machineOf(node), () -> machineMs(node), queue::mono);
         ClusterClock before = nodes.put(node, clock);
         if (before != null) {
             clock.recall(before.memory());
         }
         return clock;
+    }
+
+    long machineMs(int node) {
+        return trueMs() + (isWrong(node) ? errorMs : 0);
     }
 
     boolean isWrong(int node) {

@@ -138,8 +138,15 @@ final class SimDrive extends DriveLifecycle<SimOpening> {
     void measure() {
         if (volume.fill != null) {
             measureFill();
-            return;
+        } else {
+            measureLarge();
         }
+        if (sim.unsetTimes() != null) {
+            sim.unsetTimes().measured(room());
+        }
+    }
+
+    private void measureLarge() {
         room().update(
                         CAPACITY,
                         CAPACITY

@@ -2,7 +2,6 @@ package io.tidemark.broker.sim;
 
 import com.google.common.collect.Lists;
 import io.tidemark.model.PartitionId;
-import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.LeaderHistory;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.QuorumCommand;
@@ -116,6 +115,7 @@ final class Simulation {
     private final Trial trial;
 
     private final Sites sites = new Sites(this);
+    private final UnsetCopies copies = new UnsetCopies(this);
     private final Network network;
     private final Checks checks;
     private final Witness witness;
@@ -133,6 +133,8 @@ final class Simulation {
     private final TierWork tier;
     /** Null unless the seed has queues. */
     private final QueueWork queues;
+    /** Null if the retention is set. */
+    private final UnsetTimesWork unsetTimes;
     /** This cluster, and the twin that it runs. */
     private final List<Simulation> clusters = new ArrayList<>(List.of(this));
 
@@ -194,16 +196,17 @@ final class Simulation {
         }
         if (first != null || plan.has(Feature.TWIN)) {
             // After a rejoin, the copy of a new topic has no min ISR of its own.
-            defaults.put(ClusterImage.MIN_ISR_KEY, String.valueOf(profile.minIsr()));
+            defaults.putAll(copies.minIsr());
         }
         this.controllers = new Controllers(
                 queue,
                 trace,
                 chance.fork(),
                 checks,
-                clusterId,
+                copies::ofController,
                 new QuorumCommand.Bootstrap(plan.metadataLevel(), defaults),
                 sites::allowed);
+        this.unsetTimes = plan.get(Setting.UNSET_RETENTION_MS) < 0 ? null : new UnsetTimesWork(this, chance.fork());
         for (int id = 1; id <= profile.brokers(); id++) {
             machines.add(new Machine(this, id, chance.fork()));
         }
@@ -263,6 +266,10 @@ final class Simulation {
         return sites;
     }
 
+    UnsetCopies copies() {
+        return copies;
+    }
+
     /** The replication factor of all topics. */
     int replicas() {
         return plan.get(Setting.REPLICAS);
@@ -303,6 +310,11 @@ final class Simulation {
     /** Returns null unless the seed has queues. */
     QueueWork queues() {
         return queues;
+    }
+
+    /** Returns null if the retention is set. */
+    UnsetTimesWork unsetTimes() {
+        return unsetTimes;
     }
 
     /** True if topics may change their names. */
@@ -347,6 +359,11 @@ final class Simulation {
 
     long wallMs() {
         return WALL_START_MS + queue.now() / 1000;
+    }
+
+    /** Returns the timestamp that a client gives a record now. */
+    long timestampMs() {
+        return wallMs() - (unsetTimes == null ? 0 : UnsetTimesWork.BACKDATED_MS);
     }
 
     boolean brief() {
@@ -565,7 +582,12 @@ final class Simulation {
     }
 
     private void boot() {
-        machines.forEach(Machine::start);
+        for (Machine machine : machines) {
+            machine.start();
+            if (copies.joinsAt(machine.id()) > 0) {
+                queue.at(copies.joinsAt(machine.id()), machine::start);
+            }
+        }
         // Topics with fewer replicas cannot be created while their broker is still starting.
         queue.after(transactions == null ? SECOND / 2 : 2 * SECOND, operator::createTopic);
         if (queues != null) {
@@ -642,6 +664,9 @@ final class Simulation {
             Consumer consumer = new Consumer(this, nextClient++, topic.name(), id, chance.fork());
             consumers.add(consumer);
             consumer.start();
+            if (unsetTimes != null) {
+                unsetTimes.subscribe(id);
+            }
             if (queues != null) {
                 queues.groups.forEach(group -> group.subscribe(topic.name(), id));
             }

@@ -21,7 +21,7 @@ final class Sites {
     private static final long LOOK_MICROS = 250_000;
     private static final int FAR_MS = 100;
     /** A schedule with this waiver's time, the default one, sets no key. It needs four replicas in two racks (RK13). */
-    private static final int KEYS_UNSET_MS = 10_000;
+    static final int KEYS_UNSET_MS = 10_000;
 
     private final Simulation sim;
     private boolean moved;
@@ -121,8 +121,18 @@ final class Sites {
         return rackOf(get(Setting.VICTIM));
     }
 
-    /** False if writes must outlive the victim's site, and so need the replicas of this broker where they are. */
+    /**
+     * False if writes must outlive the victim's site, and so need the replicas of this broker where they are. The rule
+     * without keys always needs two brokers in each rack (RK13).
+     */
     boolean mayRetire(int broker) {
+        if (get(Setting.WAIVE_MS) == KEYS_UNSET_MS
+                && brokers().stream()
+                                .filter(id -> rackOf(id).equals(rackOf(broker)))
+                                .count()
+                        <= 2) {
+            return false;
+        }
         return !areWanted()
                 || rackOf(broker).equals(rackOfVictim())
                 || sim.plan().schedule().steps().stream()

@@ -158,9 +158,10 @@ final class TidemarkSide implements Side {
     @Override
     public void create(String topic, int partitions) {
         Map<String, String> settings = sim.mirrors().settings(topic);
-        settings.put(ClusterImage.MIN_ISR_KEY, String.valueOf(sim.profile().minIsr()));
+        settings.putAll(sim.copies().minIsr());
         quorum.submit(new QuorumCommand.CreateTopics(
-                List.of(new QuorumCommand.NewTopic(topic, partitions, sim.replicas(), List.of(), settings)),
+                List.of(new QuorumCommand.NewTopic(
+                        topic, partitions, sim.copies().replicas(), List.of(), settings)),
                 false,
                 "operator"));
     }

@@ -1,12 +1,10 @@
 package io.tidemark.broker.sim;
 
 import io.tidemark.model.TopicId;
-import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.TopicState;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 
 /** Creates and deletes a second topic again and again, under the same name but each time with a new id. */
 final class TopicChanges {
@@ -55,11 +53,9 @@ final class TopicChanges {
                 List.of(new QuorumCommand.NewTopic(
                         NAME,
                         placed ? partitions : -1,
-                        placed ? sim.replicas() : -1,
+                        placed ? sim.copies().replicas() : -1,
                         assignment,
-                        Map.of(
-                                ClusterImage.MIN_ISR_KEY,
-                                String.valueOf(sim.profile().minIsr())))),
+                        sim.copies().minIsr())),
                 false,
                 "operator"));
     }

@@ -7,11 +7,13 @@ import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.TopicState;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
@@ -81,13 +83,9 @@ final class TransactionalWork {
 
     /** Returns the topics to create beside the permanent one. */
     List<QuorumCommand.NewTopic> topics() {
-        Map<String, String> internal = Map.of(
-                ClusterImage.MIN_ISR_KEY,
-                String.valueOf(sim.profile().minIsr()),
-                "cleanup.policy",
-                "compact",
-                "internal.segment.bytes",
-                String.valueOf(chance.between(1, 8) << 10));
+        Map<String, String> internal = new HashMap<>(sim.copies().minIsr());
+        internal.put("cleanup.policy", "compact");
+        internal.put("internal.segment.bytes", String.valueOf(chance.between(1, 8) << 10));
         List<QuorumCommand.NewTopic> topics = new ArrayList<>(List.of(
                 topic(TransactionContext.TOPIC, profile.coordinators(), sim.replicas(), internal),
                 topic(GroupStandIn.TOPIC, 1, sim.replicas(), internal)));
@@ -98,6 +96,9 @@ final class TransactionalWork {
     }
 
     private QuorumCommand.NewTopic topic(String name, int partitions, int replicas, Map<String, String> settings) {
+        if (sim.copies().replicasAreUnset() && Topic.isInternal(name)) {
+            return sim.copies().internal(name, partitions, settings);
+        }
         int first = chance.between(0, sim.profile().brokers() - 1);
         List<List<Integer>> assignment = IntStream.range(first, first + partitions)
                 .mapToObj(leader -> sim.sites().replicasFrom(leader, replicas))
@@ -188,7 +189,9 @@ final class TransactionalWork {
         sim.checks().history(offsets().id()).withoutSequences();
         for (int broker = 1; broker <= sim.profile().brokers(); broker++) {
             Process process = sim.machine(broker).process();
-            process.later(1, process::publishToCoordinators);
+            if (process != null) {
+                process.later(1, process::publishToCoordinators);
+            }
             readers.add(new CommittedReader(sim, FIRST_READER + broker, broker, chance.fork()));
             for (Application application : profile.troubleOneIn() > 0 ? applications : List.<Application>of()) {
                 sim.network().trouble(application.node, broker, profile.troubleOneIn());

@@ -76,7 +76,8 @@ final class TransactionalWriter {
     private byte[] batchOf(BatchContent.Data content, ClientTransaction transaction) {
         SimpleRecord[] records = new SimpleRecord[sim.compacts() ? 1 : chance.between(1, 3)];
         for (int i = 0; i < records.length; i++) {
-            records[i] = new SimpleRecord(sim.wallMs(), Utils.utf8("key-" + chance.between(1, 20)), content.value());
+            records[i] =
+                    new SimpleRecord(sim.timestampMs(), Utils.utf8("key-" + chance.between(1, 20)), content.value());
         }
         ByteBuffer batch = MemoryRecords.withTransactionalRecords(
                         Compression.NONE, producer.id(), producer.epoch(), sequence, records)

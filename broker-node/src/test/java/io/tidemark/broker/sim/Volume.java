@@ -48,6 +48,9 @@ final class Volume implements SimDisk.Faults {
     private void blank() {
         disk = new SimDisk(random);
         disk.faults(this);
+        if (machine.sim().unsetTimes() != null) {
+            disk.clock(machine::wallMs);
+        }
         disk.createDirectory(root);
     }
 

@@ -55,6 +55,12 @@ final class Witness {
         } else if (MirrorWork.covers(topic)) {
             return new JudgedLog.Settings(topic.startsWith(MirrorWork.COMPACTED), bytes, -1);
         }
+        if (sim.unsetTimes() != null) {
+            return new JudgedLog.Settings(
+                    sim.compacts(),
+                    bytes,
+                    UnsetTimesWork.BACKDATED_MS + sim.unsetTimes().retentionMs());
+        }
         return new JudgedLog.Settings(sim.compacts(), bytes, sim.tier() == null ? -1 : sim.tier().retentionMs);
     }
 

@@ -91,6 +91,12 @@ public final class StoredStates {
         return EpochStamp.among(StateKey.stateIn(PeerOutcome.of(read)).stateBatches());
     }
 
+    /** Returns the first offset that the group has not finished; -1 if it has none. */
+    public long startOffset(String group, PartitionId id) {
+        return StateKey.summaryIn(PeerOutcome.of(serve(StateKey.of(group, id).summary())))
+                .startOffset();
+    }
+
     private int stateEpochOf(StateKey key) {
         return StateKey.summaryIn(PeerOutcome.of(serve(key.summary()))).stateEpoch();
     }

@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
 
 /**
  * A disk in memory that can lose power. Files then keep what was synced and any part of the rest, possibly with holes.
@@ -98,6 +99,7 @@ public final class SimDisk implements Disk {
     private final Map<Path, Path> movedFrom = new TreeMap<>();
 
     private boolean syncFailed;
+    private LongSupplier wallMs = () -> Long.MAX_VALUE;
 
     public SimDisk(Random random) {
         this.random = random;
@@ -110,6 +112,7 @@ public final class SimDisk implements Disk {
         byte[] synced = new byte[0];
         int syncedSize;
         int untouched;
+        long writtenMs = Long.MAX_VALUE;
         /** The bytes that the device fails to read; none if both are 0. */
         int unreadableFrom;
 
@@ -204,6 +207,21 @@ public final class SimDisk implements Disk {
         faults = met;
     }
 
+    /** Gives the files the times of this clock. Without one they have none. */
+    public void clock(LongSupplier wall) {
+        wallMs = wall;
+    }
+
+    @Override
+    public long writtenMs(Path path) throws IOException {
+        return node(path).writtenMs;
+    }
+
+    @Override
+    public void setWrittenMs(Path path, long ms) throws IOException {
+        node(path).writtenMs = ms;
+    }
+
     /** The bytes of a file as a process reads them, without copying; null if there is no such file. */
     public ByteBuffer view(Path path) {
         Node node = live.get(path);
@@ -232,6 +250,7 @@ public final class SimDisk implements Disk {
             Node node = new Node();
             node.write(ByteBuffer.wrap(content), 0);
             node.sync();
+            node.writtenMs = wallMs.getAsLong();
             live.put(path, node);
         });
         durable.clear();
@@ -408,6 +427,7 @@ public final class SimDisk implements Disk {
     public File create(Path path) throws IOException {
         faults.before(Operation.CREATE, path, 0);
         Node node = new Node();
+        node.writtenMs = wallMs.getAsLong();
         live.put(path, node);
         changedNames.add(path);
         return new SimFile(path, node);
@@ -603,6 +623,7 @@ public final class SimDisk implements Disk {
                 int count = source.remaining();
                 faults.before(Operation.WRITE, path, count);
                 node.write(source, at);
+                node.writtenMs = wallMs.getAsLong();
                 at += count;
             }
         }
@@ -623,6 +644,7 @@ public final class SimDisk implements Disk {
         public void truncate(long size) throws IOException {
             faults.before(Operation.TRUNCATE, path, 0);
             node.truncate((int) size);
+            node.writtenMs = wallMs.getAsLong();
         }
 
         @Override
