@@ -146,6 +146,7 @@ public final class Broker {
         QuorumPort policed = policies.before(quorum.link(), loops.publisher());
         CoordinatorWiring coordinators =
                 parts.add(new CoordinatorWiring(broker, loops, quorum.link(), policed, network, access));
+        parts.add(new HeapWiring(broker, partitions.producers().heap(), coordinators, quorum.link()));
         ConnectionLimits limits = parts.add(new ConnectionLimits(broker, threads.blocking(), network.server()::limits));
         parts.add(new AdminWiring(broker, threads, quorum.link(), policed, loops, coordinators, disks));
         parts.add(new HoldWiring(broker, partitions, coordinators.groups(), network, upkeep));

@@ -1,5 +1,6 @@
 package io.tidemark.broker.app;
 
+import com.google.common.primitives.Longs;
 import io.tidemark.broker.partition.loop.PartitionLoop;
 import io.tidemark.broker.partition.loop.Partitions;
 import io.tidemark.broker.storage.compaction.Cleaner;
@@ -185,9 +186,12 @@ final class CleanerThread implements Cleaner.Host {
     public Cleaner.Limits limits() {
         long tableBytes = (long) setting(CleanerConfig.TABLE, config.tableBytes());
         double rate = setting(CleanerConfig.RATE, config.bytesPerSecond());
+        // The keys get less if the metadata and the clients leave little of their budget (B46).
+        long most =
+                Longs.constrainToRange(partitions.producers().heap().room(true), mostTableBytes / 8, mostTableBytes);
         // A slice is the work of a second at most, so that a low limit can be raised again without a long wait.
         return new Cleaner.Limits(
-                (int) Math.min(SLICE_BYTES, rate), Math.min(tableBytes, mostTableBytes) / shares, rate / shares);
+                (int) Math.min(SLICE_BYTES, rate), Math.min(tableBytes, most) / shares, rate / shares);
     }
 
     @Override

@@ -79,7 +79,8 @@ final class CoordinatorWiring implements Part {
                         Caller.BROKER::asking,
                         new KafkaTime(broker.clock()),
                         broker.clock()::trusted,
-                        ClientLimit.heapMegabytes()));
+                        ClientLimit.heapMegabytes(),
+                        partitions.producers().heap()));
         this.context = TransactionWiring.context(broker, partitions, link, groups, network);
         this.transactions = new Transactions(context);
     }

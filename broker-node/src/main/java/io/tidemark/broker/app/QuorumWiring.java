@@ -14,8 +14,8 @@ import io.tidemark.model.metadata.BrokerKeys;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.Endpoint;
 import io.tidemark.model.metadata.FileDefaults;
-import io.tidemark.model.metadata.HeapLimit;
 import io.tidemark.model.metadata.MetadataLevel;
+import io.tidemark.model.metadata.NodeHeap;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumCommand.NoteDifference;
 import io.tidemark.model.metadata.SafestValue;
@@ -152,7 +152,7 @@ final class QuorumWiring implements Part {
                 values.put(key, value.strip());
             }
         });
-        return HeapLimit.withOwnHeap(values);
+        return NodeHeap.withOwn(values);
     }
 
     /** Returns the metadata level, and throws IOException if that is too low for the broker's directories. */

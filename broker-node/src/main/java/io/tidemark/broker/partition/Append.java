@@ -10,6 +10,7 @@ import io.tidemark.broker.storage.log.TopicSettings;
 import io.tidemark.model.ProducerVerdict;
 import io.tidemark.model.metadata.ErrorCode;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.concurrent.Executor;
 
 /**
@@ -107,7 +108,7 @@ class Append extends Work {
             return null;
         }
         if (first && lacksRoomForProducer(header)) {
-            String reason = partition.loop().ports().producers().describe();
+            String reason = partition.loop().ports().producers().describe(replicas());
             answer(ErrorCode.POLICY_VIOLATION, -1, -1, partition.name() + " takes no further producer: " + reason);
             return null;
         }
@@ -152,8 +153,12 @@ class Append extends Work {
         return header.hasProducerId()
                 && leaderEpoch == ANY_EPOCH
                 && !header.isControl()
-                && !partition.loop().ports().producers().admitsNewPartition()
+                && !partition.loop().ports().producers().admitsNewPartition(replicas())
                 && !partition.log().producers().knows(header.producerId());
+    }
+
+    private List<Integer> replicas() {
+        return partition.replica().state().replicas();
     }
 
     private void validate(TopicSettings settings, long baseOffset, int epoch) {

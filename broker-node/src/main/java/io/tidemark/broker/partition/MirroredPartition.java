@@ -16,6 +16,7 @@ import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.Mirror;
 import io.tidemark.model.metadata.MirrorProgress;
 import io.tidemark.model.metadata.MirroredTopic;
+import io.tidemark.model.metadata.NodeHeap;
 import io.tidemark.model.metadata.Protection;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -356,7 +357,7 @@ public final class MirroredPartition {
                 replica.stagedEnd(),
                 replica.fork(),
                 openTransactions,
-                copy == null ? null : copy.source(lacksRoom(), sources().contactMs(this), nowMs()),
+                copy == null ? null : copy.source(lackingRoom(), sources().contactMs(this), nowMs()),
                 copy == null ? null : copy.obstacle(lowestTruncation()));
     }
 
@@ -374,7 +375,21 @@ public final class MirroredPartition {
     }
 
     private boolean lacksRoom() {
-        return partition.directory().room().low();
+        return lackingRoom() != null;
+    }
+
+    /** Returns the room that the copy waits for, or null. Each batch may bring a producer that all replicas must remember (B46). */
+    private String lackingRoom() {
+        if (partition.directory().room().low()) {
+            return "room on the disk of its leader";
+        }
+        NodeHeap full = partition
+                .loop()
+                .ports()
+                .producers()
+                .heap()
+                .fullAmong(partition.replica().state().replicas());
+        return full == null ? null : "room for producers in the heap of broker " + full.id();
     }
 
     private MirrorSources sources() {

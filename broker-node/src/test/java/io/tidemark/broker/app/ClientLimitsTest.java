@@ -12,13 +12,10 @@ import io.tidemark.model.Cut;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
 import java.util.function.ToIntFunction;
 import java.util.stream.IntStream;
@@ -52,7 +49,6 @@ import org.junit.jupiter.api.io.TempDir;
 class ClientLimitsTest {
     private static final int HEAP_MB = 256;
     private static final int PARTITIONS = 100;
-    private static final int CONNECTIONS = 24;
     private static final String TOPIC = ProcessCluster.TOPIC;
     private static final TopicPartition FIRST = new TopicPartition(TOPIC, 0);
 
@@ -72,13 +68,6 @@ class ClientLimitsTest {
     private ProcessCluster cluster;
     private Admin admin;
     private Map<String, TopicDescription> topics;
-
-    /** The requests with these numbers have succeeded. */
-    private record Flood(Set<Integer> taken, AbstractResponse refusal) {
-        int first() {
-            return taken.stream().min(Integer::compare).orElseThrow();
-        }
-    }
 
     @BeforeEach
     void start() throws Exception {
@@ -175,27 +164,29 @@ class ClientLimitsTest {
     /** Fills the limit of groups, and then those of offsets and members with their reserves. */
     private List<String> fillGroups() throws Exception {
         IntFunction<String> name = number -> "a-group-with-a-name-of-the-usual-length-" + number;
-        Flood created = flood(name, this::groupPort, (group, number) -> PassingClients.commitOf(group, TOPIC, 1));
+        Flood created = Flood.of(name, this::groupPort, (group, number) -> PassingClients.commitOf(group, TOPIC, 1));
         assertRefused(created, Errors.POLICY_VIOLATION, ClientLimit.GROUPS.forHeap(HEAP_MB), 1);
         List<String> groups = created.taken().stream().map(name::apply).toList();
         // The first group gets no member, so that it takes the commits of an administrator.
         IntFunction<String> inTurn = number -> groups.get(1 + number % (groups.size() - 1));
 
         int each = 10;
-        Flood offsets = flood(inTurn, this::groupPort, (group, number) -> PassingClients.commitOf(group, TOPIC, each));
+        Flood offsets =
+                Flood.of(inTurn, this::groupPort, (group, number) -> PassingClients.commitOf(group, TOPIC, each));
         assertRefused(offsets, Errors.POLICY_VIOLATION, withReserve(ClientLimit.OFFSETS) - groups.size(), each - 1);
 
         Flood members =
-                flood(inTurn, this::groupPort, (group, number) -> PassingClients.joinOf(group, number, SMALL_TOPIC));
+                Flood.of(inTurn, this::groupPort, (group, number) -> PassingClients.joinOf(group, number, SMALL_TOPIC));
         assertRefused(members, Errors.GROUP_MAX_SIZE_REACHED, withReserve(ClientLimit.MEMBERS), 1);
+        // The three limits with their reserves fill the budget, so either may refuse the last members.
         assertThat(((ConsumerGroupHeartbeatResponseData) members.refusal().data()).errorMessage())
-                .contains("members of groups", "larger heap");
+                .contains("larger heap");
         return groups;
     }
 
     private String fillTransactionalIds() throws Exception {
         IntFunction<String> name = number -> "a-transactional-id-of-the-usual-length-" + number;
-        Flood ids = flood(
+        Flood ids = Flood.of(
                 name,
                 id -> coordinator(Topic.TRANSACTION_STATE_TOPIC_NAME, id),
                 (id, number) -> PassingClients.beginOf(id));
@@ -214,7 +205,7 @@ class ClientLimitsTest {
             }
         }
         ToIntFunction<String> leader = any -> port(TOPIC, 0);
-        Flood producers = flood(String::valueOf, leader, (key, number) -> write(ids.get(number), 0));
+        Flood producers = Flood.of(String::valueOf, leader, (key, number) -> write(ids.get(number), 0));
         assertRefused(producers, Errors.POLICY_VIOLATION, withReserve(ClientLimit.PRODUCERS), PARTITIONS);
         assertThat(producers.refusal().toString()).contains(TOPIC + "-", "producer.id.expiration.ms");
         // A log remembers five batches of a producer.
@@ -292,42 +283,6 @@ class ClientLimitsTest {
     private static void assertRefused(Flood flood, Errors error, long limit, int weight) {
         assertThat(errors(flood.refusal())).containsExactly(error);
         assertThat((long) flood.taken().size() * weight).isBetween(limit - limit / 10, limit + limit / 10);
-    }
-
-    private interface Requests {
-        AbstractRequest of(String key, int number);
-    }
-
-    /** Sends numbered requests, each to the broker of its key, until one is refused. */
-    private static Flood flood(IntFunction<String> keys, ToIntFunction<String> ports, Requests requests)
-            throws Exception {
-        AtomicInteger next = new AtomicInteger();
-        Set<Integer> taken = ConcurrentHashMap.newKeySet();
-        Map<Integer, AbstractResponse> refused = new ConcurrentHashMap<>();
-        PassingClients.together(Collections.nCopies(CONNECTIONS, () -> {
-            Map<Integer, RawClient> clients = new HashMap<>();
-            try {
-                while (refused.isEmpty()) {
-                    int number = next.getAndIncrement();
-                    String key = keys.apply(number);
-                    int port = ports.applyAsInt(key);
-                    if (!clients.containsKey(port)) {
-                        clients.put(port, new RawClient(port).patient());
-                    }
-                    AbstractResponse response = settled(clients.get(port), requests.of(key, number));
-                    if (errors(response).isEmpty()) {
-                        taken.add(number);
-                    } else {
-                        refused.put(number, response);
-                    }
-                }
-            } finally {
-                for (RawClient client : clients.values()) {
-                    client.close();
-                }
-            }
-        }));
-        return new Flood(taken, refused.values().iterator().next());
     }
 
     private static List<Errors> errorsAt(int port, AbstractRequest request) throws IOException {

@@ -1,10 +1,12 @@
 package io.tidemark.broker.app;
 
+import static io.tidemark.broker.app.PassingClients.errors;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
 import io.tidemark.broker.net.RawClient;
 import io.tidemark.node.FormatMain;
 import io.tidemark.node.Uuids;
@@ -18,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Future;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -43,6 +46,7 @@ import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AlterUserScramCredentialsRequest;
 import org.apache.kafka.common.requests.AlterUserScramCredentialsResponse;
 import org.apache.kafka.common.requests.MetadataRequest;
@@ -53,6 +57,7 @@ import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -67,7 +72,11 @@ import org.junit.jupiter.api.io.TempDir;
 class ClusterLimitsTest {
     private static final int TOPICS = 6_144;
     private static final int REPLICAS = 10_240;
-    private static final int ACLS = 25_600;
+
+    /** The budget has room for so many further partitions beside all topics. */
+    private static final int WIDTH = 1_000;
+
+    private static final int ACLS = 51_200;
     private static final int CREDENTIALS = 10_240;
     private static final int QUOTAS = 10_240;
 
@@ -76,6 +85,10 @@ class ClusterLimitsTest {
 
     private static final Duration PATIENCE = Duration.ofMinutes(3);
     private static final String WIDE = "wide";
+    private static final String READ = "read";
+
+    /** A part of each refusal for the limit that all subjects share. */
+    private static final String SHARED = "MB for metadata and clients";
 
     @TempDir
     Path folder;
@@ -97,6 +110,9 @@ class ClusterLimitsTest {
                         "listeners=PLAINTEXT://127.0.0.1:" + port,
                         "log.dirs=" + folder.resolve("data"),
                         "log.cleaner.backoff.ms=1000",
+                        // The members of this test send no heartbeats.
+                        "group.consumer.session.timeout.ms=1800000",
+                        "group.consumer.max.session.timeout.ms=1800000",
                         "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
                         "super.users=User:ANONYMOUS"));
         List<String> format = List.of("format", "-c", file.toString(), "-t", Uuids.random());
@@ -129,9 +145,7 @@ class ClusterLimitsTest {
     @Test
     void topicsAndReplicasAreLimited() throws Exception {
         inParts(TOPICS - 1, this::createTopics);
-        admin.createTopics(List.of(new NewTopic(WIDE, REPLICAS - TOPICS + 1, (short) 1)))
-                .all()
-                .get();
+        admin.createTopics(List.of(new NewTopic(WIDE, WIDTH, (short) 1))).all().get();
         assertRefused(createTopics(List.of("more")), "6,145 topics");
         assertRefused(
                 admin.createPartitions(Map.of(WIDE, NewPartitions.increaseTo(REPLICAS - TOPICS + 2)))
@@ -157,9 +171,11 @@ class ClusterLimitsTest {
     @Test
     void accessAndSettingsAreLimited() throws Exception {
         inParts(ACLS, this::createAcls);
-        assertRefused(createAcls(List.of("more")), "25,601 ACLs");
+        assertRefused(createAcls(List.of("more")), "51,201 ACLs");
         inParts(QUOTAS, users -> setQuotas(users, 1e6));
         assertRefused(setQuotas(List.of("more"), 1e6), "10,241 quota values");
+        // The budget does not hold all four.
+        inParts(QUOTAS, users -> setQuotas(users, null));
         inParts(GROUPS, this::configureGroups);
         assertRefused(configureGroups(names(GROUPS + 21).subList(GROUPS, GROUPS + 21)), "allows 51,200");
         for (List<String> users : Lists.partition(names(CREDENTIALS), 2_000)) {
@@ -171,7 +187,65 @@ class ClusterLimitsTest {
         start();
         createTopics(List.of(WIDE)).get();
         write(List.of(WIDE), 1);
-        assertRefused(createAcls(List.of("more")), "25,601 ACLs");
+        assertRefused(createAcls(List.of("more")), "51,201 ACLs");
+    }
+
+    @Test
+    void clientsTakeTheHeapThatPartitionsLeave() throws Exception {
+        admin.createTopics(List.of(new NewTopic(WIDE, 9_000, (short) 1))).all().get();
+        write(List.of(WIDE), 9_000);
+        inParts(5_000, this::createAcls);
+        assertThat(fillGroups().refusal().toString()).contains(SHARED, "a larger heap");
+        assertThat(errors(
+                        flood(number -> PassingClients.beginOf("id-" + number)).refusal()))
+                .containsExactly(Errors.POLICY_VIOLATION);
+        assertGoesOnWithAFullHeap();
+        write(List.of(WIDE), 9_000);
+    }
+
+    @Test
+    void partitionsTakeTheHeapThatClientsLeave() throws Exception {
+        fillGroups();
+        assertGoesOnWithAFullHeap();
+    }
+
+    /** Adds groups, then offsets and then members until each is refused, and returns the last of these floods. */
+    private Flood fillGroups() throws Exception {
+        admin.createTopics(List.of(new NewTopic(READ, 10, (short) 1))).all().get();
+        admin.listConsumerGroupOffsets("first").all().get();
+        admin.fenceProducers(List.of("first")).all().get();
+        List<String> groups = flood(number -> PassingClients.commitOf(groupOf(number), READ, 1)).taken().stream()
+                .map(ClusterLimitsTest::groupOf)
+                .toList();
+        flood(number -> PassingClients.commitOf(groups.get(number % groups.size()), READ, 10));
+        return flood(number -> PassingClients.joinOf(groups.get(number % groups.size()), number, READ));
+    }
+
+    private static String groupOf(int number) {
+        return "a-group-with-a-name-of-the-usual-length-" + number;
+    }
+
+    private Flood flood(IntFunction<AbstractRequest> requests) throws Exception {
+        return Flood.of(String::valueOf, any -> port, (key, number) -> requests.apply(number));
+    }
+
+    /** Asks for more topics, and then for more settings, than the budget has left. */
+    private void assertGoesOnWithAFullHeap() throws Exception {
+        assertRefused(() -> inParts(1_100, 100, this::createTopics, this::widen), SHARED);
+        setQuotas(List.of("an operator can still act"), 1e6).get();
+        assertRefused(() -> inParts(QUOTAS - 1, 500, users -> setQuotas(users, 1e6), this::configureGroups), SHARED);
+        kill();
+        start("-Dcom.sun.management.jmxremote");
+        write(List.of(READ), 10);
+        assertThat(admin.listConsumerGroupOffsets(groupOf(0))
+                        .partitionsToOffsetAndMetadata()
+                        .get())
+                .isNotEmpty();
+    }
+
+    private Future<?> widen(List<String> topics) {
+        return admin.createPartitions(Maps.toMap(topics, any -> NewPartitions.increaseTo(9)))
+                .all();
     }
 
     @Test
@@ -211,7 +285,7 @@ class ClusterLimitsTest {
 
     /** Kafka's producer would ask for the metadata of all its topics again with each new one. */
     private void writeToEveryPartition() throws Exception {
-        write(List.of(WIDE), REPLICAS - TOPICS + 1);
+        write(List.of(WIDE), WIDTH);
         for (List<String> topics : Lists.partition(names(TOPICS - 1), 500)) {
             write(topics, 1);
         }
@@ -299,8 +373,22 @@ class ClusterLimitsTest {
         }
     }
 
+    /** Sends both requests for each part of the names. */
+    private static void inParts(
+            int count, int size, Function<List<String>, Future<?>> first, Function<List<String>, Future<?>> second)
+            throws Exception {
+        for (List<String> part : Lists.partition(names(count), size)) {
+            first.apply(part).get();
+            second.apply(part).get();
+        }
+    }
+
     private static void assertRefused(Future<?> answer, String reason) {
-        assertThatThrownBy(answer::get)
+        assertRefused(() -> answer.get(), reason);
+    }
+
+    private static void assertRefused(ThrowingCallable requests, String reason) {
+        assertThatThrownBy(requests)
                 .cause()
                 .isInstanceOf(PolicyViolationException.class)
                 .hasMessageContaining(reason)

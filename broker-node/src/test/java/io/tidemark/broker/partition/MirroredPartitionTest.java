@@ -306,6 +306,20 @@ class MirroredPartitionTest {
     }
 
     @Test
+    void b46_replicaWhoseHeapIsFullPausesTheCopy() {
+        replicas = List.of(1, 2);
+        changeLeader();
+        ClientHeap heap = loop.ports().producers().heap();
+        heap.follow(Heaps.with(false, 0, Heaps.FULL), 1);
+        copied(1);
+        assertThat(host.progress().logEnd()).isZero();
+        assertThat(host.progress().source().waitsFor()).contains("heap of broker 2");
+        heap.follow(Heaps.with(false, 0, 0), 1);
+        copyFor(1);
+        assertThat(host.progress().logEnd()).isEqualTo(10);
+    }
+
+    @Test
     void newCopyBeginsAtTheSourcesStartWithAWholeBatch() throws IOException {
         source.start = 15;
         copied(1, 2);

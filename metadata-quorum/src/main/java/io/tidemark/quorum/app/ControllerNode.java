@@ -7,7 +7,7 @@ import io.tidemark.config.NodeRole;
 import io.tidemark.config.OpenPorts;
 import io.tidemark.config.QuorumVoter;
 import io.tidemark.model.metadata.ClusterImage;
-import io.tidemark.model.metadata.HeapLimit;
+import io.tidemark.model.metadata.NodeHeap;
 import io.tidemark.node.DirectoryException;
 import io.tidemark.node.Founders;
 import io.tidemark.node.HealthServer;
@@ -136,8 +136,7 @@ public final class ControllerNode implements AutoCloseable {
                 config.topicDeletion(),
                 leadership.isolationFailover(),
                 new ControllerSettings.File(
-                        config.nodeId(),
-                        HeapLimit.withOwnHeap(config.clusterValues().byKey())));
+                        config.nodeId(), NodeHeap.withOwn(config.clusterValues().byKey())));
         Supplier<DecisionMaker> decisions = () -> new CoreDecisions(
                 rules,
                 config.session().sessionTimeoutMs(),

@@ -124,6 +124,8 @@ public final class Controller {
             return ControllerRacks.decide(pending, place);
         } else if (command instanceof QuorumCommand.NoteFile note) {
             return FileSettings.decide(pending, note);
+        } else if (command instanceof QuorumCommand.ReportHeap report) {
+            return HeapRoom.decide(pending, report);
         } else if (command instanceof QuorumCommand.SettleOrigins origins) {
             return InheritedDefaults.decide(pending, origins);
         } else if (command instanceof QuorumCommand.AddReplicas add) {

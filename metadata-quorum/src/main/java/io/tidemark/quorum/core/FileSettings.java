@@ -6,11 +6,11 @@ import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ConfigResource;
 import io.tidemark.model.metadata.Deletion;
 import io.tidemark.model.metadata.ErrorCode;
-import io.tidemark.model.metadata.HeapLimit;
 import io.tidemark.model.metadata.MetadataEntry;
 import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.MetadataRecord.ConfigSet;
+import io.tidemark.model.metadata.NodeHeap;
 import io.tidemark.model.metadata.NodeValues;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumReply;
@@ -120,7 +120,7 @@ public final class FileSettings {
             return Decision.refused(ErrorCode.INVALID_REQUEST, "only controllers report files, from level 7 on", cause);
         }
         for (Map.Entry<String, String> value : new TreeMap<>(note.values()).entrySet()) {
-            if (!value.getKey().equals(HeapLimit.KEY) && !BrokerKeys.legalInReport(value.getKey(), value.getValue())) {
+            if (!value.getKey().equals(NodeHeap.KEY) && !BrokerKeys.legalInReport(value.getKey(), value.getValue())) {
                 return Decision.refused(
                         ErrorCode.INVALID_CONFIG, "a file cannot have this value of " + value.getKey(), cause);
             }

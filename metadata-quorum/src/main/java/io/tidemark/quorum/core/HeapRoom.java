@@ -1,37 +1,58 @@
 package io.tidemark.quorum.core;
 
 import io.tidemark.model.TopicId;
-import io.tidemark.model.metadata.AccessState;
+import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.ConfigResource;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.HeapLimit;
+import io.tidemark.model.metadata.HeapUse;
+import io.tidemark.model.metadata.MetadataEntry;
+import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.MetadataRecord;
+import io.tidemark.model.metadata.NodeHeap;
+import io.tidemark.model.metadata.QuorumCommand;
+import io.tidemark.model.metadata.QuorumReply;
 import io.tidemark.model.metadata.TopicState;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
 /**
- * Refuses the records that would take a cluster past a {@link HeapLimit} (R7.140). Records that add nothing always pass,
- * so a cluster that is past a limit can still change and delete. Lives for one command.
+ * Refuses the records that would take a cluster past a {@link HeapLimit}, or a {@link NodeHeap} past its budget (R7.140,
+ * R7.141). Records that add nothing always pass, so a cluster that is past a limit can still change and delete. Lives for
+ * one command.
  */
 final class HeapRoom {
-    /** @param broker -1 for a limit of the whole cluster */
-    private record Account(HeapLimit limit, int broker) {}
-
     private final ClusterImage image;
-
-    /** The limits, and the use with the records that have passed. Both are computed at their first need. */
-    private final Map<Account, Long> most = new HashMap<>();
-
-    private final Map<Account, Long> used = new HashMap<>();
+    private final List<NodeHeap> heaps;
 
     /** The names of the topics that the command creates. */
     private final Map<TopicId, String> created = new HashMap<>();
 
+    /** What the records that have passed add to the image. */
+    private HeapUse admitted = HeapUse.EMPTY;
+
     HeapRoom(ClusterImage image) {
         this.image = image;
+        this.heaps = NodeHeap.all(image);
+    }
+
+    /** Notes what the clients of a broker take of its heap, and forgets that of unregistered brokers. */
+    static Decision decide(ClusterImage image, QuorumCommand.ReportHeap report) {
+        QuorumCommand.BrokerRef sender = new QuorumCommand.BrokerRef(report.brokerId(), report.brokerEpoch());
+        MetadataEntry.Cause cause =
+                Causes.broker("ReportHeap", sender, "groups and producers take " + (report.bytes() >> 20) + " MB");
+        BrokerState registered = image.broker(report.brokerId());
+        if (registered == null || registered.epoch() != report.brokerEpoch()) {
+            return Decision.refused(ErrorCode.STALE_BROKER_EPOCH, Causes.stale(sender, registered), cause);
+        } else if (image.level() < MetadataLevel.NODE_FILES || report.bytes() < 0) {
+            return Decision.refused(ErrorCode.INVALID_REQUEST, "brokers report a size, from level 7 on", cause);
+        }
+        Map<String, String> reports = new HashMap<>(image.configs(ConfigResource.HEAPS));
+        reports.keySet().removeIf(id -> image.broker(Integer.parseInt(id)) == null);
+        reports.put(Integer.toString(report.brokerId()), Long.toString(report.bytes()));
+        return Decision.of(FileSettings.changes(image, ConfigResource.HEAPS, reports), new QuorumReply.Done(), cause);
     }
 
     /** Refuses a decision as a whole unless its records fit. */
@@ -51,81 +72,70 @@ final class HeapRoom {
     }
 
     private Problem admit(List<MetadataRecord> records) {
-        Map<Account, Long> growth = new LinkedHashMap<>();
-        records.forEach(record -> count(record, growth));
-        growth.keySet().removeIf(account -> most(account) == HeapLimit.NONE);
-        for (Map.Entry<Account, Long> one : growth.entrySet()) {
-            Account account = one.getKey();
-            long after = used(account) + one.getValue();
-            if (one.getValue() > 0 && after > most(account)) {
-                return new Problem(
-                        ErrorCode.POLICY_VIOLATION, account.limit.describe(image, account.broker, "would have", after));
-            }
+        HeapUse after = admitted;
+        for (MetadataRecord record : records) {
+            after = count(record, after);
         }
-        growth.forEach((account, more) -> used.merge(account, more, Long::sum));
+        String refusal = pastLimit(after);
+        refusal = refusal == null ? pastBudget(after) : refusal;
+        if (refusal != null) {
+            return new Problem(ErrorCode.POLICY_VIOLATION, refusal);
+        }
+        admitted = after;
         return null;
     }
 
-    private long most(Account account) {
-        return most.computeIfAbsent(account, first -> account.limit.most(image, account.broker));
+    private String pastLimit(HeapUse after) {
+        for (HeapLimit limit : HeapLimit.values()) {
+            for (NodeHeap heap : limit.judges(heaps)) {
+                long count = image.heapUse().of(limit, heap.id()) + after.of(limit, heap.id());
+                if (grows(after, limit, heap) && count > limit.most(heap)) {
+                    return limit.describe(heap, "would have", count);
+                }
+            }
+        }
+        return null;
     }
 
-    private long used(Account account) {
-        return used.computeIfAbsent(account, first -> account.limit.used(image, account.broker));
+    private String pastBudget(HeapUse after) {
+        for (NodeHeap heap : heaps) {
+            NodeHeap filled = heap.plus(after);
+            boolean ofTopics = grows(after, HeapLimit.PARTITIONS, heap) || grows(after, HeapLimit.REPLICAS, heap);
+            if (filled.metadata() > heap.plus(admitted).metadata()
+                    && (ofTopics ? filled.roomForTopics() : filled.roomForSettings()) < 0) {
+                return filled.describe();
+            }
+        }
+        return null;
     }
 
-    private void count(MetadataRecord record, Map<Account, Long> growth) {
-        AccessState access = image.access();
+    private boolean grows(HeapUse after, HeapLimit limit, NodeHeap heap) {
+        return after.of(limit, heap.id()) > admitted.of(limit, heap.id());
+    }
+
+    private HeapUse count(MetadataRecord record, HeapUse use) {
         if (record instanceof MetadataRecord.TopicCreated topic) {
             created.put(topic.topicId(), topic.name());
-            add(growth, HeapLimit.TOPICS, 1);
+            return use.plus(HeapLimit.TOPICS, 1);
         } else if (record instanceof MetadataRecord.PartitionCreated partition) {
-            add(growth, HeapLimit.PARTITIONS, 1);
-            addReplicas(
-                    growth, partition.state().id().topicId(), partition.state().replicas());
+            return use.plus(HeapLimit.PARTITIONS, 1)
+                    .plusReplicas(
+                            nameOf(partition.state().id().topicId()),
+                            partition.state().replicas(),
+                            1);
         } else if (record instanceof MetadataRecord.PartitionChanged change && change.replicas() != null) {
             List<Integer> present = image.partition(change.id()).replicas();
-            addReplicas(growth, change.id().topicId(), PartitionChange.without(change.replicas(), present));
+            return use.plusReplicas(
+                    nameOf(change.id().topicId()), PartitionChange.without(change.replicas(), present), 1);
         } else if (record instanceof MetadataRecord.ConfigSet set) {
-            String old = image.configs(set.resource()).get(set.key());
-            add(
-                    growth,
-                    HeapLimit.SETTINGS,
-                    HeapLimit.weight(set.resource(), set.key(), set.value())
-                            - HeapLimit.weight(set.resource(), set.key(), old));
-        } else if (record instanceof MetadataRecord.AclCreated acl) {
-            add(growth, HeapLimit.ACLS, HeapLimit.weight(acl.acl()));
-        } else if (record instanceof MetadataRecord.AclRemoved acl) {
-            add(growth, HeapLimit.ACLS, -HeapLimit.weight(acl.acl()));
-        } else if (record instanceof MetadataRecord.UserScramCredentialSet set) {
-            add(
-                    growth,
-                    HeapLimit.CREDENTIALS,
-                    HeapLimit.weight(set.user(), set.keys())
-                            - HeapLimit.weight(set.user(), access.credentials().get(set.user())));
-        } else if (record instanceof MetadataRecord.UserScramCredentialRemoved gone) {
-            add(
-                    growth,
-                    HeapLimit.CREDENTIALS,
-                    -HeapLimit.weight(gone.user(), access.credentials().get(gone.user())));
-        } else if (record instanceof MetadataRecord.ClientQuotaSet set) {
-            boolean had = access.quotas().getOrDefault(set.entity(), Map.of()).containsKey(set.key());
-            add(
-                    growth,
-                    HeapLimit.QUOTAS,
-                    HeapLimit.weight(set.entity()) * ((set.value() == null ? 0 : 1) - (had ? 1 : 0)));
+            return use.plusSetting(
+                    set.resource(), set.key(), image.configs(set.resource()).get(set.key()), set.value());
         }
+        return use.plusAccess(image.access(), record);
     }
 
-    private void addReplicas(Map<Account, Long> growth, TopicId id, List<Integer> brokers) {
+    private String nameOf(TopicId id) {
         TopicState topic = image.anyTopic(id);
-        long weight = HeapLimit.weightOfReplica(topic == null ? created.get(id) : topic.name());
-        brokers.forEach(broker -> growth.merge(new Account(HeapLimit.REPLICAS, broker), weight, Long::sum));
-    }
-
-    private static void add(Map<Account, Long> growth, HeapLimit limit, long more) {
-        if (more != 0) {
-            growth.merge(new Account(limit, -1), more, Long::sum);
-        }
+        return topic == null ? created.get(id) : topic.name();
     }
 }

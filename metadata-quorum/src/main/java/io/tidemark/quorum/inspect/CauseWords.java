@@ -46,7 +46,7 @@ final class CauseWords {
             case "UnfenceBroker" -> "broker " + cause.brokerId() + " is back: unfenced" + by(cause);
             case "ShutDownBroker" -> "broker " + cause.brokerId() + " shuts down (controlled shutdown)";
             case "RegisterBroker" -> register(entry, index);
-            case "RenewReplica", "ReportOutOfService", "ReportDisks", "ReportLogs" ->
+            case "RenewReplica", "ReportOutOfService", "ReportDisks", "ReportLogs", "ReportHeap" ->
                 "broker " + cause.brokerId() + " reports: " + cause.reason();
             case "BalanceLeaders",
                     "RebuildReplicas",

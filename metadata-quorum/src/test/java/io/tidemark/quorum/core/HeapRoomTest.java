@@ -2,8 +2,9 @@ package io.tidemark.quorum.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.model.PartitionId;
+import com.sun.management.ThreadMXBean;
 import io.tidemark.model.TopicId;
+import io.tidemark.model.codec.SnapshotCodec;
 import io.tidemark.model.metadata.Acl;
 import io.tidemark.model.metadata.BackupOrder;
 import io.tidemark.model.metadata.ConfigResource;
@@ -14,6 +15,7 @@ import io.tidemark.model.metadata.HeapLimit;
 import io.tidemark.model.metadata.MetadataRecord.AclCreated;
 import io.tidemark.model.metadata.Mirror;
 import io.tidemark.model.metadata.MirrorOrder;
+import io.tidemark.model.metadata.NodeHeap;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumCommand.NewTopic;
 import io.tidemark.model.metadata.QuorumReply;
@@ -21,16 +23,19 @@ import io.tidemark.model.metadata.QuotaEntity;
 import io.tidemark.model.metadata.ScramKeys;
 import io.tidemark.model.metadata.ScramUser;
 import io.tidemark.model.metadata.Secret;
+import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** R7.140, with heaps of a few megabytes. */
+/** R7.140 and R7.141, with heaps of a few megabytes. */
 @Tag("core")
 class HeapRoomTest {
     private static final String DONE = "done";
@@ -73,22 +78,26 @@ class HeapRoomTest {
     @Test
     void heapOfAControllerCountsTwiceUntilItIsRemoved() {
         brokers(8);
-        c.run(new QuorumCommand.NoteFile(101, Map.of(HeapLimit.KEY, "1"), List.of()));
+        c.run(new QuorumCommand.NoteFile(101, Map.of(NodeHeap.KEY, "1"), List.of()));
         assertThat(create("t", 201, 1)).contains("the heap of controller 101 (1 MB) allows 200");
-        c.run(new QuorumCommand.NoteFile(102, Map.of(HeapLimit.KEY, "2"), List.of(102)));
+        c.run(new QuorumCommand.NoteFile(102, Map.of(NodeHeap.KEY, "2"), List.of(102)));
         assertThat(create("t", 201, 1)).isEqualTo(DONE);
     }
 
     @Test
     void fullBrokerIsAvoidedAndGetsNoReassignment() {
         brokers(1, 8);
-        assertThat(create("t", 80, 1)).isEqualTo(DONE);
-        assertThat(create("u", 4, 1)).isEqualTo(DONE);
-        PartitionId id = c.image.topic("u").partition(0).id();
-        assertThat(outcome(new QuorumCommand.AlterReassignments(
-                        List.of(new QuorumCommand.Reassignment(id, List.of(1))), true, "me")))
-                .startsWith("broker 1 would have 41 replicas");
-        assertThat(c.image.partitionsOf(1)).hasSize(40);
+        assertThat(create("t", 68, 1)).isEqualTo(DONE);
+        assertThat(create("u", 6, 1)).isEqualTo(DONE);
+        assertThat(c.image.partitionsOf(1)).hasSize(34);
+        List<QuorumCommand.Reassignment> moves = c.image.topic("u").partitions().stream()
+                .map(partition -> new QuorumCommand.Reassignment(partition.id(), List.of(1)))
+                .toList();
+        assertThat(outcomes(new QuorumCommand.AlterReassignments(moves, true, "me")))
+                .startsWith(DONE)
+                .last()
+                .asString()
+                .startsWith("the heap of broker 1");
     }
 
     @Test
@@ -130,7 +139,7 @@ class HeapRoomTest {
         brokers(2);
         assertLimit(80, "SCRAM credentials", name -> user(name, KEYS));
         assertLimit(80, "quota values", name -> quota(name, 1.0));
-        assertLimit(200, "ACLs", HeapRoomTest::acl);
+        assertLimit(400, "ACLs", HeapRoomTest::acl);
         brokers(1);
         assertThat(List.of(user("n0", KEYS), user("n1", null), quota("n0", 2.0), quota("n1", null)))
                 .allMatch(command -> outcome(command).equals(DONE));
@@ -139,12 +148,96 @@ class HeapRoomTest {
     @Test
     void settingsCountByTheirLength() {
         brokers(1);
-        long room = (200 - HeapLimit.SETTINGS.used(c.image, -1)) / 5;
+        long room = (200 - c.image.heapUse().of(HeapLimit.SETTINGS, -1)) / 5;
         assertThat(outcome(setting(ConfigResource.CLUSTER_DEFAULT, "unknown.key", "x".repeat(200 * 128))))
                 .contains("settings, and the heap of broker 1");
         Function<String, ConfigResource> group = name -> new ConfigResource(ConfigResource.Type.GROUP, name);
         assertLimit(room, "settings", name -> setting(group.apply(name), TIMEOUT, "50000"));
         assertThat(outcome(setting(group.apply("n0"), TIMEOUT, "60000"))).isEqualTo(DONE);
+    }
+
+    @Test
+    void limitsShareOneHeap() {
+        brokers(8);
+        assertThat(create("t", 320, 1)).isEqualTo(DONE);
+        assertThat(outcome(acls(0, 1_000))).contains("the heap of broker 1 (8 MB) has 4 MB for metadata and clients");
+        assertThat(outcome(acls(0, 100))).isEqualTo(DONE);
+    }
+
+    @Test
+    void topicsGetWhatClientsLeaveAndAnOperatorCanStillAct() {
+        brokers(8, 8);
+        c.run(new QuorumCommand.ReportHeap(2, c.epoch(2), 4 << 20));
+        assertThat(create("t", 1, 2)).contains("the heap of broker 2 (8 MB)", "groups and producers 5 MB");
+        assertThat(HeapLimit.takesReplicas(c.image, 2)).isFalse();
+        assertThat(HeapLimit.warnings(c.image)).singleElement().asString().startsWith("the heap of broker 2");
+        assertThat(outcome(quota("greedy", 1.0))).isEqualTo(DONE);
+
+        assertThat(c.run(new QuorumCommand.ReportHeap(2, c.epoch(2) - 1, 0))).isInstanceOf(QuorumReply.Refused.class);
+        c.run(new QuorumCommand.ReportHeap(2, c.epoch(2), 1 << 20));
+        assertThat(create("t", 1, 2)).isEqualTo(DONE);
+    }
+
+    @Test
+    void clientsKeepAPartOfAHeapThatIsTooSmallForTheMetadata() {
+        brokers(64);
+        create("t", 2_000, 1);
+        brokers(16);
+        assertThat(NodeHeap.ofBroker(c.image, 1).limitOfClients(false)).isEqualTo(1 << 20);
+        assertThat(create("__consumer_offsets", 50, 1)).isEqualTo(DONE);
+    }
+
+    /** A snapshot counts all entries anew. */
+    @AfterEach
+    void countsOfTheFoldAreRight() {
+        assertThat(SnapshotCodec.decode(SnapshotCodec.encode(c.image)).heapUse().bytesOn(1))
+                .isEqualTo(c.image.heapUse().bytesOn(1));
+    }
+
+    @Test
+    void defaultHeapHoldsTheAclsOfTheLastRelease() {
+        brokers(512);
+        c.run(new QuorumCommand.NoteFile(101, Map.of(NodeHeap.KEY, "256"), List.of()));
+        assertThat(create("t", 9_000, 1)).isEqualTo(DONE);
+        for (int first = 0; first < AclChanges.MAX_ACLS; first += 10_000) {
+            assertThat(outcome(acls(first, 10_000))).isEqualTo(DONE);
+        }
+    }
+
+    @Test
+    void commandCostsNoMoreInAFullCluster() {
+        brokers(512);
+        List<QuorumCommand> commands = List.of(
+                acl("new"),
+                user("new", KEYS),
+                quota("new", 1.0),
+                setting(new ConfigResource(ConfigResource.Type.GROUP, "new"), TIMEOUT, "50000"),
+                new QuorumCommand.CreateTopics(List.of(topic("new", 1, 1)), false, "me"));
+        commands.forEach(this::allocatedBy);
+        List<Long> empty = commands.stream().map(this::allocatedBy).toList();
+        for (int i = 0; i < 1_000; i++) {
+            c.image = Decision.after(
+                    c.image,
+                    Stream.of(
+                                    acl("n" + i),
+                                    user("n" + i, KEYS),
+                                    quota("n" + i, 1.0),
+                                    setting(new ConfigResource(ConfigResource.Type.GROUP, "n" + i), TIMEOUT, "50000"),
+                                    new QuorumCommand.CreateTopics(List.of(topic("n" + i, 1, 1)), false, "me"))
+                            .flatMap(command -> c.decide(command).records().stream())
+                            .toList());
+        }
+        assertThat(IntStream.range(0, commands.size()).mapToLong(i -> allocatedBy(commands.get(i)) / empty.get(i)))
+                .as("the factors by which the work has grown")
+                .allMatch(factor -> factor < 2);
+    }
+
+    /** A walk through a map of the image allocates for each entry. */
+    private long allocatedBy(QuorumCommand command) {
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        long before = threads.getCurrentThreadAllocatedBytes();
+        assertThat(c.decide(command).records()).isNotEmpty();
+        return threads.getCurrentThreadAllocatedBytes() - before;
     }
 
     private void assertLimit(long room, String subject, Function<String, QuorumCommand> adding) {
@@ -169,8 +262,20 @@ class HeapRoomTest {
     }
 
     private static QuorumCommand acl(String topic) {
-        Acl acl = new Acl((byte) 2, topic, Acl.LITERAL, "User:a", "*", (byte) 3, (byte) 3);
-        return new QuorumCommand.CreateAcls(List.of(new AclCreated(UUID.randomUUID(), acl)), "me");
+        return new QuorumCommand.CreateAcls(List.of(grant(topic)), "me");
+    }
+
+    private static QuorumCommand acls(int first, int count) {
+        return new QuorumCommand.CreateAcls(
+                IntStream.range(first, first + count)
+                        .mapToObj(i -> grant("t" + i))
+                        .toList(),
+                "me");
+    }
+
+    private static AclCreated grant(String topic) {
+        return new AclCreated(
+                UUID.randomUUID(), new Acl((byte) 2, topic, Acl.LITERAL, "User:a", "*", (byte) 3, (byte) 3));
     }
 
     private static QuorumCommand setting(ConfigResource resource, String key, String value) {
@@ -183,7 +288,7 @@ class HeapRoomTest {
     private void brokers(int... megabytes) {
         for (int id = 1; id <= megabytes.length; id++) {
             TestCluster.Return how = c.image.broker(id) == null ? TestCluster.Return.UNCLEAN : TestCluster.Return.CLEAN;
-            c.run(c.returning(id, how).with(new FileDefaults(true, Map.of(HeapLimit.KEY, "" + megabytes[id - 1]))));
+            c.run(c.returning(id, how).with(new FileDefaults(true, Map.of(NodeHeap.KEY, "" + megabytes[id - 1]))));
             c.unfence(id);
         }
     }

@@ -164,6 +164,7 @@ class RolesTest {
                 new QuorumCommand.AllocateProducerIds(id, 1),
                 new QuorumCommand.ReportOutOfService(id, 1, 1, List.of()),
                 new QuorumCommand.ReportLogs(id, 1, List.of()),
+                new QuorumCommand.ReportHeap(id, 1, 0),
                 new QuorumCommand.RenewReplica(id, 1, new PartitionId(new TopicId(1, 2), 0), 9, "damaged"));
         return Stream.concat(
                 commands.map(command -> row(command.toString(), getUnorderedMethod(), here.write(command), allowed)),

@@ -184,6 +184,8 @@ public final class CommandCodec {
             builder.setNoteDifference(StampCodec.of(note));
         } else if (command instanceof QuorumCommand.NoteFile note) {
             builder.setNoteFile(DefaultsCodec.of(note));
+        } else if (command instanceof QuorumCommand.ReportHeap report) {
+            builder.setReportHeap(DefaultsCodec.of(report));
         } else if (command instanceof QuorumCommand.SettleOrigins origins) {
             builder.setSettleOrigins(DefaultsCodec.of(origins));
         } else if (command instanceof QuorumCommand.AddReplicas add) {
@@ -264,6 +266,7 @@ public final class CommandCodec {
             case DISMISS_LOSSES -> LossCodec.command(command.getDismissLosses());
             case FINALIZE_LEVEL -> AdminCodec.finalizeLevel(command.getFinalizeLevel());
             case NOTE_FILE -> DefaultsCodec.note(command.getNoteFile());
+            case REPORT_HEAP -> DefaultsCodec.heap(command.getReportHeap());
             case SETTLE_ORIGINS -> DefaultsCodec.origins(command.getSettleOrigins());
             case ADD_REPLICAS -> DefaultsCodec.add(command.getAddReplicas());
             case NOTE_DIFFERENCE -> StampCodec.note(command.getNoteDifference());

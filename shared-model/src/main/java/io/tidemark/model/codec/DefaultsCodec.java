@@ -1,14 +1,16 @@
 package io.tidemark.model.codec;
 
 import io.tidemark.model.codec.proto.AddReplicasP;
+import io.tidemark.model.codec.proto.BrokerRefP;
 import io.tidemark.model.codec.proto.NoteFileP;
+import io.tidemark.model.codec.proto.ReportHeapP;
 import io.tidemark.model.codec.proto.SettleOriginsP;
 import io.tidemark.model.metadata.QuorumCommand;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Translates the commands about the nodes' files and the default number of replicas. */
+/** Translates the commands about the nodes' files and heaps, and about the default number of replicas. */
 final class DefaultsCodec {
     private DefaultsCodec() {}
 
@@ -23,6 +25,18 @@ final class DefaultsCodec {
     static QuorumCommand.NoteFile note(NoteFileP note) {
         return new QuorumCommand.NoteFile(
                 note.getController(), Map.copyOf(note.getValuesMap()), List.copyOf(note.getMembersList()));
+    }
+
+    static ReportHeapP of(QuorumCommand.ReportHeap report) {
+        return ReportHeapP.newBuilder()
+                .setBroker(BrokerRefP.newBuilder().setBroker(report.brokerId()).setEpoch(report.brokerEpoch()))
+                .setBytes(report.bytes())
+                .build();
+    }
+
+    static QuorumCommand.ReportHeap heap(ReportHeapP report) {
+        return new QuorumCommand.ReportHeap(
+                report.getBroker().getBroker(), report.getBroker().getEpoch(), report.getBytes());
     }
 
     static SettleOriginsP of(QuorumCommand.SettleOrigins origins) {

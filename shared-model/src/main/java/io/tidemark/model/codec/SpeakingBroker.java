@@ -13,6 +13,7 @@ import io.tidemark.model.codec.proto.QuorumQueryP;
 import io.tidemark.model.codec.proto.RegisterBrokerP;
 import io.tidemark.model.codec.proto.RenewReplicaP;
 import io.tidemark.model.codec.proto.ReportDisksP;
+import io.tidemark.model.codec.proto.ReportHeapP;
 import io.tidemark.model.codec.proto.ReportLogsP;
 import io.tidemark.model.codec.proto.ReportOutOfServiceP;
 import io.tidemark.model.codec.proto.TierCommandP;
@@ -41,6 +42,8 @@ public final class SpeakingBroker {
             List.of(RenewReplicaP.BROKER_FIELD_NUMBER, BrokerRefP.BROKER_FIELD_NUMBER),
             QuorumCommandP.REPORT_LOGS_FIELD_NUMBER,
             List.of(ReportLogsP.BROKER_FIELD_NUMBER, BrokerRefP.BROKER_FIELD_NUMBER),
+            QuorumCommandP.REPORT_HEAP_FIELD_NUMBER,
+            List.of(ReportHeapP.BROKER_FIELD_NUMBER, BrokerRefP.BROKER_FIELD_NUMBER),
             QuorumCommandP.TIER_FIELD_NUMBER,
             List.of(TierCommandP.BROKER_FIELD_NUMBER, BrokerRefP.BROKER_FIELD_NUMBER),
             QuorumCommandP.ALLOCATE_PRODUCER_IDS_FIELD_NUMBER,

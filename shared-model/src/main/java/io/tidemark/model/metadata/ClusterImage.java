@@ -37,6 +37,7 @@ public final class ClusterImage {
             PersistentHashMap.empty(),
             PartitionIndex.EMPTY,
             BrokerShares.EMPTY,
+            HeapUse.EMPTY,
             AccessState.EMPTY,
             PersistentHashMap.empty(),
             UndoState.EMPTY,
@@ -68,6 +69,7 @@ public final class ClusterImage {
     private final PartitionIndex partitionIndex;
 
     private final BrokerShares shares;
+    private final HeapUse heapUse;
     private final AccessState access;
     /** These are neither in {@link #topics} nor in {@link #topicIds}. */
     private final ImMap<TopicId, TopicState> hidden;
@@ -100,6 +102,7 @@ public final class ClusterImage {
             ImMap<ConfigResource, ImMap<String, String>> configs,
             PartitionIndex partitionIndex,
             BrokerShares shares,
+            HeapUse heapUse,
             AccessState access,
             ImMap<TopicId, TopicState> hidden,
             UndoState undo,
@@ -124,6 +127,7 @@ public final class ClusterImage {
         this.configs = configs;
         this.partitionIndex = partitionIndex;
         this.shares = shares;
+        this.heapUse = heapUse;
         this.access = access;
         this.hidden = hidden;
         this.undo = undo;
@@ -167,6 +171,7 @@ public final class ClusterImage {
                 EMPTY.configs,
                 EMPTY.partitionIndex,
                 EMPTY.shares,
+                EMPTY.heapUse,
                 EMPTY.access,
                 EMPTY.hidden,
                 EMPTY.undo,
@@ -440,6 +445,11 @@ public final class ClusterImage {
 
     public BrokerShares shares() {
         return shares;
+    }
+
+    /** Deleted topics count until they are purged. */
+    public HeapUse heapUse() {
+        return heapUse;
     }
 
     /** Partitions without a leader. */

@@ -28,6 +28,9 @@ public record ConfigResource(Type type, String name) {
     /** Has those values of {@link #CLUSTER_DEFAULT} that are older than level 7, until their origin is looked up. */
     public static final ConfigResource OF_UNKNOWN_ORIGIN = new ConfigResource(Type.FILE, "inherited");
 
+    /** Has the bytes that the clients of each broker take of its heap, by its id, once these are many (R7.141). */
+    public static final ConfigResource HEAPS = new ConfigResource(Type.FILE, "heaps");
+
     /** Returns the resource with the values of a controller's file. */
     public static ConfigResource file(int controllerId) {
         return new ConfigResource(Type.FILE, Integer.toString(controllerId));

@@ -30,6 +30,7 @@ public final class ImageBuilder {
     private ImMap<ConfigResource, ImMap<String, String>> configs;
     private PartitionIndex partitionIndex;
     private BrokerShares shares;
+    private HeapUse heapUse;
     private AccessState access;
     private ImMap<TopicId, TopicState> hidden;
     private UndoState undo;
@@ -56,6 +57,7 @@ public final class ImageBuilder {
         this.configs = image.configMap();
         this.partitionIndex = image.partitionIndex();
         this.shares = image.shares();
+        this.heapUse = image.heapUse();
         this.access = image.access();
         this.hidden = image.hiddenMap();
         this.undo = image.undo();
@@ -90,6 +92,7 @@ public final class ImageBuilder {
                 configs,
                 partitionIndex,
                 shares,
+                heapUse,
                 access,
                 hidden,
                 undo,
@@ -145,6 +148,7 @@ public final class ImageBuilder {
 
     /** Restores one of {@link AccessState#asRecords}. */
     public void restoreAccess(MetadataRecord record) {
+        heapUse = heapUse.plusAccess(access, record);
         access = access.with(record);
     }
 
@@ -254,7 +258,7 @@ public final class ImageBuilder {
         } else if (record instanceof MetadataRecord.ControllerPlaced placed) {
             restore(placed);
         } else {
-            access = access.with(record);
+            restoreAccess(record);
         }
     }
 
@@ -466,6 +470,7 @@ public final class ImageBuilder {
                 topic.name());
         store(topic);
         shares = shares.count(topic, 1);
+        heapUse = heapUse.plus(topic, 1);
         topicIds = topic.hidden() ? topicIds : topicIds.assoc(topic.name(), topic.id());
         valueDigest += StateDigest.ofTopic(topic);
     }
@@ -509,11 +514,13 @@ public final class ImageBuilder {
         if (values != null) {
             for (Map.Entry<String, String> value : values.entrySet()) {
                 valueDigest -= StateDigest.of(resource, value.getKey(), value.getValue());
+                heapUse = heapUse.plusSetting(resource, value.getKey(), value.getValue(), null);
             }
             configs = configs.without(resource);
         }
         valueDigest -= StateDigest.ofTopic(topic);
         shares = shares.count(topic, -1);
+        heapUse = heapUse.plus(topic, -1);
         topics = topics.without(topic.id());
         hidden = hidden.without(topic.id());
         topicIds = topicIds.without(topic.name());
@@ -536,7 +543,11 @@ public final class ImageBuilder {
         store(topic.with(after));
         shares = topic.hidden() && !after.copy().copied() ? shares : shares.changed(before, after);
         if (before == null || !before.replicas().equals(after.replicas())) {
-            if (before != null) {
+            heapUse = heapUse.plusReplicas(topic.name(), after.replicas(), 1);
+            if (before == null) {
+                heapUse = heapUse.plus(HeapLimit.PARTITIONS, 1);
+            } else {
+                heapUse = heapUse.plusReplicas(topic.name(), before.replicas(), -1);
                 before.replicas().stream()
                         .filter(broker -> !after.replicas().contains(broker))
                         .forEach(broker -> unindex(broker, after.id()));
@@ -591,6 +602,7 @@ public final class ImageBuilder {
         ImMap<String, String> values = configs.get(resource);
         ImMap<String, String> base = values == null ? PersistentHashMap.empty() : values;
         String old = base.get(key);
+        heapUse = heapUse.plusSetting(resource, key, old, value);
         if (old != null) {
             valueDigest -= StateDigest.of(resource, key, old);
         }

@@ -618,6 +618,9 @@ public sealed interface QuorumCommand {
     /** Places replicas of a directory that was given up in other directories of their broker (D8). */
     record RebuildReplicas(int brokerId, Map<PartitionId, Site> sites) implements QuorumCommand, Duty {}
 
+    /** Reports the bytes that groups, transactional ids and producers take in the heap of a broker (R7.141). */
+    record ReportHeap(int brokerId, long brokerEpoch, long bytes) implements QuorumCommand {}
+
     record AllocateProducerIds(int brokerId, long brokerEpoch) implements QuorumCommand {}
 
     /**

@@ -10,6 +10,7 @@ import io.tidemark.broker.core.transaction.Request;
 import io.tidemark.broker.net.Call;
 import io.tidemark.broker.partition.ProducerRoom;
 import io.tidemark.model.metadata.ErrorCode;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -83,7 +84,7 @@ public final class InitProducerIdHandler implements ApiHandler {
                     answer -> respond(call, answer.error(), answer.producer()));
         } else if (named.equals(Producer.NONE) && !room.admitsNewProducer()) {
             if (complaints.tryAcquire()) {
-                LOG.warn("refused a new producer at {}: {}", call.clientAddress(), room.describe());
+                LOG.warn("refused a new producer at {}: {}", call.clientAddress(), room.describe(List.of()));
             }
             respond(call, ErrorCode.POLICY_VIOLATION, Producer.NONE);
         } else {

@@ -1,6 +1,7 @@
 package io.tidemark.broker.coordinator.group;
 
 import com.google.common.util.concurrent.RateLimiter;
+import io.tidemark.broker.partition.ClientHeap;
 import io.tidemark.config.ClientLimit;
 import io.tidemark.model.Cut;
 import io.tidemark.node.MonoClock;
@@ -17,7 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the groups, offsets and members of this broker within their limits (B41, B42). A request is judged before the
+ * Keeps the groups, offsets and members of this broker within their limits (B41, B42, B46). A request is judged before the
  * coordinator sees it, and only by what it adds. A load is never refused. Thread-safe.
  */
 public final class GroupRoom {
@@ -25,14 +26,12 @@ public final class GroupRoom {
     private static final List<ClientLimit> LIMITS =
             List.of(ClientLimit.GROUPS, ClientLimit.OFFSETS, ClientLimit.MEMBERS);
 
-    /** A broker that leads only a few partitions must still hold a large group. */
-    private static final double LEAST_SHARE = 1.0 / 3;
-
     /** A group that holds more than one part in so many of a limit has filled it, and gets nothing of the reserve. */
     private static final int LARGE_GROUP = 10;
 
     private final int brokerId;
     private final long heapMegabytes;
+    private final ClientHeap heap;
     private final MonoClock clock;
     private final RestingGroups resting;
     private final RateLimiter complaints = RateLimiter.create(1.0 / 60);
@@ -46,9 +45,10 @@ public final class GroupRoom {
     private volatile int partitions;
     private volatile long replicas;
 
-    GroupRoom(int brokerId, long heapMegabytes, MonoClock clock, RestingGroups resting) {
+    GroupRoom(int brokerId, long heapMegabytes, ClientHeap heap, MonoClock clock, RestingGroups resting) {
         this.brokerId = brokerId;
         this.heapMegabytes = heapMegabytes;
+        this.heap = heap;
         this.clock = clock;
         this.resting = resting;
     }
@@ -108,12 +108,17 @@ public final class GroupRoom {
         ClientLimit refusing = null;
         synchronized (admissions) {
             ledger.sweep(nowMs);
+            long bytes = 0;
             for (ClientLimit limit : LIMITS) {
                 long growth = growth(ledger, demand, limit);
+                bytes += growth * limit.bytes();
                 if (growth > 0 && refusing == null && used(limit) + growth > allowed(limit)) {
                     reached = limit;
                     refusing = fitsReserve(ledger, demand.group, limit, growth) ? null : limit;
                 }
+            }
+            if (refusing == null && bytes > 0 && !fitsHeap(ledger, demand, bytes)) {
+                return Optional.of(refusal(demand, heap.now().describe()));
             }
             if (refusing == null && !ledger.claim(demand, nowMs)) {
                 return Optional.of(Errors.COORDINATOR_LOAD_IN_PROGRESS.exception());
@@ -123,7 +128,23 @@ public final class GroupRoom {
         if (refusing == null) {
             return Optional.empty();
         }
-        return Optional.of(roomComes ? Errors.COORDINATOR_LOAD_IN_PROGRESS.exception() : refusal(demand, refusing));
+        return Optional.of(
+                roomComes ? Errors.COORDINATOR_LOAD_IN_PROGRESS.exception() : refusal(demand, describe(refusing)));
+    }
+
+    /**
+     * B46. No resting group is deleted for the shared budget: producers that fill it expire by themselves. While a broker
+     * has few members, the first of a group fits also past the reserve.
+     */
+    private boolean fitsHeap(GroupLedger ledger, GroupDemand demand, long bytes) {
+        heap.groupsTake(bytes());
+        boolean exists = ledger.usedBy(demand.group, ClientLimit.GROUPS) > 0;
+        return bytes / share() <= heap.room(exists)
+                || (exists
+                        && demand.member != null
+                        && bytes == ClientLimit.MEMBERS.bytes()
+                        && ledger.usedBy(demand.group, ClientLimit.MEMBERS) == 0
+                        && used(ClientLimit.MEMBERS) < allowed(ClientLimit.MEMBERS) / LARGE_GROUP);
     }
 
     /** A new group needs room for an offset even to join: it would process records that it cannot commit. */
@@ -154,8 +175,7 @@ public final class GroupRoom {
                         && resting.delete(ledgers.values(), limit, excess + allowed(limit) / 100));
     }
 
-    private ApiException refusal(GroupDemand demand, ClientLimit limit) {
-        String reason = describe(limit);
+    private ApiException refusal(GroupDemand demand, String reason) {
         if (complaints.tryAcquire()) {
             LOG.warn("refused a request of the group {}: {}", demand.group, reason);
         }
@@ -195,10 +215,18 @@ public final class GroupRoom {
         return used;
     }
 
-    /** The rest of a limit stays free for the partitions that this broker loads, or follows and may have to take over. */
+    /** Returns the bytes of the groups, with an estimate for the partitions that this broker may have to take over (B46). */
+    public long bytes() {
+        return (long)
+                (LIMITS.stream().mapToLong(limit -> used(limit) * limit.bytes()).sum() / share());
+    }
+
     private long allowed(ClientLimit limit) {
-        long loaded = ledgers.values().stream().filter(ledger -> ledger.loaded).count();
-        double share = Math.min(1, (double) loaded / Math.max(1, replicas));
-        return (long) Math.ceil(limit.forHeap(heapMegabytes) * Math.max(LEAST_SHARE, share));
+        return (long) Math.ceil(limit.forHeap(heapMegabytes) * share());
+    }
+
+    private double share() {
+        return ClientLimit.share(
+                ledgers.values().stream().filter(ledger -> ledger.loaded).count(), replicas);
     }
 }

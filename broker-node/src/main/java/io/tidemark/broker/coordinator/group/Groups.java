@@ -9,6 +9,7 @@ import io.tidemark.broker.coordinator.state.HostedCoordinator;
 import io.tidemark.broker.core.transaction.Marker;
 import io.tidemark.broker.core.transaction.OffsetCommitOrder;
 import io.tidemark.broker.core.transaction.Producer;
+import io.tidemark.broker.partition.ClientHeap;
 import io.tidemark.broker.partition.loop.Partitions;
 import io.tidemark.broker.storage.log.TopicSettings;
 import io.tidemark.model.Cut;
@@ -83,7 +84,8 @@ public final class Groups implements AutoCloseable {
             Function<ApiKeys, AuthorizableRequestContext> self,
             Time time,
             Supplier<TrustedTime> trusted,
-            long heapMegabytes) {}
+            long heapMegabytes,
+            ClientHeap heap) {}
 
     private final int brokerId;
     private final GroupSettings settings;
@@ -121,6 +123,7 @@ public final class Groups implements AutoCloseable {
         this.room = new GroupRoom(
                 brokerId,
                 services.heapMegabytes(),
+                services.heap(),
                 MonoClock.SYSTEM,
                 new RestingGroups(MonoClock.SYSTEM, this::restedBeforeMs, this::deleteResting));
         InternalTopic topic = new InternalTopic(quorum, brokerId, settings::offsetsTopic, "groups");

@@ -8,6 +8,7 @@ import io.tidemark.config.ClientLimit;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.PartitionState;
+import io.tidemark.model.metadata.TopicState;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -109,6 +110,21 @@ public final class Transactions {
                 .map(host -> ClientLimit.TRANSACTIONAL_IDS.describe(host.name().toString(), host.countedIds(), limit))
                 .stream()
                 .toList();
+    }
+
+    /** Returns the bytes of the transactional ids, with an estimate for the partitions that this broker may have to take over (B46). */
+    public long bytes() {
+        List<CoordinatorHost> hosts =
+                running.values().stream().flatMap(List::stream).toList();
+        long ids = hosts.stream().mapToLong(CoordinatorHost::countedIds).sum();
+        TopicState topic = context.image().get().topic(TransactionContext.TOPIC);
+        if (ids == 0 || topic == null) {
+            return 0;
+        }
+        long replicas = topic.partitions().stream()
+                .filter(one -> one.replicas().contains(context.brokerId()))
+                .count();
+        return (long) (ids * ClientLimit.TRANSACTIONAL_IDS.bytes() / ClientLimit.share(hosts.size(), replicas));
     }
 
     /** The coordinators of one loop, including those that are still loading. Called on that loop only. */

@@ -574,9 +574,10 @@ public final class MirrorCopy {
         return lostOffsets;
     }
 
-    public MirrorProgress.Source source(boolean lacksRoom, long sessionContactMs, long nowMs) {
+    /** @param lackingRoom the room that the copy waits for, in words; or null */
+    public MirrorProgress.Source source(String lackingRoom, long sessionContactMs, long nowMs) {
         long lastContactMs = Math.max(contactMs, sessionContactMs);
-        String waitsFor = lacksRoom ? "room on the disk of its leader" : localObstacle();
+        String waitsFor = lackingRoom != null ? lackingRoom : localObstacle();
         if (waitsFor == null && follows() && start.latest() > Math.max(skipTo, replica.stagedEnd())) {
             waitsFor = "the source to confirm that it has deleted the records below offset " + start.latest();
         }

@@ -6,9 +6,14 @@ import io.tidemark.broker.api.FakeCall;
 import io.tidemark.broker.api.transactions.InitProducerIdHandler;
 import io.tidemark.broker.app.PassingClients;
 import io.tidemark.broker.coordinator.transaction.ProducerIdSource;
+import io.tidemark.broker.partition.ClientHeap;
+import io.tidemark.broker.partition.Heaps;
 import io.tidemark.config.ClientLimit;
+import io.tidemark.model.PartitionId;
+import io.tidemark.model.TopicId;
 import io.tidemark.model.TrustedTime;
 import io.tidemark.model.metadata.MetadataRecord;
+import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.TopicState;
 import java.util.List;
 import org.apache.kafka.common.compress.Compression;
@@ -74,7 +79,7 @@ class ProducerLimitTest extends HandDrivenBroker {
         assertThat(write(topic, 3, 0).baseOffset()).as("a retry").isEqualTo(3);
 
         searchAfter(60_000, topic);
-        assertThat(partitions.producers().describe()).contains("holds 1 ");
+        assertThat(partitions.producers().describe(List.of())).contains("holds 1 ");
         assertThat(write(topic, 7, 1).baseOffset()).as("a retry").isEqualTo(LIMIT);
     }
 
@@ -84,14 +89,14 @@ class ProducerLimitTest extends HandDrivenBroker {
         TopicState few = withProducers("few", 3);
         searchAfter(0, few);
         searchAfter(DAY_MS / 2, few);
-        assertThat(partitions.producers().describe()).contains("holds 3 ");
+        assertThat(partitions.producers().describe(List.of())).contains("holds 3 ");
 
         TopicState many = withProducers("many", LIMIT);
         searchAfter(0, many);
         searchAfter(300_000, many);
         assertThat(write(many, 7, 0).baseOffset()).as("a retry").isEqualTo(7);
         searchAfter(300_000, many);
-        assertThat(partitions.producers().describe()).contains("holds 3 ");
+        assertThat(partitions.producers().describe(List.of())).contains("holds 3 ");
     }
 
     @Test
@@ -110,18 +115,55 @@ class ProducerLimitTest extends HandDrivenBroker {
     }
 
     @Test
+    void b46_leaderTakesNoProducerThatAFollowerHasNoRoomFor() {
+        TopicId id = new TopicId(7, 7);
+        quorum.apply(
+                new MetadataRecord.TopicCreated("shared", id),
+                new MetadataRecord.PartitionCreated(
+                        PartitionState.created(new PartitionId(id, 0), List.of(1, 2), List.of(1), 1)));
+        TopicState alone = open("alone");
+        TopicState shared = quorum.get().topic("shared");
+        assertThat(write(shared, 1, 0).errorCode()).isZero();
+
+        partitions.producers().heap().follow(Heaps.with(false, 0, Heaps.FULL), 1);
+        PartitionProduceResponse refused = write(shared, 2, 0);
+        assertThat(refused.errorCode()).isEqualTo(Errors.POLICY_VIOLATION.code());
+        assertThat(refused.errorMessage()).contains("shared-0", "the heap of broker 2");
+        assertThat(write(shared, 1, 1).errorCode()).as("a known producer").isZero();
+        assertThat(write(alone, 2, 0).errorCode()).isZero();
+
+        partitions.producers().heap().follow(Heaps.with(true, 0, Heaps.FULL), 1);
+        assertThat(write(shared, 2, 0).errorCode())
+                .as("while the follower is fenced")
+                .isZero();
+    }
+
+    @Test
+    void b46_producersGetWhatGroupsAndTransactionsLeave() {
+        TopicState topic = withProducers("t", 1);
+        ClientHeap heap = partitions.producers().heap();
+        heap.follow(Heaps.with(false, 0), 1);
+        heap.groupsTake(heap.room(false));
+        assertThat(startProducer()).containsExactly(Errors.POLICY_VIOLATION);
+        assertThat(write(topic, 1, 0).errorCode()).as("within the reserve").isZero();
+        heap.transactionsTake(heap.room(true));
+        assertThat(write(topic, 2, 0).errorMessage()).contains("the heap of broker 1");
+        assertThat(write(topic, 1, 1).errorCode()).isZero();
+    }
+
+    @Test
     void b44_expiryAndDeletionMakeRoom() {
         TopicState topic = withProducers("expiring", LIMIT);
         assertThat(partitions.producers().warnings()).hasSize(1);
         searchAfter(0, topic);
         searchAfter(DAY_MS, topic);
-        assertThat(partitions.producers().describe()).contains("holds 0 ");
+        assertThat(partitions.producers().describe(List.of())).contains("holds 0 ");
 
         withProducers("deleted", 3);
         quorum.apply(
                 new MetadataRecord.TopicDeleted(quorum.get().topic("deleted").id()));
         publisher.publish(quorum.get());
         settle();
-        assertThat(partitions.producers().describe()).contains("holds 0 ");
+        assertThat(partitions.producers().describe(List.of())).contains("holds 0 ");
     }
 }

@@ -13,6 +13,8 @@ import static org.apache.kafka.common.protocol.Errors.NONE;
 import static org.apache.kafka.common.protocol.Errors.POLICY_VIOLATION;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.broker.partition.ClientHeap;
+import io.tidemark.broker.partition.Heaps;
 import io.tidemark.model.MonoTime;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -61,9 +63,11 @@ class GroupRoomTest {
 
     private long nowMs;
     private final Map<String, CompletableFuture<Boolean>> deletions = new LinkedHashMap<>();
+    private final ClientHeap heap = new ClientHeap();
     private final GroupRoom room = new GroupRoom(
             1,
             1,
+            heap,
             () -> new MonoTime(nowMs),
             new RestingGroups(
                     () -> new MonoTime(nowMs),
@@ -116,6 +120,23 @@ class GroupRoomTest {
 
     private List<Long> counts() {
         return List.of(room.used(GROUPS), room.used(OFFSETS), room.used(MEMBERS));
+    }
+
+    @Test
+    void b46_groupsGetWhatProducersLeaveAndNoneIsDeletedForThem() {
+        addOffsets(OLD, "resting", 1);
+        addOffsets(RECENT, "used", 1);
+        heap.follow(Heaps.with(false, 0), 1);
+        heap.transactionsTake(heap.room(false));
+        assertThat(commit("new", 0)).isEqualTo(Errors.POLICY_VIOLATION);
+        assertThat(commit("used", 1)).as("within the reserve").isEqualTo(NONE);
+
+        heap.transactionsTake(Heaps.FULL);
+        assertThat(commit("used", 2)).isEqualTo(Errors.POLICY_VIOLATION);
+        assertThat(commit("used", 0)).isEqualTo(NONE);
+        assertThat(heartbeat("used", "first", 0)).isEqualTo(NONE);
+        assertThat(heartbeat("used", "second", 0)).isEqualTo(Errors.GROUP_MAX_SIZE_REACHED);
+        assertThat(deletions).isEmpty();
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.tidemark.broker.coordinator.group;
 import io.tidemark.broker.api.FakeQuorum;
 import io.tidemark.broker.coordinator.share.LogEnds;
 import io.tidemark.broker.net.Caller;
+import io.tidemark.broker.partition.ClientHeap;
 import io.tidemark.broker.partition.loop.Partitions;
 import io.tidemark.broker.storage.log.TopicSettings;
 import io.tidemark.config.ClientLimit;
@@ -49,6 +50,7 @@ public final class TestGroups {
                         Caller.BROKER::asking,
                         Time.SYSTEM,
                         () -> TrustedTime.at(System.currentTimeMillis()),
-                        heapMegabytes));
+                        heapMegabytes,
+                        new ClientHeap()));
     }
 }

@@ -4,7 +4,7 @@ import io.tidemark.model.MonoTime;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.BalanceReport;
 import io.tidemark.model.metadata.ClusterImage;
-import io.tidemark.model.metadata.HeapLimit;
+import io.tidemark.model.metadata.HeapUse;
 import io.tidemark.model.metadata.MoveReason;
 import io.tidemark.model.metadata.Obstacle;
 import io.tidemark.model.metadata.PartitionState;
@@ -85,7 +85,7 @@ final class Layout {
             }
             if (state.removing().contains(id)) {
                 node.leaving += part.bytes;
-                node.heapRoom -= HeapLimit.weightOfReplica(part.topic.name());
+                node.heapRoom -= HeapUse.weightOfReplica(part.topic.name());
             } else {
                 put(part, place++, node);
             }
@@ -105,7 +105,7 @@ final class Layout {
         part.replicas[place] = node;
         node.parts.add(part);
         node.used += part.bytes;
-        node.heapRoom -= HeapLimit.weightOfReplica(part.topic.name());
+        node.heapRoom -= HeapUse.weightOfReplica(part.topic.name());
         node.count(Load.OF_REPLICAS, part, 1);
     }
 

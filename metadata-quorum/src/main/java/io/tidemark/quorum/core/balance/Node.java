@@ -3,6 +3,7 @@ package io.tidemark.quorum.core.balance;
 import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.HeapLimit;
+import io.tidemark.model.metadata.HeapUse;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -46,7 +47,7 @@ final class Node {
         this.present = state != null && state.active();
         this.retiring = image.retiring().contains(id);
         this.report = report;
-        this.heapRoom = HeapLimit.REPLICAS.most(image, id);
+        this.heapRoom = HeapLimit.mostReplicas(image, id);
         this.room = new Room(image.disks().of(id), report == null ? null : report.disk(), image.timestampMs());
         this.used = report == null ? 0 : capacity() - report.disk().free() - report.logBytes();
     }
@@ -74,7 +75,7 @@ final class Node {
     }
 
     boolean hasHeapFor(PlannedPartition part) {
-        return heapRoom >= HeapLimit.weightOfReplica(part.topic.name());
+        return heapRoom >= HeapUse.weightOfReplica(part.topic.name());
     }
 
     /** The bytes of that partition which it has reported. */

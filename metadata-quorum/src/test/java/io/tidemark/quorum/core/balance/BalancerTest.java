@@ -13,8 +13,8 @@ import io.tidemark.model.metadata.Deletion;
 import io.tidemark.model.metadata.DiskReport;
 import io.tidemark.model.metadata.DiskState;
 import io.tidemark.model.metadata.FileDefaults;
-import io.tidemark.model.metadata.HeapLimit;
 import io.tidemark.model.metadata.MoveReason;
+import io.tidemark.model.metadata.NodeHeap;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.Placing;
 import io.tidemark.model.metadata.QuorumCommand;
@@ -305,12 +305,14 @@ class BalancerTest {
     @Test
     void noTargetGetsMoreReplicasThanItsHeapAllows() {
         brokers("a");
-        c.file = new FileDefaults(true, Map.of(HeapLimit.KEY, "1"));
+        c.file = new FileDefaults(true, Map.of(NodeHeap.KEY, "1"));
         brokers("a");
         c.topic("t", 50, 0, 1);
         retire(1);
         c.settle();
-        assertThat(c.image.partitionsOf(2)).hasSize(40);
+        assertThat(c.image.partitionsOf(2))
+                .as("within nine tenths of the budget")
+                .hasSize(34);
         assertObstacle("allow no further replica");
     }
 
