@@ -89,7 +89,7 @@ final class DepartureSearch {
                 break;
             }
             for (StoredEntry entry : entries) {
-                if (entry.index() <= image.index() && entry.bytes().length > 0) {
+                if (entry.index() <= image.index() && entry.isMetadata()) {
                     found.observe(RecordCodec.decode(entry.bytes()));
                 }
             }

@@ -23,6 +23,7 @@ import io.tidemark.model.metadata.QuorumQuery.StoredEntry;
 import io.tidemark.model.metadata.QuorumReply;
 import io.tidemark.model.metadata.ThrottledReplicas;
 import io.tidemark.node.NodeFacts;
+import io.tidemark.quorum.files.RawEntry;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -32,6 +33,9 @@ import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -219,6 +223,20 @@ class StatusTextTest {
         assertThat(DepartureSearch.search(this::read, image, -1).in(image).departure(2))
                 .as("no time for it")
                 .isNull();
+    }
+
+    /** Each active controller begins its term with an entry of Ratis that lists the members. */
+    @Test
+    void departureIsFoundAfterAChangeOfTheActiveController() throws IOException {
+        byte[] members = RaftConfigurationProto.newBuilder()
+                .addPeers(RaftPeerProto.newBuilder().setId(ByteString.copyFromUtf8("101")))
+                .build()
+                .toByteArray();
+        entry("18:00:00", "");
+        log.set(log.size() - 1, new StoredEntry(image.index(), 2, RawEntry.Kind.CONFIGURATION.ordinal(), members, -1));
+        assertThat(DepartureSearch.search(this::read, image, 60_000).in(image).departure(2))
+                .isEqualTo(departures.in(image).departure(2))
+                .isNotNull();
     }
 
     @ParameterizedTest

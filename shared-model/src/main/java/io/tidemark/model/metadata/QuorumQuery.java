@@ -196,7 +196,11 @@ public sealed interface QuorumQuery {
      *     controller sent the entry; for kind 2 empty
      * @param commitIndex for kind 2, else -1
      */
-    record StoredEntry(long index, long term, int kind, byte[] bytes, long commitIndex) {}
+    record StoredEntry(long index, long term, int kind, byte[] bytes, long commitIndex) {
+        public boolean isMetadata() {
+            return kind == 0;
+        }
+    }
 
     /** Identifies an image. */
     record KeyframeRef(long term, long index) {}
