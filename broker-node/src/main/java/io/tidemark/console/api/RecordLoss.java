@@ -5,6 +5,7 @@ import io.tidemark.model.metadata.Deletion;
 import io.tidemark.model.metadata.Protection;
 import io.tidemark.model.metadata.RackSettings;
 import io.tidemark.model.metadata.Tiering;
+import io.tidemark.model.metadata.UnsetTimes;
 import java.util.Map;
 import java.util.Set;
 
@@ -39,7 +40,7 @@ final class RecordLoss {
             Deletion.RETENTION,
             "min.insync.replicas",
             RackSettings.MIN,
-            "delete.retention.ms",
+            UnsetTimes.TOMBSTONES,
             "min.compaction.lag.ms",
             "max.compaction.lag.ms",
             "min.cleanable.dirty.ratio");
@@ -67,6 +68,9 @@ final class RecordLoss {
             boolean alreadyOff =
                     (key.equals(Protection.KEY) || key.equals(Tiering.ENABLE)) && "false".equals(now.get(key));
             return !alreadyOff && !SAFE.get(key).equalsIgnoreCase(value);
+        } else if (key.equals(UnsetTimes.TOMBSTONES) && compacts(now)) {
+            // Also a longer time ends the wait for groups, if nobody had set one (G2.20).
+            return true;
         } else if (key.startsWith("local.retention.")) {
             // Compaction reaches the records of a tiered topic when they leave the disks.
             return compacts(now) && !"false".equals(now.get(Tiering.ENABLE));

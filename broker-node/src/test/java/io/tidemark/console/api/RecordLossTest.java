@@ -35,6 +35,8 @@ class RecordLossTest {
             min.insync.replicas                 | 1          | min.insync.replicas=2                   | true
             min.insync.replicas                 |            | min.insync.replicas=2                   | true
             min.insync.replicas                 | 3          | min.insync.replicas=2                   | false
+            delete.retention.ms                 | 172800000  | delete.retention.ms=86400000 cleanup.policy=compact | true
+            delete.retention.ms                 | 172800000  | delete.retention.ms=86400000 cleanup.policy=delete  | false
             flush.messages                      | 100        | flush.messages=1                        | true
             flush.messages                      | 1          | flush.messages=100                      | false
             segment.ms                          | 1          | segment.ms=9 cleanup.policy=compact     | true
