@@ -11,7 +11,6 @@ import io.tidemark.model.metadata.Acl;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ConfigResource;
 import io.tidemark.model.metadata.QuotaEntity;
-import io.tidemark.model.metadata.RackSettings;
 import io.tidemark.model.metadata.SafestValue;
 import io.tidemark.model.metadata.ScramKeys;
 import io.tidemark.model.metadata.ScramUser;
@@ -206,9 +205,7 @@ public record Contents(
         Map<String, String> values = new TreeMap<>(image.configs(resource));
         if (resource.equals(ConfigResource.CLUSTER_DEFAULT)) {
             image.configs(ConfigResource.FROM_FILES).forEach((key, value) -> {
-                if (SafestValue.keys().contains(key)
-                        && !SafestValue.isAsSafe(key, value, SafestValue.standard(key))
-                        && !key.equals(RackSettings.WAIVE)) {
+                if (SafestValue.keys().contains(key) && SafestValue.supersedes(key, SafestValue.standard(key), value)) {
                     values.remove(key);
                 }
             });

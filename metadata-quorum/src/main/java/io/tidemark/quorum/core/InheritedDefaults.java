@@ -10,7 +10,6 @@ import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.MetadataRecord.ConfigSet;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumReply;
-import io.tidemark.model.metadata.RackSettings;
 import io.tidemark.model.metadata.SafestValue;
 import java.util.List;
 import java.util.Map;
@@ -82,14 +81,12 @@ public final class InheritedDefaults {
         return raise.followedBy(records);
     }
 
-    /** A value that the log no longer explains goes to the files if theirs is the same, or keeps at least as much. */
+    /** A value that the log no longer explains goes to the files if theirs is the same, or supersedes it. */
     static Decision decide(ClusterImage image, QuorumCommand.SettleOrigins origins) {
         List<MetadataRecord> records = FileSettings.changes(image, ConfigResource.OF_UNKNOWN_ORIGIN, Map.of());
         new TreeMap<>(image.configs(ConfigResource.OF_UNKNOWN_ORIGIN)).forEach((key, value) -> {
             String ofFiles = FileSettings.ofFiles(image, key);
-            // Without its waiver, a cluster would stop its writes when a site is lost.
-            boolean harmless = value.equals(ofFiles)
-                    || (!key.equals(RackSettings.WAIVE) && SafestValue.isAsSafe(key, ofFiles, value));
+            boolean harmless = value.equals(ofFiles) || SafestValue.supersedes(key, ofFiles, value);
             if (origins.copied().contains(key)
                     || (harmless && !origins.requested().contains(key))) {
                 records.add(new ConfigSet(ConfigResource.FROM_FILES, key, value));

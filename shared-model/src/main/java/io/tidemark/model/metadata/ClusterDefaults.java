@@ -1,12 +1,10 @@
 package io.tidemark.model.metadata;
 
 import com.google.common.collect.Maps;
-import com.google.common.primitives.Longs;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -29,7 +27,7 @@ public record ClusterDefaults(
         Map<Integer, Map<String, String>> own) {
     private static final String POLICY = "cleanup.policy";
 
-    /** A larger value of these keeps more records, and a negative one keeps all. */
+    /** The times and sizes by which retention and compaction delete. */
     private static final Set<String> LIMITS = Set.of(
             "retention.ms", "retention.bytes", "delete.retention.ms", "min.compaction.lag.ms", "max.compaction.lag.ms");
 
@@ -37,7 +35,9 @@ public record ClusterDefaults(
     public static boolean canDelete(String key, String value) {
         return key.equals("unclean.leader.election.enable")
                 ? Boolean.parseBoolean(value)
-                : key.equals(POLICY) ? !value.isEmpty() : LIMITS.contains(key) && kept(key, value) < Long.MAX_VALUE;
+                : key.equals(POLICY)
+                        ? !value.isEmpty()
+                        : LIMITS.contains(key) && kept(key, value) < (double) Long.MAX_VALUE;
     }
 
     /** True if retention or compaction deletes less with the first value than with the second. */
@@ -46,12 +46,11 @@ public record ClusterDefaults(
     }
 
     /** Ranks the values of a key. Those of a key that deletes nothing are all equal. */
-    private static long kept(String key, String value) {
+    private static double kept(String key, String value) {
         if (key.equals(POLICY)) {
             return value.contains("delete") ? 0 : 1;
         }
-        long limit = LIMITS.contains(key) ? Objects.requireNonNullElse(Longs.tryParse(value), 0L) : 0;
-        return limit < 0 ? Long.MAX_VALUE : limit;
+        return LIMITS.contains(key) ? SafestValue.rank(key, value) : 0;
     }
 
     /** Returns the cluster's value of each key. */
@@ -108,7 +107,7 @@ public record ClusterDefaults(
     private String value(String key) {
         String common = common(key);
         return byBroker(key).values().stream()
-                .min(Comparator.comparingLong(value -> kept(key, value)))
+                .min(Comparator.comparingDouble(value -> kept(key, value)))
                 .filter(least -> keepsMore(key, least, common))
                 .orElse(common);
     }
@@ -124,7 +123,7 @@ public record ClusterDefaults(
         List<String> all =
                 files.keySet().stream().sorted().map(id -> inFile(id, key)).toList();
         return all.stream()
-                .max(Comparator.<String>comparingLong(value -> LIMITS.contains(key) ? kept(key, value) : 0)
+                .max(Comparator.<String>comparingDouble(value -> LIMITS.contains(key) ? kept(key, value) : 0)
                         .thenComparingInt(value -> Collections.frequency(all, value))
                         .thenComparing(value -> value.equals(standard.get(key)))
                         .thenComparingInt(value -> -all.indexOf(value)))

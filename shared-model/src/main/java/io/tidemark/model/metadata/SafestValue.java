@@ -127,16 +127,19 @@ public final class SafestValue {
         return safest;
     }
 
-    /** True if the key is one of {@link #keys}, and the first value keeps at least as much as the second. */
-    public static boolean isAsSafe(String key, String value, String other) {
-        return ROWS.containsKey(key) && rank(key, value) >= rank(key, other);
+    /**
+     * True if the first value may replace the second although nobody has asked for that, because it keeps more. That never holds
+     * for a waiver: without it, a cluster would stop its writes when a site is lost.
+     */
+    public static boolean supersedes(String key, String value, String other) {
+        return ROWS.containsKey(key) && !key.equals(RackSettings.WAIVE) && rank(key, value) > rank(key, other);
     }
 
     /**
      * An unset key is safer than its standard in a file, because only then does retention wait for groups, for example. But an
      * unset min ISR is 1 for a topic with two replicas.
      */
-    private static double rank(String key, String value) {
+    static double rank(String key, String value) {
         Row row = ROWS.get(key);
         return value != null
                 ? row.keeps().applyAsDouble(value)
