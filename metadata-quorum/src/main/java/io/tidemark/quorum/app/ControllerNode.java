@@ -29,7 +29,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -164,7 +163,6 @@ public final class ControllerNode implements AutoCloseable {
                 config.snapshots().keptEntries(),
                 QuorumSettings.NO_OP_INTERVAL_MS,
                 config.history(),
-                Map.of(),
                 new QuorumSettings.Security(identity, config.listenerProtocols()),
                 // The registration of its broker tells the rack of a node with both roles.
                 config.roles().contains(NodeRole.BROKER) ? "" : config.rack());

@@ -10,6 +10,7 @@ import io.tidemark.node.ScramSecrets;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,7 +26,7 @@ final class FirstEntry {
     FirstEntry(QuorumSettings settings) {
         this.directory = settings.directory();
         this.command = new QuorumCommand.Bootstrap(
-                MetadataLevel.LATEST, settings.bootstrapConfigs(), FirstUsers.read(directory), ScramSecrets.random());
+                MetadataLevel.LATEST, Map.of(), FirstUsers.read(directory), ScramSecrets.random());
         this.usersOnDisk = !command.firstUsers().isEmpty();
     }
 

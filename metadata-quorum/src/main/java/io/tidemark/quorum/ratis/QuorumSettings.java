@@ -25,7 +25,6 @@ import java.util.Optional;
  *     as many stay in memory for the brokers
  * @param noOpIntervalMs an idle leader writes an empty entry after this time
  * @param history how much of the log is kept for the metadata log tool
- * @param bootstrapConfigs the cluster's default configuration, written with the first entry of a new cluster
  * @param security how the controller secures its port and meets the brokers' listeners
  * @param rack what this controller reports as its rack; empty for none
  */
@@ -44,7 +43,6 @@ public record QuorumSettings(
         long keptEntries,
         long noOpIntervalMs,
         HistoryConfig history,
-        Map<String, String> bootstrapConfigs,
         Security security,
         String rack) {
 
@@ -68,7 +66,6 @@ public record QuorumSettings(
 
     public QuorumSettings {
         voters = List.copyOf(voters);
-        bootstrapConfigs = Map.copyOf(bootstrapConfigs);
     }
 
     /** A controller that listens at the address of its own entry, without TLS. */
@@ -85,8 +82,7 @@ public record QuorumSettings(
             int segmentBytes,
             long keptEntries,
             long noOpIntervalMs,
-            HistoryConfig history,
-            Map<String, String> bootstrapConfigs) {
+            HistoryConfig history) {
         this(
                 nodeId,
                 voters,
@@ -102,7 +98,6 @@ public record QuorumSettings(
                 keptEntries,
                 noOpIntervalMs,
                 history,
-                bootstrapConfigs,
                 Security.NONE,
                 "");
     }
@@ -127,7 +122,6 @@ public record QuorumSettings(
                 keptEntries,
                 noOpIntervalMs,
                 history,
-                bootstrapConfigs,
                 security,
                 rack);
     }

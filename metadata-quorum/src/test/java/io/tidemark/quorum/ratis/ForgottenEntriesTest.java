@@ -17,7 +17,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -147,8 +146,7 @@ class ForgottenEntriesTest {
                 1 << 20,
                 10_000,
                 5_000,
-                HistoryConfig.DEFAULT,
-                Map.of());
+                HistoryConfig.DEFAULT);
     }
 
     private static void assertNobodyLeadsWithoutTheCommand(QuorumHarness quorum) {

@@ -11,6 +11,7 @@ import io.tidemark.model.codec.SnapshotCodec;
 import io.tidemark.model.metadata.BalanceSettings;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.Deletion;
+import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumReply;
 import io.tidemark.node.NodeDirectory;
@@ -24,6 +25,7 @@ import io.tidemark.quorum.files.KeyframeFile;
 import io.tidemark.quorum.files.RecoveryFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.reflect.InvocationTargetException;
 import java.net.BindException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -115,19 +117,7 @@ public final class QuorumHarness implements AutoCloseable {
 
     /** Starts one controller that founds its cluster at an older metadata level, as an earlier release did. */
     public static QuorumHarness withCoreAtLevel(Path root, int level) {
-        return new QuorumHarness(
-                root,
-                1,
-                core(SESSION_MS)
-                        .andThen(real -> Reflection.newProxy(DecisionMaker.class, (proxy, method, arguments) -> {
-                            if (arguments != null) {
-                                Arrays.asList(arguments)
-                                        .replaceAll(one -> one instanceof QuorumCommand.Bootstrap first
-                                                ? new QuorumCommand.Bootstrap(level, first.clusterConfigs())
-                                                : one);
-                            }
-                            return method.invoke(real, arguments);
-                        })));
+        return new QuorumHarness(root, 1, core(SESSION_MS, level));
     }
 
     /** Does the same as {@link #withCore}, with the default session timeout and that clock. */
@@ -168,17 +158,42 @@ public final class QuorumHarness implements AutoCloseable {
                 usual.keptEntries(),
                 usual.noOpIntervalMs(),
                 usual.history(),
-                usual.bootstrapConfigs(),
                 security.apply(usual.nodeId()),
                 usual.rack());
     }
 
     static Function<String, DecisionMaker> core(long sessionMs) {
-        return clusterId -> new CoreDecisions(
-                new ControllerSettings(clusterId, 1, 1),
-                sessionMs,
-                Math.min(250, sessionMs / 4),
-                new BalanceSchedule(BALANCE_MS, BALANCE_MS));
+        return core(sessionMs, MetadataLevel.LATEST);
+    }
+
+    private static Function<String, DecisionMaker> core(long sessionMs, int level) {
+        return clusterId -> founding(
+                level,
+                new CoreDecisions(
+                        new ControllerSettings(clusterId, 1, 1),
+                        sessionMs,
+                        Math.min(250, sessionMs / 4),
+                        new BalanceSchedule(BALANCE_MS, BALANCE_MS)));
+    }
+
+    /** These controllers report no file, so their first entry turns the balancer and undo on, as that of 0.5 did. */
+    private static DecisionMaker founding(int level, DecisionMaker real) {
+        Map<String, String> configs = Maps.toMap(
+                List.of(BalanceSettings.MODE, Deletion.RETENTION),
+                key -> Keys.get(key).standard());
+        return Reflection.newProxy(DecisionMaker.class, (proxy, method, arguments) -> {
+            if (arguments != null) {
+                Arrays.asList(arguments)
+                        .replaceAll(one -> one instanceof QuorumCommand.Bootstrap first
+                                ? new QuorumCommand.Bootstrap(level, configs, first.firstUsers(), first.secret())
+                                : one);
+            }
+            try {
+                return method.invoke(real, arguments);
+            } catch (InvocationTargetException e) {
+                throw e.getCause();
+            }
+        });
     }
 
     /** Settings with which followers replace a leader only after it has been silent for that long, milliseconds. */
@@ -196,8 +211,7 @@ public final class QuorumHarness implements AutoCloseable {
                 usual.segmentBytes(),
                 usual.keptEntries(),
                 usual.noOpIntervalMs(),
-                usual.history(),
-                usual.bootstrapConfigs());
+                usual.history());
     }
 
     /**
@@ -224,8 +238,7 @@ public final class QuorumHarness implements AutoCloseable {
                         4_096,
                         1,
                         NO_EMPTY_ENTRIES,
-                        history,
-                        usual.bootstrapConfigs()));
+                        history));
     }
 
     /** {@code decisions} creates the decision maker of each controller from the cluster id. */
@@ -384,10 +397,7 @@ public final class QuorumHarness implements AutoCloseable {
                     1 << 20,
                     10_000,
                     5_000,
-                    HistoryConfig.DEFAULT,
-                    Maps.toMap(
-                            List.of(BalanceSettings.MODE, Deletion.RETENTION),
-                            key -> Keys.get(key).standard())));
+                    HistoryConfig.DEFAULT));
             // The port may be in use for a moment, because outgoing connections get ports from the same range.
             return promptly("the port of controller " + id)
                     .ignoreExceptionsMatching(BindException.class::isInstance)

@@ -55,7 +55,6 @@ class VanishedControllerTest {
                 usual.keptEntries(),
                 usual.noOpIntervalMs(),
                 usual.history(),
-                usual.bootstrapConfigs(),
                 usual.security(),
                 usual.rack());
     }

@@ -87,8 +87,7 @@ final class Site {
                         SEGMENT_BYTES,
                         1,
                         QuorumSettings.NO_OP_INTERVAL_MS,
-                        HistoryConfig.DEFAULT,
-                        Map.of()),
+                        HistoryConfig.DEFAULT),
                 tap,
                 judge,
                 random);
