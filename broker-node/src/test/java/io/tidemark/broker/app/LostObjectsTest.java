@@ -57,7 +57,7 @@ class LostObjectsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"deleted", "shortened", "zeroed"})
+    @ValueSource(strings = {"deleted", "shortened", "zeroed", "flipped"})
     void lostObjectIsUploadedAgainBeforeItsRecordsLeaveTheDisks(String fate) throws Exception {
         StoredPartition log = uploaded(fate);
         Path object = log.path(log.manifest().objects().get(1).name());
@@ -65,6 +65,10 @@ class LostObjectsTest {
         switch (fate) {
             case "deleted" -> Files.delete(object);
             case "shortened" -> Files.write(object, Arrays.copyOf(sound, sound.length / 2));
+            case "flipped" -> {
+                sound[100] ^= 1;
+                Files.write(object, sound);
+            }
             default -> Files.write(object, new byte[sound.length]);
         }
 

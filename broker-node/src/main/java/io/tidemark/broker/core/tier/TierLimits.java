@@ -11,7 +11,7 @@ package io.tidemark.broker.core.tier;
  * @param deletions most deletions at a time
  * @param roundSegments most segments in one round
  * @param roundBytes a round takes no further segment once it has this size
- * @param memoryBytes most bytes of all objects that are being built or uploaded
+ * @param memoryBytes most bytes of all objects that are being built, uploaded or checked
  * @param bytesPerSecond the quota for uploads, unless the metadata has one
  */
 public record TierLimits(

@@ -30,7 +30,7 @@ final class TierContext {
     final Permits turns;
     /** The permits to check objects outside a round. They are no turns, because slow uploads hold those for long. */
     final Permits checks;
-    /** The permits for memory: one for each byte of the objects on the heap. */
+    /** The permits for memory: one for each byte of the objects and checked blocks on the heap. */
     final Permits memory;
 
     /**
