@@ -11,8 +11,10 @@ import java.util.function.Consumer;
  * replica keeps everything. Called on the partition loop only.
  */
 public final class LogHold {
+    private static final int NO_SURVEY = Integer.MIN_VALUE;
+
     private final OpenPartition partition;
-    private int leaderEpoch = -1;
+    private int leaderEpoch = NO_SURVEY;
     private long neededFrom;
     private long unreadFrom;
     private long youngFrom;
@@ -26,8 +28,17 @@ public final class LogHold {
         return partition.settings().unset();
     }
 
-    /** True if this replica needs a survey: it compacts, or it leads and has records from before that time. */
+    /**
+     * True if this replica needs a survey: it compacts, or it leads and has records from before that time. Otherwise it
+     * forgets the last one, which lacks the groups that begin later.
+     */
     public boolean needsSurvey(long beforeMs) {
+        boolean needs = mayDelete(beforeMs);
+        leaderEpoch = needs ? leaderEpoch : NO_SURVEY;
+        return needs;
+    }
+
+    private boolean mayDelete(long beforeMs) {
         if (partition.replica() == null
                 || partition.replica().state() == null
                 || partition.work().stopped()) {

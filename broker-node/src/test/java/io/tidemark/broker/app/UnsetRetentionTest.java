@@ -7,6 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.util.concurrent.Futures;
 import io.tidemark.broker.coordinator.share.QueueClients;
 import io.tidemark.broker.storage.log.Segment;
+import io.tidemark.model.TopicId;
+import io.tidemark.model.metadata.Deletion;
+import io.tidemark.model.metadata.QuorumCommand;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,14 +24,17 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -219,6 +225,54 @@ class UnsetRetentionTest {
         awaitStart(jobs, RECORDS);
     }
 
+    /** The group coordinator forgets a queue's topic at its deletion, until a worker subscribes again. */
+    @Test
+    void retentionWaitsForAQueueAfterItsTopicWasDeletedAndRestored() throws Exception {
+        TopicPartition jobs = filled(create("undone", Map.of(), first));
+        long unfinished = base(segments(first, jobs).get(2));
+        new QueueClients(cluster.admin(), Map.of("bootstrap.servers", brokers.bootstrap())).seek("undone", unfinished);
+        TopicId id = brokers.image().topic("undone").id();
+        cluster.admin().deleteTopics(List.of("undone")).all().get();
+        brokers.awaitSameMetadata();
+        Deletion.Ref deletion = brokers.image().undo().deletion(id).ref();
+        brokers.quorum().order(new QuorumCommand.RestoreTopic(deletion, "undone", false, 0, "test"));
+        eventually(() -> assertThat(segments(first, jobs)).isNotEmpty());
+
+        age(jobs, RECORDS, first);
+        eventually(() -> assertThat(start(jobs)).isPositive());
+        assertThat(start(jobs)).isEqualTo(unfinished);
+    }
+
+    /** The worker has committed in the other partition, and fails at the first record of this one. */
+    @Test
+    void retentionWaitsForAGroupThatHasCommittedNothingInAPartitionOfItsTopic() throws Exception {
+        TopicPartition stuck = filled(create("stuck", Map.of(), first));
+        cluster.admin()
+                .createPartitions(Map.of("stuck", NewPartitions.increaseTo(2, List.of(List.of(first)))))
+                .all()
+                .get();
+        brokers.awaitSameMetadata();
+        Map<String, Object> keys =
+                Map.of("bootstrap.servers", brokers.bootstrap(), "group.id", "failing", "enable.auto.commit", false);
+        try (KafkaConsumer<byte[], byte[]> worker =
+                new KafkaConsumer<>(keys, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
+            worker.subscribe(List.of("stuck"));
+            eventually(() -> {
+                worker.poll(QueueClients.POLL);
+                assertThat(worker.assignment()).hasSize(2);
+            });
+            worker.commitSync(Map.of(new TopicPartition("stuck", 1), new OffsetAndMetadata(0)));
+        }
+
+        age(stuck, RECORDS, first);
+        eventually(() -> assertThat(start(stuck) > 0
+                        || Scrape.get(brokers.healthPort(first), "/warnings")
+                                .body()
+                                .contains("stuck-0: the group failing"))
+                .isTrue());
+        assertThat(start(stuck)).isZero();
+    }
+
     @Test
     void retentionWaitsForALostCoordinatorUntilTheDiskOfAFollowerIsFull() throws Exception {
         TopicPartition events = filled(create("events", Map.of(), first, second));
@@ -245,6 +299,21 @@ class UnsetRetentionTest {
             long next = base(segments(first, odd).get(1));
             age(odd, next, first);
             awaitStart(odd, next);
+        } finally {
+            restart(first, Map.of());
+        }
+    }
+
+    /** The records have timestamps of last month, so only their arrival keeps them. */
+    @Test
+    void aLongerRetentionInOneFileStillSparesNewRecords() throws Exception {
+        restart(first, Map.of("log.retention.hours", "180"));
+        try {
+            TopicPartition longer = filled(create("longer", Map.of(), second));
+            assertThat(start(longer)).isZero();
+            long next = base(segments(second, longer).get(1));
+            age(longer, next, second);
+            awaitStart(longer, next);
         } finally {
             restart(first, Map.of());
         }

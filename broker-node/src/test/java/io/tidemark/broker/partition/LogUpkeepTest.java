@@ -167,6 +167,23 @@ class LogUpkeepTest {
         assertThat(startAfterRetention(host)).as("once it is set").isEqualTo(10);
     }
 
+    /** No survey runs while the time is set, so a group that has begun meanwhile is missing in the last one. */
+    @Test
+    void aSurveyFromBeforeTheRetentionWasSetReleasesNothing() {
+        leadsWithRecords();
+        PartitionHost host = hosts.get(0);
+        TopicSettings unset = TopicSettings.defaults(SETTINGS).withUnset(new UnsetTimes(true, false));
+        LogHold hold = host.upkeep().hold();
+        host.settings(unset);
+        hold.surveyed(host.state().leaderEpoch(), Long.MAX_VALUE, Long.MAX_VALUE, 0);
+        assertThat(hold.objectsFrom()).isEqualTo(Long.MAX_VALUE);
+
+        host.settings(TopicSettings.defaults(SETTINGS.withRetention(-1, -1)));
+        assertThat(hold.needsSurvey(WRITTEN_MS + DAY_MS)).isFalse();
+        host.settings(unset);
+        assertThat(hold.objectsFrom()).isZero();
+    }
+
     @Test
     void aSizeThatIsSetWaitsForNoSurvey() {
         leadsWithRecords();

@@ -81,6 +81,7 @@ final class UnsetTimesWork {
                 type,
                 "Stable",
                 true,
+                true,
                 committed.keySet().stream()
                         .filter(id -> image.topic(id.topicId()) != null)
                         .map(id -> new CommittedOffsets.Offset(

@@ -414,7 +414,9 @@ public final class ClusterImage {
     /** True if the brokers' files disagree as they did in that earlier image. */
     public boolean hasBrokerFilesOf(ClusterImage earlier) {
         return (brokers == earlier.brokers && level == earlier.level)
-                || brokerFiles().safest().equals(earlier.brokerFiles().safest());
+                || (brokerFiles().safest().isEmpty()
+                        && earlier.brokerFiles().safest().isEmpty())
+                || brokerFiles().equals(earlier.brokerFiles());
     }
 
     private String brokerDefault(ConfigResource resource, String topicKey) {

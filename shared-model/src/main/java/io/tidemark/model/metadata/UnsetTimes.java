@@ -2,6 +2,7 @@ package io.tidemark.model.metadata;
 
 import io.tidemark.config.Keys;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
@@ -55,7 +56,12 @@ public record UnsetTimes(boolean retention, boolean tombstones) {
             return false;
         }
         Optional<String> ofAllFiles = image.brokerFiles().safest().get(key);
-        return ofAllFiles != null ? ofAllFiles.isEmpty() : key.equals(RETENTION) ? retention : tombstones;
+        if (ofAllFiles == null) {
+            return key.equals(RETENTION) ? retention : tombstones;
+        }
+        // A longer time in some files applies, but it must not take the wait away from the files without one (R7.131).
+        return !ofAllFiles.equals(Optional.of("-1"))
+                && image.brokerFiles().all().votes(key).stream().anyMatch(Objects::isNull);
     }
 
     /**

@@ -46,8 +46,12 @@ public final class CommittedOffsets {
         }
     }
 
-    /** @param known false if the offsets cannot be read now: the partitions of the last reading then have the offset -1 */
-    public record Group(String id, String type, String state, boolean known, List<Offset> offsets) {}
+    /**
+     * @param subscribes false if the group has never had a member, as its consumers choose their partitions themselves
+     * @param known false if the offsets cannot be read now: the partitions of the last reading then have the offset -1
+     */
+    public record Group(
+            String id, String type, String state, boolean subscribes, boolean known, List<Offset> offsets) {}
 
     /** @param complete false if some groups are being loaded, and may be missing */
     public record Reading(List<Group> groups, boolean complete) {}
@@ -120,6 +124,7 @@ public final class CommittedOffsets {
                         id,
                         group.groupType(),
                         group.groupState(),
+                        !group.protocolType().isEmpty(),
                         read != null,
                         read != null
                                 ? read.stream().distinct().toList()

@@ -7,6 +7,7 @@ import io.tidemark.broker.partition.loop.Partitions;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.TrustedTime;
 import io.tidemark.model.metadata.ClusterImage;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -16,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /** Answers each {@link HoldQuery} from the groups that this broker coordinates, and from its replicas. Thread-safe. */
 public final class HoldAnswers {
@@ -108,8 +110,13 @@ public final class HoldAnswers {
     }
 
     private Selected select(Read read, long nowMs) {
-        Set<String> resting = restingSince.apply(nowMs - Readers.LONGEST_REST_MS);
-        return new Selected(read.coordinated, Readers.slowest(image.get(), read.groups, resting));
+        ClusterImage now = image.get();
+        long restedBeforeMs = nowMs - Readers.LONGEST_REST_MS;
+        List<CommittedOffsets.Group> all = new ArrayList<>(read.groups);
+        Set<String> listed = all.stream().map(CommittedOffsets.Group::id).collect(Collectors.toSet());
+        all.addAll(Readers.onlySaved(
+                now, id -> !listed.contains(id) && Groups.coordinatorIn(now, id) == brokerId, restedBeforeMs));
+        return new Selected(read.coordinated, Readers.slowest(now, all, restingSince.apply(restedBeforeMs)));
     }
 
     private synchronized CompletableFuture<Read> nextReading() {
@@ -128,7 +135,8 @@ public final class HoldAnswers {
 
     private static Read read(Groups groups, CommittedOffsets offsets) {
         Supplier<Map<Integer, Integer>> loaded = groups.hosted().watchLoaded();
-        CommittedOffsets.Reading reading = offsets.read();
+        CommittedOffsets.Reading reading =
+                offsets.read(any -> true, groups.keptShareStates().undeletedTopics());
         boolean complete = reading.complete() && reading.groups().stream().allMatch(CommittedOffsets.Group::known);
         return new Read(complete ? loaded.get() : Map.of(), reading.groups());
     }

@@ -1,9 +1,12 @@
 package io.tidemark.broker.health.hold;
 
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.ListMultimap;
 import io.tidemark.broker.coordinator.group.CommittedOffsets;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.SavedOffset;
 import io.tidemark.model.metadata.TopicState;
 import java.util.HashMap;
 import java.util.List;
@@ -11,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** Selects the groups for which deletion waits: all queues, and the groups that have had a member lately (G2.21). */
@@ -48,7 +52,34 @@ final class Readers {
                 && Objects.equals(before.undo().deletion(topic), after.undo().deletion(topic));
     }
 
-    /** A queue needs all of a partition that was added to its topic while no worker ran. So does an unknown offset. */
+    /**
+     * Returns the groups that have nothing but their saved offsets in restored topics: the coordinator deletes a group
+     * without offsets. Each has rested since the deletion of the topic.
+     *
+     * @param unlisted true for a group that this broker would coordinate, and does not have
+     */
+    static List<CommittedOffsets.Group> onlySaved(ClusterImage image, Predicate<String> unlisted, long restedBeforeMs) {
+        ListMultimap<String, CommittedOffsets.Offset> offsets = ArrayListMultimap.create();
+        for (TopicId id : image.undo().topicsWithOffsets()) {
+            TopicState topic = image.topic(id);
+            for (SavedOffset one :
+                    topic == null ? List.<SavedOffset>of() : image.undo().offsets(id)) {
+                if (one.timeMs() >= restedBeforeMs && unlisted.test(one.group())) {
+                    offsets.put(
+                            one.group(),
+                            new CommittedOffsets.Offset(topic.name(), one.partition(), one.offset(), Long.MAX_VALUE));
+                }
+            }
+        }
+        return offsets.keySet().stream()
+                .map(id -> new CommittedOffsets.Group(id, "classic", "Empty", false, true, offsets.get(id)))
+                .toList();
+    }
+
+    /**
+     * Subscribers need all of a partition of their topic in which they have no offset: it may be new, or its first record
+     * may keep failing. So does an unknown offset.
+     */
     private static Map<PartitionId, Long> positions(ClusterImage image, CommittedOffsets.Group group, boolean queue) {
         Map<PartitionId, Long> positions = new HashMap<>();
         group.offsets().stream()
@@ -58,7 +89,7 @@ final class Readers {
                     if (topic == null) {
                         return;
                     }
-                    if (queue) {
+                    if (queue || group.subscribes()) {
                         topic.partitions().forEach(partition -> positions.put(partition.id(), 0L));
                     }
                     offsets.forEach(one ->

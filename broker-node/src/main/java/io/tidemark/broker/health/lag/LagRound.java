@@ -64,7 +64,10 @@ final class LagRound {
             if (group.offsets().size() <= left) {
                 left -= group.offsets().size();
             } else {
-                all.set(i, new CommittedOffsets.Group(group.id(), group.type(), group.state(), false, List.of()));
+                all.set(
+                        i,
+                        new CommittedOffsets.Group(
+                                group.id(), group.type(), group.state(), group.subscribes(), false, List.of()));
             }
         }
         return all;

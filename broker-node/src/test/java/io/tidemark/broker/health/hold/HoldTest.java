@@ -11,6 +11,7 @@ import io.tidemark.model.metadata.MetadataEntry;
 import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.QuorumReply;
+import io.tidemark.model.metadata.SavedOffset;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -117,12 +118,13 @@ class HoldTest {
                 .contains("no longer wait, because a disk of the partition is 88 % full");
     }
 
-    private static ClusterImage imageWith(String topic) {
+    private static ClusterImage imageWith(String topic, MetadataRecord... more) {
         List<MetadataRecord> records = new ArrayList<>(List.of(new MetadataRecord.TopicCreated(topic, TOPIC)));
         for (int i = 0; i < 2; i++) {
             records.add(new MetadataRecord.PartitionCreated(
                     PartitionState.created(new PartitionId(TOPIC, i), List.of(1), List.of(1), 1)));
         }
+        records.addAll(List.of(more));
         MetadataEntry.Cause cause = new MetadataEntry.Cause("test", -1, -1, "", "");
         return ClusterImage.EMPTY.apply(
                 0, new MetadataEntry(ClusterImage.EMPTY.tip(), 1, cause, records, new QuorumReply.Done()));
@@ -130,7 +132,12 @@ class HoldTest {
 
     private static CommittedOffsets.Group group(String id, String type, long offset) {
         return new CommittedOffsets.Group(
-                id, type, "Empty", true, List.of(new CommittedOffsets.Offset("orders", 0, offset, Long.MAX_VALUE)));
+                id,
+                type,
+                "Empty",
+                false,
+                true,
+                List.of(new CommittedOffsets.Offset("orders", 0, offset, Long.MAX_VALUE)));
     }
 
     @Test
@@ -142,6 +149,16 @@ class HoldTest {
                 .isEqualTo(Map.of(
                         new PartitionId(TOPIC, 0), new HoldQuery.Reader("jobs", true, 7),
                         new PartitionId(TOPIC, 1), new HoldQuery.Reader("jobs", true, 0)));
+    }
+
+    @Test
+    void aGroupThatHasOnlyItsSavedOffsetHoldsForAWeekAfterTheDeletion() {
+        SavedOffset saved = new SavedOffset("billing", 0, 40, -1, "", 1_000);
+        ClusterImage image = imageWith("orders", new MetadataRecord.OffsetsSaved(TOPIC, List.of(saved)));
+        assertThat(Readers.slowest(image, Readers.onlySaved(image, any -> true, 1_000), Set.of()))
+                .isEqualTo(Map.of(new PartitionId(TOPIC, 0), SLOW));
+        assertThat(Readers.onlySaved(image, any -> true, 1_001)).isEmpty();
+        assertThat(Readers.onlySaved(image, any -> false, 1_000)).isEmpty();
     }
 
     @Test

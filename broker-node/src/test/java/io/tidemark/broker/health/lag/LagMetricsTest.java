@@ -40,12 +40,13 @@ class LagMetricsTest {
     @Test
     void ofTooManyOffsetsThoseOfEmptyGroupsAreNotMeasured() {
         List<CommittedOffsets.Offset> one = List.of(new CommittedOffsets.Offset("t", 0, 1, Long.MAX_VALUE));
-        CommittedOffsets.Group busy = new CommittedOffsets.Group("busy", "classic", "Stable", true, one);
-        CommittedOffsets.Group resting = new CommittedOffsets.Group("resting", "classic", "Empty", true, one);
+        CommittedOffsets.Group busy = new CommittedOffsets.Group("busy", "classic", "Stable", true, true, one);
+        CommittedOffsets.Group resting = new CommittedOffsets.Group("resting", "classic", "Empty", true, true, one);
 
         assertThat(LagRound.measurable(List.of(resting, busy), 2)).containsExactly(busy, resting);
         assertThat(LagRound.measurable(List.of(resting, busy), 1))
-                .containsExactly(busy, new CommittedOffsets.Group("resting", "classic", "Empty", false, List.of()));
+                .containsExactly(
+                        busy, new CommittedOffsets.Group("resting", "classic", "Empty", true, false, List.of()));
     }
 
     @ParameterizedTest
