@@ -68,6 +68,8 @@ public final class SafestValue {
         add(List.of("true", "false")::indexOf, "unclean.leader.election.enable", "delete.topic.enable");
         add(List.of("aggressive", "balanced", "none")::indexOf, "unclean.recovery.strategy");
         add(List.of("replicated", "fsync")::indexOf, "log.durability");
+        // A producer's timestamp can get a record refused, or deleted at once.
+        add(List.of("CreateTime", "LogAppendTime")::indexOf, "message.timestamp.type");
         add(value -> -items(value).size(), POLICY);
     }
 

@@ -30,6 +30,7 @@ class SafestValueTest {
             "max.decompressed.message.bytes | 100 . | .",
             "message.timestamp.before.max.ms | 100 . | .",
             "message.timestamp.after.max.ms | 100 7200000 . | 7200000",
+            "message.timestamp.type | CreateTime LogAppendTime . | LogAppendTime",
             "flush.messages | 1 . 100 | 1",
             "flush.ms | . 100 | 100",
             "cleanup.policy | compact . | ",
