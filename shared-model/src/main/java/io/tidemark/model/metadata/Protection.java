@@ -21,6 +21,11 @@ public final class Protection {
         return Boolean.parseBoolean(settings.getOrDefault(KEY, "").trim());
     }
 
+    /** True if these settings have the values that protection pins, also after it was set to false. */
+    public static boolean hasPinned(Map<String, String> settings) {
+        return settings.containsKey(KEY) && settings.keySet().containsAll(PINNED);
+    }
+
     public static boolean covers(ClusterImage image, String topic) {
         return isIn(image.configs(ConfigResource.topic(topic)));
     }

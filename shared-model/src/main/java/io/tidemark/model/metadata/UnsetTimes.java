@@ -39,9 +39,9 @@ public record UnsetTimes(boolean retention, boolean tombstones) {
         boolean mirrored = state != null
                 && state.partition(0) != null
                 && state.partition(0).copy().mirrored();
+        boolean pinned = Protection.hasPinned(image.configs(ConfigResource.topic(topic)));
         return new UnsetTimes(
-                cleanupPolicy.contains("delete")
-                        && isUnset(image, topic, brokerId, RETENTION, Protection.covers(image, topic)),
+                cleanupPolicy.contains("delete") && isUnset(image, topic, brokerId, RETENTION, pinned),
                 cleanupPolicy.contains("compact") && isUnset(image, topic, brokerId, TOMBSTONES, mirrored));
     }
 

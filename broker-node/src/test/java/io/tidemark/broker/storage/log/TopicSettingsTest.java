@@ -258,10 +258,17 @@ class TopicSettingsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"604800000, true", "604800001, false"})
-    void theStandardRetentionOfAProtectedTopicCountsAsUnset(String pinned, boolean unset) {
-        Map<String, String> topic =
-                Map.of("cleanup.policy", "delete", "deletion.protection", "true", "retention.ms", pinned);
+    @CsvSource({"true, 604800000, true", "true, 604800001, false", "false, 604800000, true"})
+    void theStandardRetentionThatProtectionHasWrittenCountsAsUnset(String protection, String pinned, boolean unset) {
+        Map<String, String> topic = Map.of(
+                "cleanup.policy",
+                "delete",
+                "retention.bytes",
+                "-1",
+                "deletion.protection",
+                protection,
+                "retention.ms",
+                pinned);
         assertThat(of(BROKER.withUnset(UnsetTimes.in(Map.of())), topic).unset().retention())
                 .isEqualTo(unset);
     }
