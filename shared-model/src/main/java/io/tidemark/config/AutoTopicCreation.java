@@ -9,7 +9,7 @@ package io.tidemark.config;
  * @param replicationFactor 1 to 32767; -1 for the controllers' default
  */
 public record AutoTopicCreation(boolean enabled, int partitions, int replicationFactor) {
-    private static final int UNSAID = -1;
+    public static final int UNSAID = -1;
 
     static AutoTopicCreation read(ConfigReader reader, TopicDefaults defaults) {
         return new AutoTopicCreation(

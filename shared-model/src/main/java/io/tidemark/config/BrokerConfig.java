@@ -19,6 +19,7 @@ import java.util.Set;
  * @param groups the given keys of consumer groups, which Kafka's coordinator reads
  * @param controlledShutdownMaxWaitMs longest time that a shutdown waits for leaders to move to other brokers
  * @param audited true if the broker writes an audit log
+ * @param forControllers the values in this file that only controllers act on
  * @param shown the whole configuration as text, for administrators
  */
 public record BrokerConfig(
@@ -48,6 +49,7 @@ public record BrokerConfig(
         PolicyConfig policies,
         boolean audited,
         SecurityConfig security,
+        ClusterValues forControllers,
         KeyValues shown) {
 
     /** The first of the data directories. */
@@ -111,6 +113,7 @@ public record BrokerConfig(
                 PolicyConfig.read(reader),
                 audited(reader, listeners, security),
                 security,
+                ClusterValues.inBrokersFile(reader.all()),
                 reader.shown(roles));
     }
 

@@ -38,6 +38,19 @@ public record ClusterValues(Map<String, String> byKey) {
         return new ClusterValues(Map.copyOf(given));
     }
 
+    /**
+     * Returns the values of a broker's file that only controllers act on. It leaves out invalid ones, which do not keep a broker
+     * from starting.
+     */
+    static ClusterValues inBrokersFile(Map<String, String> file) {
+        ConfigReader reader = new ConfigReader("a broker's file", file);
+        Map<String, String> given = new HashMap<>(read(reader).byKey);
+        given.keySet()
+                .removeIf(key ->
+                        reader.isInvalid(key) || KnownKeys.of(NodeRole.BROKER).contains(key));
+        return new ClusterValues(Map.copyOf(given));
+    }
+
     /** True if a file can give that key this value, in this spelling. */
     public static boolean isLegal(String key, String value) {
         ConfigReader reader = new ConfigReader("a controller's report", Map.of(key, value));

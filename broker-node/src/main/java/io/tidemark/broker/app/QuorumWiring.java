@@ -1,5 +1,6 @@
 package io.tidemark.broker.app;
 
+import com.google.common.collect.Maps;
 import io.tidemark.broker.controllers.OutOfServiceReports;
 import io.tidemark.broker.controllers.link.ImageCheck;
 import io.tidemark.broker.controllers.link.LinkSettings;
@@ -152,6 +153,8 @@ final class QuorumWiring implements Part {
                 values.put(key, value.strip());
             }
         });
+        Maps.filterKeys(broker.config().forControllers().byKey(), SafestValue.keys()::contains)
+                .forEach((key, value) -> values.put(FileDefaults.FOR_CONTROLLERS + key, value));
         return NodeHeap.withOwn(values);
     }
 

@@ -1,12 +1,16 @@
 package io.tidemark.broker.controllers;
 
 import com.google.common.util.concurrent.RateLimiter;
+import io.tidemark.model.metadata.BrokerFiles;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.DefaultReplicas;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumReply;
+import io.tidemark.model.metadata.SafestValue;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntFunction;
 import org.slf4j.Logger;
@@ -45,7 +49,7 @@ public final class InternalTopic {
         if (underWay.get() || !attempts.tryAcquire() || !underWay.compareAndSet(false, true)) {
             return;
         }
-        QuorumCommand.NewTopic topic = layout.apply(DefaultReplicas.in(image));
+        QuorumCommand.NewTopic topic = safest(layout.apply(DefaultReplicas.in(image)), image);
         // Fenced brokers count, as for any topic: a broker that is down must not keep clients from their first use.
         int registered = image.brokers().size();
         if (registered < topic.replicationFactor()) {
@@ -83,5 +87,19 @@ public final class InternalTopic {
                 LOG.warn("cannot create {}: {} {}", result.name(), result.error(), result.message());
             }
         }
+    }
+
+    /** Replaces the numbers of this broker's file on which the brokers' files disagree. */
+    private static QuorumCommand.NewTopic safest(QuorumCommand.NewTopic own, ClusterImage image) {
+        BrokerFiles files = image.brokerFiles();
+        Map<String, String> configs = new HashMap<>(own.configs());
+        String minIsrKey = DefaultReplicas.MIN_ISR_KEYS_OF_INTERNAL.get(own.name());
+        if (minIsrKey != null && files.safest().containsKey(minIsrKey)) {
+            configs.put(
+                    ClusterImage.MIN_ISR_KEY, files.safest().get(minIsrKey).orElse(SafestValue.standard(minIsrKey)));
+        }
+        int replicas = files.number(
+                DefaultReplicas.KEYS_OF_INTERNAL.get(own.name()), own.replicationFactor(), DefaultReplicas.in(image));
+        return new QuorumCommand.NewTopic(own.name(), own.partitions(), replicas, own.assignment(), configs);
     }
 }

@@ -23,6 +23,7 @@ import java.io.PrintStream;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -143,8 +144,10 @@ public final class DrillMain implements Callable<Integer> {
                     .toString();
         } catch (CharacterCodingException e) {
             throw new PlanException(file.toString(), 1, "the file is not text in UTF-8");
-        } catch (IOException e) {
+        } catch (FileSystemException e) {
             throw new DrillException(file + " cannot be read: " + e, e);
+        } catch (IOException e) {
+            throw new PlanException(file.toString(), 1, e.getMessage());
         }
     }
 

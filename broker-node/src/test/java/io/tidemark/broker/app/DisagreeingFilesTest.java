@@ -91,6 +91,45 @@ class DisagreeingFilesTest {
     }
 
     @Test
+    void topicThatABrokerCreatesHasTheCopiesOfTheSafestFile(@TempDir Path root) throws Exception {
+        Map<String, String> odd = Map.of(
+                "default.replication.factor", "1",
+                "transaction.state.log.replication.factor", "1",
+                "transaction.state.log.min.isr", "1");
+        try (BrokerCluster cluster = new BrokerCluster(
+                root,
+                QuorumHarness.withFiles(root, 1, id -> Map.of()),
+                3,
+                Map.of("transaction.state.log.num.partitions", "1"),
+                id -> id < 3 ? odd : Map.of())) {
+            cluster.stop(3);
+            cluster.awaitSameMetadata();
+
+            write(cluster, 1);
+            try (Admin admin = admin(cluster)) {
+                admin.fenceProducers(List.of("payments")).all().get();
+            }
+
+            for (String topic : List.of(ORDERS.topic(), "__transaction_state")) {
+                assertThat(cluster.partition(topic, 0).replicas()).as(topic).hasSize(3);
+                assertThat(cluster.partition(topic, 0).minIsr()).as(topic).isEqualTo(2);
+            }
+        }
+    }
+
+    @Test
+    void brokersFileStopsUncleanElectionsThatAControllersFileAllows(@TempDir Path root) {
+        try (BrokerCluster cluster = new BrokerCluster(
+                root, QuorumHarness.withFiles(root, 1, id -> Map.of(UNCLEAN, "true")), 1, Map.of(UNCLEAN, "False"))) {
+            assertThat(cluster.image().topicConfig(ORDERS.topic(), UNCLEAN)).isEqualTo("false");
+            assertThat(UnheededFiles.of(cluster.image()))
+                    .singleElement()
+                    .asString()
+                    .contains("(true on controller 101; false on broker 1), so it is false on all");
+        }
+    }
+
+    @Test
     void fileOfOneBrokerMakesNoQueueSkipOrDropRecords(@TempDir Path root) throws Exception {
         Map<String, String> odd =
                 Map.of("group.share.auto.offset.reset", "latest", "group.share.delivery.count.limit", "2");

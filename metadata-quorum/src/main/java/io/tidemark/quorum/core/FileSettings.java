@@ -6,6 +6,7 @@ import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ConfigResource;
 import io.tidemark.model.metadata.Deletion;
 import io.tidemark.model.metadata.ErrorCode;
+import io.tidemark.model.metadata.FileDefaults;
 import io.tidemark.model.metadata.MetadataEntry;
 import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.MetadataRecord;
@@ -174,15 +175,29 @@ public final class FileSettings {
     }
 
     /**
+     * Returns the files of the controllers and of the brokers, as far as they count for one of {@link #KEYS}. A key that only
+     * controllers act on counts in the files of brokers once a controller's file has it: then the nodes can disagree.
+     */
+    public static List<NodeValues> roles(ClusterImage image, String key) {
+        NodeValues controllers = NodeValues.ofControllers(image);
+        NodeValues brokers = image.brokerFiles().all();
+        boolean asItIs =
+                key.equals(ClusterImage.MIN_ISR_KEY) || controllers.votes(key).isEmpty();
+        return List.of(controllers, asItIs ? brokers : brokers.only(key, FileDefaults.FOR_CONTROLLERS + key));
+    }
+
+    /**
      * Returns the value that the files give one of {@link #KEYS}; null if it counts as unset. A role has no say if none of its files
      * sets the key, since Kafka's users keep most keys in the files of one role.
      */
     public static String ofFiles(ClusterImage image, String key) {
-        NodeValues controllers = NodeValues.ofControllers(image);
-        List<String> votes = new ArrayList<>(controllers.votes(key));
-        votes.addAll(image.brokerFiles().all().votes(key));
+        List<NodeValues> roles = roles(image, key);
+        List<String> votes =
+                roles.stream().flatMap(role -> role.votes(key).stream()).toList();
         String value = votes.isEmpty() ? null : SafestValue.of(key, votes);
-        return value == null && ALWAYS_SET.contains(key) && !controllers.files().isEmpty()
+        return value == null
+                        && ALWAYS_SET.contains(key)
+                        && !roles.get(0).files().isEmpty()
                 ? BrokerKeys.standard(key)
                 : value;
     }

@@ -3,6 +3,7 @@ package io.tidemark.quorum.status;
 import com.google.common.base.Joiner;
 import com.google.common.collect.Maps;
 import io.tidemark.model.metadata.BrokerDefaults;
+import io.tidemark.model.metadata.BrokerFiles;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ConfigResource;
 import io.tidemark.model.metadata.NodeValues;
@@ -10,11 +11,14 @@ import io.tidemark.model.metadata.SafestValue;
 import io.tidemark.quorum.core.FileSettings;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Names the nodes whose files do not count as they are written (R7.131, R7.132). */
 public final class UnheededFiles {
@@ -41,7 +45,8 @@ public final class UnheededFiles {
                         .ifPresent(warnings::add);
             }
             if (FileSettings.KEYS.contains(key)) {
-                disagreement(roles, key, name, FileSettings.ofFiles(image, key)).ifPresent(warnings::add);
+                disagreement(FileSettings.roles(image, key), key, name, FileSettings.ofFiles(image, key))
+                        .ifPresent(warnings::add);
                 Optional.ofNullable(FileSettings.obstacle(image, key))
                         .ifPresent(why -> warnings.add("the files' value does not apply yet: " + why));
             } else if (SafestValue.keys().contains(key)) {
@@ -49,7 +54,42 @@ public final class UnheededFiles {
                         disagreement(List.of(role), key, name, role.value(key)).ifPresent(warnings::add));
             }
         }
+        new TreeSet<>(SafestValue.keys())
+                .forEach(key -> ofSingleBrokers(image, key).ifPresent(warnings::add));
         return warnings;
+    }
+
+    /** Names the brokers if requests for single ones make them differ. Such a value counts as it does in Kafka. */
+    private static Optional<String> ofSingleBrokers(ClusterImage image, String key) {
+        String name = Objects.requireNonNullElse(BrokerDefaults.brokerKey(key), key);
+        BrokerFiles files = image.brokerFiles();
+        Function<Integer, String> own =
+                id -> image.configs(ConfigResource.broker(id)).get(name);
+        Optional<Integer> first = files.all().files().keySet().stream()
+                .filter(id -> own.apply(id) != null)
+                .findFirst();
+        if (first.isEmpty()) {
+            return Optional.empty();
+        }
+        String common = image.configs(ConfigResource.CLUSTER_DEFAULT).get(name);
+        NodeValues applied = new NodeValues(
+                "broker",
+                Maps.transformEntries(
+                        files.all().files(),
+                        (id, file) -> Stream.of(
+                                        own.apply(id),
+                                        common,
+                                        files.applied(file).get(key))
+                                .filter(Objects::nonNull)
+                                .findFirst()
+                                .map(value -> Map.of(key, value))
+                                .orElse(Map.of())));
+        return applied.disagree(key)
+                ? Optional.of(
+                        "requests for single brokers make them differ in " + name + " (" + values(List.of(applied), key)
+                                + "), so a partition's leader decides which records it keeps; remove such a value with: tidemark kafka"
+                                + " configs --alter --broker " + first.get() + " --delete-config " + name)
+                : Optional.empty();
     }
 
     /** @param requested null if no request has set the key */
@@ -73,6 +113,12 @@ public final class UnheededFiles {
         if (roles.stream().flatMap(role -> role.votes(key).stream()).distinct().count() < 2) {
             return Optional.empty();
         }
+        return Optional.of("the files disagree on " + name + " (" + values(roles, key) + "), so it is " + words(applied)
+                + " on all; give them one value, and restart the nodes that change");
+    }
+
+    /** Lists each value of a key with its nodes. */
+    private static String values(List<NodeValues> roles, String key) {
         List<String> parts = new ArrayList<>();
         for (NodeValues role : roles) {
             role.votes(key).stream()
@@ -83,8 +129,7 @@ public final class UnheededFiles {
                                     Maps.filterValues(role.files(), file -> Objects.equals(file.get(key), value))
                                             .keySet())));
         }
-        return Optional.of("the files disagree on " + name + " (" + String.join("; ", parts) + "), so it is "
-                + words(applied) + " on all; give them one value, and restart the nodes that change");
+        return String.join("; ", parts);
     }
 
     private static String words(String value) {

@@ -220,6 +220,37 @@ class FileSettingsTest {
     }
 
     @Test
+    void brokersFilesAloneAllowNoUncleanElection() {
+        restart(Map.of());
+        c.run(new QuorumCommand.Bootstrap(MetadataLevel.LATEST, Map.of()));
+        c.start(1, Map.of("controller." + UNCLEAN, "true"));
+        assertThat(applied(UNCLEAN)).isNull();
+        assertThat(UnheededFiles.of(c.image)).isEmpty();
+    }
+
+    @Test
+    void requestForOneBrokerIsNamedUntilAllHaveIt() {
+        restart(Map.of());
+        c.run(new QuorumCommand.Bootstrap(MetadataLevel.LATEST, Map.of()));
+        c.start(1, Map.of());
+        c.start(2, Map.of());
+        setFor(1, "log.retention.ms", "1000");
+        assertThat(UnheededFiles.of(c.image))
+                .singleElement()
+                .asString()
+                .contains("log.retention.ms (1000 on broker 1; unset on broker 2)", "--broker 1 --delete-config");
+        setFor(2, "log.retention.ms", "1000");
+        assertThat(UnheededFiles.of(c.image)).isEmpty();
+    }
+
+    private void setFor(int broker, String key, String value) {
+        QuorumCommand.ConfigEdit edit = new QuorumCommand.ConfigEdit(QuorumCommand.ConfigEdit.Kind.SET, key, value);
+        QuorumCommand.ConfigChange change =
+                new QuorumCommand.ConfigChange(ConfigResource.broker(broker), false, List.of(edit));
+        c.run(new QuorumCommand.AlterConfigs(List.of(change), false, "test"));
+    }
+
+    @Test
     void minIsrInTheBrokersFilesCounts() {
         restart(Map.of());
         c.run(new QuorumCommand.Bootstrap(MetadataLevel.LATEST, Map.of()));

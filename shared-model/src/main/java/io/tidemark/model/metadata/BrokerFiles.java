@@ -30,6 +30,12 @@ public record BrokerFiles(NodeValues all, Map<String, Optional<String>> safest) 
         return value.orElse(inOwnFile ? SafestValue.standard(key) : null);
     }
 
+    /** Returns the number that applies in place of {@code own}, which is {@code unset} if the key counts as unset. */
+    public int number(String key, int own, int unset) {
+        Optional<String> value = safest.get(key);
+        return value == null ? own : value.map(Integer::parseInt).orElse(unset);
+    }
+
     /** Returns a broker's values as they apply. */
     public Map<String, String> applied(Map<String, String> file) {
         Map<String, String> values = new TreeMap<>(file);

@@ -12,6 +12,11 @@ public final class DefaultReplicas {
             "__transaction_state", "transaction.state.log.replication.factor",
             "__share_group_state", "share.coordinator.state.topic.replication.factor");
 
+    /** The keys for the min ISR of those internal topics that have one, by topic. */
+    public static final Map<String, String> MIN_ISR_KEYS_OF_INTERNAL = Map.of(
+            "__transaction_state", "transaction.state.log.min.isr",
+            "__share_group_state", "share.coordinator.state.topic.min.isr");
+
     /** The replicas that a topic gets once there are enough brokers. */
     public static final int FULL = 3;
 

@@ -13,6 +13,9 @@ import java.util.Map;
 public record FileDefaults(boolean known, Map<String, String> values) {
     public static final FileDefaults UNKNOWN = new FileDefaults(false, Map.of());
 
+    /** Precedes a key that only controllers act on, so that no reader takes its value for the broker's default of topics. */
+    public static final String FOR_CONTROLLERS = "controller.";
+
     public FileDefaults {
         values = known ? ImmutableSortedMap.copyOf(values) : Map.of();
     }

@@ -1,5 +1,6 @@
 package io.tidemark.model.metadata;
 
+import com.google.common.collect.Maps;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -35,6 +36,14 @@ public record NodeValues(String role, SortedMap<Integer, Map<String, String>> fi
                 .map(Integer::valueOf)
                 .forEach(id -> files.put(id, image.configs(ConfigResource.file(id))));
         return new NodeValues("controller", files);
+    }
+
+    /** Returns these files with one key alone, whose value is that of {@code stored}. */
+    public NodeValues only(String key, String stored) {
+        return new NodeValues(
+                role,
+                Maps.transformValues(
+                        files, file -> file.containsKey(stored) ? Map.of(key, file.get(stored)) : Map.of()));
     }
 
     /** Returns the keys that some file sets, in alphabetical order. */

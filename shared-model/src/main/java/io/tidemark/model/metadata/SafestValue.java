@@ -65,6 +65,9 @@ public final class SafestValue {
                 ClusterImage.MIN_ISR_KEY,
                 DefaultReplicas.KEY);
         DefaultReplicas.KEYS_OF_INTERNAL.values().forEach(key -> ROWS.put(key, ROWS.get(DefaultReplicas.KEY)));
+        DefaultReplicas.MIN_ISR_KEYS_OF_INTERNAL
+                .values()
+                .forEach(key -> ROWS.put(key, ROWS.get(ClusterImage.MIN_ISR_KEY)));
         add(List.of("true", "false")::indexOf, "unclean.leader.election.enable", "delete.topic.enable");
         add(List.of("aggressive", "balanced", "none")::indexOf, "unclean.recovery.strategy");
         add(List.of("replicated", "fsync")::indexOf, "log.durability");

@@ -54,6 +54,8 @@ class SafestValueTest {
             "offsets.topic.replication.factor | 4 . | 4",
             "transaction.state.log.replication.factor | 1 2 | 2",
             "share.coordinator.state.topic.replication.factor | 1 . | .",
+            "transaction.state.log.min.isr | 1 . | .",
+            "share.coordinator.state.topic.min.isr | 3 . | 3",
             "unclean.leader.election.enable | true true false | false",
             "unclean.leader.election.enable | true . | .",
             "unclean.recovery.strategy | aggressive . | .",

@@ -83,7 +83,7 @@ final class CreatePartitionsHandler implements ApiHandler {
             change.refuseAll(
                     Errors.POLICY_VIOLATION,
                     "the request adds " + added + " partitions; " + TopicChange.MAX_PER_REQUEST
-                            + " are allowed per request");
+                            + " are allowed per request: add them in several requests");
         }
         if (!request.validateOnly()) {
             change.charge(call.allowance(), this::created);

@@ -85,7 +85,7 @@ final class CreateTopicsHandler implements ApiHandler {
             change.refuseAll(
                     Errors.POLICY_VIOLATION,
                     "the request asks for " + partitions + " partitions; " + TopicChange.MAX_PER_REQUEST
-                            + " are allowed per request");
+                            + " are allowed per request: split it, or create the topics with fewer partitions and add the others later");
         }
         if (!request.validateOnly()) {
             change.charge(call.allowance(), this::created);

@@ -159,7 +159,8 @@ final class MetadataHandler implements ApiHandler {
             }
         }
         if (!missing.isEmpty() && creates) {
-            autoCreation.create(missing, QuorumRequest.requester(call), call.allowance(), call.rights());
+            autoCreation.create(
+                    missing, image.get().brokerFiles(), QuorumRequest.requester(call), call.allowance(), call.rights());
         }
     }
 

@@ -6,6 +6,8 @@ import io.tidemark.broker.controllers.QuorumPort;
 import io.tidemark.broker.net.Allowance;
 import io.tidemark.broker.security.access.Rights;
 import io.tidemark.config.AutoTopicCreation;
+import io.tidemark.model.metadata.BrokerFiles;
+import io.tidemark.model.metadata.DefaultReplicas;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumReply;
@@ -59,7 +61,8 @@ final class TopicAutoCreation {
      * Creates the topics that are not being created yet. Requires {@link #enabled} and valid names. The result appears
      * in the cluster's image.
      */
-    void create(List<String> names, String client, Allowance allowance, Rights rights) {
+    void create(List<String> names, BrokerFiles files, String client, Allowance allowance, Rights rights) {
+        int replicas = files.number(DefaultReplicas.KEY, config.replicationFactor(), AutoTopicCreation.UNSAID);
         List<QuorumCommand.NewTopic> topics = new ArrayList<>();
         for (String name : names) {
             if (!isForbidden(name) && inFlight.size() < MAX_IN_FLIGHT && inFlight.add(name)) {
@@ -67,8 +70,7 @@ final class TopicAutoCreation {
                     inFlight.remove(name);
                     break;
                 }
-                topics.add(new QuorumCommand.NewTopic(
-                        name, config.partitions(), config.replicationFactor(), List.of(), Map.of()));
+                topics.add(new QuorumCommand.NewTopic(name, config.partitions(), replicas, List.of(), Map.of()));
             }
         }
         if (topics.isEmpty()) {
