@@ -15,7 +15,6 @@ import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.MoveReason;
 import io.tidemark.model.metadata.OwnResource;
-import io.tidemark.model.metadata.Placing;
 import io.tidemark.model.metadata.QuorumQuery;
 import io.tidemark.node.MonoClock;
 import java.util.ArrayList;
@@ -86,9 +85,8 @@ final class BalanceWiring implements Part {
             return;
         }
         MoveReason urgent = image.reassigning().stream()
-                .map(id -> image.partition(id).placing())
-                .filter(Placing::moving)
-                .map(Placing::move)
+                .map(id -> image.partition(id).pacedMove())
+                .filter(reason -> reason != MoveReason.NONE)
                 .min(Comparator.naturalOrder())
                 .orElse(MoveReason.NONE);
         double ackNanos = ackNanos();

@@ -314,7 +314,7 @@ final class Read extends Work {
             return null;
         }
         ReplicationQuotas quotas = partition.loop().ports().quotas();
-        if (partition.replica().state().isMovingTo(follower.replicaId())) {
+        if (partition.replica().state().isPacedTo(follower.replicaId())) {
             return quotas.movesOut();
         }
         return partition.settings().leaderThrottled().contains(partition.id().partition()) ? quotas.leader() : null;

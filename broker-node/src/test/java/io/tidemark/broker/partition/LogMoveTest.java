@@ -28,8 +28,10 @@ import io.tidemark.broker.storage.log.TopicSettings;
 import io.tidemark.model.MonoTime;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
+import io.tidemark.model.metadata.Floor;
 import io.tidemark.model.metadata.MoveReason;
 import io.tidemark.model.metadata.PartitionState;
+import io.tidemark.model.metadata.Placing;
 import io.tidemark.model.metadata.ThrottledReplicas;
 import io.tidemark.model.metadata.UnsetTimes;
 import java.io.IOException;
@@ -44,6 +46,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Moves a log between disks on one event loop: beside a fast producer, and away from a disk that hangs (D9). */
@@ -234,21 +237,58 @@ class LogMoveTest {
         loop.ports().quotas().leader().rate(1);
         SessionClock session = new SessionClock();
         List<Boolean> served = new ArrayList<>();
+
+        for (int fetch = 0; fetch < 3; fetch++) {
+            long offset = host.highWatermark();
+            write(1);
+            fetch(offset, session, served);
+        }
+
+        assertThat(served).containsExactly(true, true, true);
+    }
+
+    /** With a min ISR of 2 the writes wait for the new replica, so nothing may slow it down. */
+    @ParameterizedTest
+    @CsvSource({"1, false", "2, true"})
+    void replicaThatTheControllersAddHasTheQuotaOfMovesUnlessWritesWaitForIt(int minIsr, boolean isServed) {
+        PartitionState growing = new PartitionState(
+                        ID,
+                        List.of(1, 2),
+                        List.of(1),
+                        List.of(),
+                        List.of(),
+                        1,
+                        0,
+                        1,
+                        false,
+                        List.of(2),
+                        List.of(),
+                        Floor.NONE,
+                        List.of(),
+                        minIsr)
+                .withPlacing(Placing.GROWING);
+        host.metadata(
+                new ReplicaEvent.MetadataChanged(
+                        growing, Map.of(1, new BrokerView(1, 1, true), 2, new BrokerView(2, 2, true)), 2),
+                TopicSettings.defaults(LogSettings.DEFAULTS));
+        loop.ports().quotas().moveRate(0);
+        List<Boolean> served = new ArrayList<>();
+
+        fetch(0, new SessionClock(), served);
+
+        assertThat(served.contains(true)).isEqualTo(isServed);
+    }
+
+    /** Fetches as broker 2, and notes whether the answer has records. */
+    private void fetch(long offset, SessionClock session, List<Boolean> served) {
         ReadSink sink = Reflection.newProxy(ReadSink.class, (proxy, method, arguments) -> {
             if (method.getName().equals("read")) {
                 served.add(arguments[0] != null);
             }
             return !method.getName().equals("declinesCostlyRead");
         });
-
-        for (int fetch = 0; fetch < 3; fetch++) {
-            long offset = host.highWatermark();
-            write(1);
-            session.fetched(nowMs, 2);
-            host.reads().read(new Fetch.OfFollower(2, -1, offset, -1, 0, session, true), 1 << 20, true, sink);
-            turns(5);
-        }
-
-        assertThat(served).containsExactly(true, true, true);
+        session.fetched(nowMs, 2);
+        host.reads().read(new Fetch.OfFollower(2, -1, offset, -1, 0, session, true), 1 << 20, true, sink);
+        turns(5);
     }
 }

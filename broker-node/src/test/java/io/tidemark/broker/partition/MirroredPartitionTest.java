@@ -146,7 +146,8 @@ class MirroredPartitionTest {
                 caughtUpEnds,
                 List.of(),
                 List.of(findings),
-                List.of())));
+                List.of(),
+                MirroredTopic.Matched.NONE)));
         configs.forEach((key, value) -> image.restore(ConfigResource.topic("t"), key, value));
         source.image = image.build();
         settings = TopicSettings.of(source.image, "t", 1, settings, (key, value) -> {});

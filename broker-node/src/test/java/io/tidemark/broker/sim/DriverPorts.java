@@ -77,7 +77,7 @@ record DriverPorts(
                                 ? EpochAndOffset.UNDEFINED
                                 : new EpochAndOffset(epoch, history.end()));
             }
-            topics.put(name, new Topic(id, ends, 1));
+            topics.put(name, new Topic(id, ends, 1, true));
         });
         topics.keySet().removeIf(wanted.negate());
         return topics;

@@ -167,6 +167,10 @@ final class ConfigChanges {
                 noteOrigins(written, before, after);
             }
             record(resource, before, after);
+            if (ofTopic && written.contains(ClusterImage.MIN_ISR_KEY)) {
+                MirroredTopicRules.minIsrSetByUser(image, image.topic(resource.name()))
+                        .ifPresent(records::add);
+            }
             if (ofTopic && Tiering.turnsOff(before, after)) {
                 records.add(new MetadataRecord.TierEmptied(
                         image.topic(resource.name()).id()));

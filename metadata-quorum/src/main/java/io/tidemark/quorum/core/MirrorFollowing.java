@@ -130,6 +130,7 @@ final class MirrorFollowing {
         int replicas =
                 settings.replicasOf(source, image, change.context.settings().replicasIn(image));
         Map<String, String> configs = settings.followed(source, image, replicas);
+        MirroredTopic.Matched matched = matched(source, MirroredTopic.Matched.NONE, Map.of(), configs);
         configs.putAll(settings.configs());
         MirrorChange.refuse(creation.problemOfCopy(
                 new QuorumCommand.NewTopic(name, source.partitions(), replicas, List.of(), configs)));
@@ -138,7 +139,8 @@ final class MirrorFollowing {
         int first = change.records.size();
         creation.addTopic(name, id, configs);
         change.set(new MirroredTopic(
-                id, mirror.name(), sourceId, change.context.now().ms(), List.of()));
+                        id, mirror.name(), sourceId, change.context.now().ms(), List.of())
+                .withMatched(matched));
         grow(id, List.of(), source.partitions(), replicas, epoch, first);
         topics++;
     }
@@ -160,8 +162,7 @@ final class MirrorFollowing {
     private void configure(SourceTopic source, TopicState copy) {
         ConfigResource resource = ConfigResource.topic(source.name());
         Map<String, String> before = image.configs(resource);
-        Map<String, String> after =
-                mirror.settings().followed(source, image, copy.partition(0).targetReplicas());
+        Map<String, String> after = mirror.settings().followed(source, image, copy);
         String wrong = TopicConfigRules.problem(after);
         require(wrong == null, ErrorCode.INVALID_CONFIG, "%s", wrong);
         after.replaceAll(TopicConfigRules::stored);
@@ -170,20 +171,35 @@ final class MirrorFollowing {
         ConfigChanges.differing(before, after)
                 .forEach(key -> change.records.add(new MetadataRecord.ConfigSet(resource, key, after.get(key))));
         MirrorChange.refuse(heapRoom.admit(change.records, first));
-        keepLate(change.mirrored(copy), before.get(TOMBSTONES_MS), after.get(TOMBSTONES_MS));
+        MirroredTopic present = change.mirrored(copy);
+        MirroredTopic noted = keptLate(present, before.get(TOMBSTONES_MS), after.get(TOMBSTONES_MS))
+                .withMatched(matched(source, present.matched(), before, after));
+        if (!noted.equals(present)) {
+            change.set(noted);
+        }
+    }
+
+    /** Notes the source's replicas for {@link ReplicaGrowth}, and whether the min ISR among the new settings is the mirror's. */
+    private MirroredTopic.Matched matched(
+            SourceTopic source, MirroredTopic.Matched present, Map<String, String> before, Map<String, String> after) {
+        String key = ClusterImage.MIN_ISR_KEY;
+        return image.level() < MetadataLevel.SOURCE_REPLICAS
+                ? present
+                : new MirroredTopic.Matched(
+                        source.replicas() > 0 ? source.replicas() : present.replicas(),
+                        after.containsKey(key) && (present.minIsr() || !before.containsKey(key)));
     }
 
     /**
      * Keeps a compacted copy marked as late, that is, as one that may have missed a tombstone, when delete.retention.ms
      * grows. The longer time brings back no tombstone, so the mark stays until the copy has caught up (M20).
      */
-    private void keepLate(MirroredTopic mirrored, String before, String after) {
-        if (image.level() >= MetadataLevel.LATE_COPIES
+    private MirroredTopic keptLate(MirroredTopic mirrored, String before, String after) {
+        boolean late = image.level() >= MetadataLevel.LATE_COPIES
                 && !Objects.equals(before, after)
                 && (before == null
-                        || change.context.now().ms() - mirrored.caughtUpMs() > Long.parseLong(before.trim()))) {
-            change.set(mirrored.withCaughtUp(MirroredTopic.LATE, mirrored.caughtUpEnds()));
-        }
+                        || change.context.now().ms() - mirrored.caughtUpMs() > Long.parseLong(before.trim()));
+        return late ? mirrored.withCaughtUp(MirroredTopic.LATE, mirrored.caughtUpEnds()) : mirrored;
     }
 
     static void note(MirrorChange change, MirrorOrder.CaughtUp order) {

@@ -3,9 +3,12 @@ package io.tidemark.quorum.core;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.CopyState.Mode;
 import io.tidemark.model.metadata.ErrorCode;
+import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.Mirror;
+import io.tidemark.model.metadata.MirroredTopic;
 import io.tidemark.model.metadata.TopicState;
 import java.util.Map;
+import java.util.Optional;
 
 /** Refuses the requests of clients that would make a copied or sealed topic differ from its counterpart (M15). */
 final class MirroredTopicRules {
@@ -40,5 +43,13 @@ final class MirroredTopicRules {
                 .findFirst()
                 .map(key -> unlessWritable(image, topic, "get another " + key))
                 .orElse(null);
+    }
+
+    /** Returns the record that keeps a mirror from changing the min ISR that a user sets, also if the value stays (M6). */
+    static Optional<MetadataRecord> minIsrSetByUser(ClusterImage image, TopicState topic) {
+        return Optional.ofNullable(image.mirrors().topic(topic.id()))
+                .filter(mirrored -> mirrored.matched().minIsr())
+                .map(mirrored -> new MetadataRecord.TopicMirrored(mirrored.withMatched(
+                        new MirroredTopic.Matched(mirrored.matched().replicas(), false))));
     }
 }

@@ -2,12 +2,14 @@ package io.tidemark.quorum.core;
 
 import io.tidemark.model.MonoTime;
 import io.tidemark.model.PartitionId;
+import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.DefaultReplicas;
 import io.tidemark.model.metadata.HeapLimit;
 import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.MetadataRecord;
+import io.tidemark.model.metadata.MirroredTopic;
 import io.tidemark.model.metadata.NodeValues;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.Placing;
@@ -17,19 +19,21 @@ import io.tidemark.model.metadata.TopicState;
 import io.tidemark.quorum.core.PartitionChange.Assignment;
 import io.tidemark.quorum.core.balance.FullDisks;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * Adds replicas to the partitions that began with too few, as brokers join (R7.134). These are the partitions of topics with the
- * {@link DefaultReplicas}, and those of internal topics. Each step is a reassignment that adds one replica. An instance finds the
- * partitions for the active controller. Not thread-safe.
+ * {@link DefaultReplicas}, of internal topics, and of copies whose source has more. Each step is a reassignment that adds one
+ * replica. An instance finds the partitions for the active controller. Not thread-safe.
  */
 public final class ReplicaGrowth {
     /** Most partitions that are copied at a time. */
@@ -38,62 +42,112 @@ public final class ReplicaGrowth {
     /** Least time between two searches, milliseconds. */
     static final long PAUSE_MS = 500;
 
+    /** The partitions that all searches have looked at. */
+    long examined;
+
     private ClusterImage searched = ClusterImage.EMPTY;
+    private Set<Integer> crowded = Set.of();
     private MonoTime searchedAt;
 
-    /** True if the last search has found a partition that lacks replicas, and a broker for it. */
-    private boolean unfinished;
+    /** The topics in which the last search has found a partition that lacks replicas or is getting one. */
+    private Set<TopicId> unfinished = Set.of();
 
-    /** Returns the next steps. While no partition can grow, it searches only after a change of brokers, settings or topics. */
+    /** True if the last search has returned steps. The command may be lost without any change of the image. */
+    private boolean proposed;
+
+    /**
+     * Returns the next steps. It searches all topics only after a change that can make one lack replicas, and the unfinished
+     * ones only after a change that can let them go on.
+     */
     public Optional<QuorumCommand> due(ClusterImage image, ControllerSettings settings, FullDisks full, MonoTime now) {
-        boolean news = unfinished
-                || image.brokers() != searched.brokers()
+        boolean anyTopic = image.brokers() != searched.brokers()
                 || image.configs() != searched.configs()
-                || image.topics().size() != searched.topics().size();
-        if (!news
+                || image.mirrors() != searched.mirrors()
+                || !image.hasTopicNamesOf(searched);
+        if (!(anyTopic || proposed || mayGoOn(image, full))
                 || image.level() < MetadataLevel.SAFE_REPLICAS
                 || image.brokers().size() < 2
                 || (searchedAt != null && now.since(searchedAt) < PAUSE_MS)) {
             return Optional.empty();
         }
         searched = image;
+        crowded = full.crowded();
         searchedAt = now;
+        List<PartitionId> steps = search(
+                image,
+                anyTopic
+                        ? image.topics().values()
+                        : unfinished.stream().map(image::topic).toList(),
+                settings.chosenReplicas(image).orElse(DefaultReplicas.FULL),
+                full);
+        proposed = !steps.isEmpty();
+        return proposed ? Optional.of(new QuorumCommand.AddReplicas(steps)) : Optional.empty();
+    }
+
+    private boolean mayGoOn(ClusterImage image, FullDisks full) {
+        return !unfinished.isEmpty()
+                && (image.topics() != searched.topics()
+                        || image.disks() != searched.disks()
+                        || image.retiring() != searched.retiring()
+                        || !full.crowded().equals(crowded));
+    }
+
+    private List<PartitionId> search(ClusterImage image, Collection<TopicState> topics, int usual, FullDisks full) {
         List<PartitionState> copied = image.reassigning().stream()
                 .map(image::partition)
                 .filter(ReplicaGrowth::isGrowing)
                 .toList();
-        unfinished = !copied.isEmpty();
         List<PartitionId> steps = copied.stream()
                 .filter(state -> isStuck(image, state))
                 .map(PartitionState::id)
                 .collect(Collectors.toCollection(ArrayList::new));
-        int usual = settings.chosenReplicas(image).orElse(DefaultReplicas.FULL);
-        for (TopicState topic : image.topics().values()) {
+        unfinished = new LinkedHashSet<>();
+        for (TopicState topic : topics) {
+            examined += topic.partitions().size();
             for (PartitionState state : topic.partitions()) {
-                if (state.replicas().size() - state.adding().size()
-                        < Math.min(image.brokers().size(), wanted(image, topic, state, usual))) {
-                    unfinished = true;
-                    if (copied.size() + steps.size() < AT_ONCE
-                            && !targets(image, state, full).isEmpty()) {
-                        steps.add(state.id());
-                    }
+                boolean lacks = state.replicas().size() - state.adding().size()
+                        < Math.min(image.brokers().size(), wanted(image, topic, state, usual));
+                if (lacks || isGrowing(state)) {
+                    unfinished.add(topic.id());
+                }
+                if (lacks
+                        && copied.size() + steps.size() < AT_ONCE
+                        && !targets(image, state, full).isEmpty()) {
+                    steps.add(state.id());
                 }
             }
         }
-        return steps.isEmpty() ? Optional.empty() : Optional.of(new QuorumCommand.AddReplicas(steps));
+        return steps;
     }
 
     /** Returns the replicas to which a partition grows; 0 if a client has chosen them or their number. */
     private static int wanted(ClusterImage image, TopicState topic, PartitionState state, int usual) {
         String key = DefaultReplicas.KEYS_OF_INTERNAL.get(topic.name());
-        if (key == null || state.placing().pinned()) {
-            return state.placing().grows() ? usual : 0;
+        if (state.placing().pinned()) {
+            return 0;
+        } else if (key == null) {
+            return Math.max(state.placing().grows() ? usual : 0, ofSource(image, topic, state));
         }
         NodeValues files = image.brokerFiles().all();
         // Unless it has a key of its own, the topic of queues is laid out like that of the offsets (Q3.2).
         boolean likeOffsets = key.startsWith("share.") && files.votes(key).isEmpty();
         String value = files.value(likeOffsets ? DefaultReplicas.KEYS_OF_INTERNAL.get("__consumer_offsets") : key);
         return files.files().isEmpty() ? 0 : value == null ? DefaultReplicas.FULL : Integer.parseInt(value);
+    }
+
+    /** Returns the replicas of a copy's source; 0 for another topic, or if a user has chosen the number (M6). */
+    private static int ofSource(ClusterImage image, TopicState topic, PartitionState state) {
+        MirroredTopic mirrored = image.mirrors().topic(topic.id());
+        if (mirrored == null
+                || image.mirrors().named(mirrored.mirror()).settings().replicationFactor() != -1) {
+            return 0;
+        }
+        // A topic that has rejoined was not created by its mirror. If it has few replicas although it could have more,
+        // they were chosen.
+        boolean chosen = !mirrored.takeoverEpochs().isEmpty()
+                && !state.placing().grows()
+                && state.targetReplicas() < DefaultReplicas.FULL;
+        return chosen ? 0 : mirrored.matched().replicas();
     }
 
     private static boolean isGrowing(PartitionState state) {
@@ -143,13 +197,15 @@ public final class ReplicaGrowth {
         Map<Integer, Integer> added = new HashMap<>();
         int usual = context.settings().chosenReplicas(image).orElse(DefaultReplicas.FULL);
         for (PartitionId id : new LinkedHashSet<>(command.partitions())) {
-            TopicState topic = image.level() < MetadataLevel.SAFE_REPLICAS ? null : image.topic(id.topicId());
+            TopicState topic = image.level() < MetadataLevel.SAFE_REPLICAS ? null : image.anyTopic(id.topicId());
             PartitionState state = topic == null ? null : topic.partition(id.partition());
             Optional<Assignment> next = Optional.empty();
             if (state != null && isGrowing(state) && isStuck(image, state)) {
                 next = Optional.of(new Assignment(
                         PartitionChange.without(state.replicas(), state.adding()), List.of(), List.of()));
-            } else if (state != null && state.replicas().size() < wanted(image, topic, state, usual)) {
+            } else if (state != null
+                    && !topic.hidden()
+                    && state.replicas().size() < wanted(image, topic, state, usual)) {
                 next = targets(image, state, context.full()).stream()
                         .min(Comparator.<BrokerState>comparingLong(broker -> inRackOf(image, state, broker))
                                 .thenComparingInt(broker ->
@@ -170,7 +226,7 @@ public final class ReplicaGrowth {
         return Decision.of(
                 records,
                 new QuorumReply.Done(),
-                Causes.controller("AddReplicas", "partitions that began with too few brokers get their replicas"));
+                Causes.controller("AddReplicas", "partitions with too few replicas get another one"));
     }
 
     private static long inRackOf(ClusterImage image, PartitionState state, BrokerState broker) {

@@ -34,6 +34,8 @@ final class MirrorWords {
                     "findings",
                     mirrored.topic().findings().stream().map(Object::toString).toList());
             fields.put("takeoverEpochs", mirrored.topic().takeoverEpochs());
+            fields.put("sourceReplicas", mirrored.topic().matched().replicas());
+            fields.put("minIsrOfMirror", mirrored.topic().matched().minIsr());
         } else if (record instanceof MetadataRecord.ModeSet set) {
             fields.put("mode", word(set.mode()));
             fields.put("leastEpoch", set.leastEpoch());

@@ -101,7 +101,9 @@ final class MirrorCodec {
                     .addAllCaughtUpEnds(tie.topic().caughtUpEnds())
                     .addAllForks(tie.topic().forks())
                     .addAllFindings(of(tie.topic().findings()))
-                    .addAllTakeoverEpochs(tie.topic().takeoverEpochs()));
+                    .addAllTakeoverEpochs(tie.topic().takeoverEpochs())
+                    .setSourceReplicas(tie.topic().matched().replicas())
+                    .setMinIsrOfMirror(tie.topic().matched().minIsr()));
         } else if (record instanceof MetadataRecord.ModeSet set) {
             builder.getModeBuilder().setMode(set.mode().ordinal()).setLeastEpoch(set.leastEpoch());
         } else if (record instanceof MetadataRecord.PartitionRewound rewound) {
@@ -137,7 +139,8 @@ final class MirrorCodec {
                         tie.getCaughtUpEndsList(),
                         tie.getForksList(),
                         findings(tie.getFindingsList()),
-                        tie.getTakeoverEpochsList()));
+                        tie.getTakeoverEpochsList(),
+                        new MirroredTopic.Matched(tie.getSourceReplicas(), tie.getMinIsrOfMirror())));
             case MODE ->
                 new MetadataRecord.ModeSet(
                         topic,

@@ -411,6 +411,11 @@ public final class ClusterImage {
         return files;
     }
 
+    /** True if no topic was created, deleted or renamed since that earlier image. Takes constant time. */
+    public boolean hasTopicNamesOf(ClusterImage earlier) {
+        return topicIds == earlier.topicIds;
+    }
+
     /** True if the brokers' files disagree as they did in that earlier image. */
     public boolean hasBrokerFilesOf(ClusterImage earlier) {
         return (brokers == earlier.brokers && level == earlier.level)

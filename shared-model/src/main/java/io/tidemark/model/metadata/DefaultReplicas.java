@@ -22,12 +22,17 @@ public final class DefaultReplicas {
 
     private DefaultReplicas() {}
 
-    /** Returns the replicas of a new topic. Brokers that are down count, and those that take no replicas do not. */
+    /** Returns the replicas of a new topic. */
     public static int in(ClusterImage image) {
+        return allowed(image, FULL);
+    }
+
+    /** Returns that many replicas, or one for each broker that takes new ones. Brokers that are down count, and retiring ones do not. */
+    public static int allowed(ClusterImage image, int wanted) {
         long brokers = image.brokers().keySet().stream()
-                .filter(id -> !image.disks().isCordoned(id))
+                .filter(id -> !image.disks().isCordoned(id) && !image.retiring().contains(id))
                 .count();
-        return (int) Math.max(1, Math.min(FULL, brokers));
+        return (int) Math.max(1, Math.min(wanted, brokers));
     }
 
     /** Returns the min ISR at that metadata level, for a partition with that many replicas. */

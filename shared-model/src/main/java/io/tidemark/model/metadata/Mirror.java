@@ -85,7 +85,8 @@ public record Mirror(
      *
      * @param patterns names of topics, in which * stands for any text
      * @param rate the most bytes that each broker fetches in a second; 0 for no limit
-     * @param replicationFactor that of new copies; -1 for the source's or the cluster's default, whichever is higher
+     * @param replicationFactor that of new copies; -1 for the source's or the cluster's default, whichever is higher. Copies then
+     *     also grow with their source
      * @param configs topic settings that new copies get in place of the source's
      * @param acls true if the source's ACLs are copied
      */
@@ -162,21 +163,39 @@ public record Mirror(
 
         /** Returns the replication factor of a new copy. It reaches the source's as far as the brokers allow (M6). */
         public int replicasOf(MirrorOrder.SourceTopic source, ClusterImage image, int byDefault) {
-            if (replicationFactor != -1) {
-                return replicationFactor;
-            }
-            long usable = image.brokers().keySet().stream()
-                    .filter(id ->
-                            !image.disks().isCordoned(id) && !image.retiring().contains(id))
-                    .count();
-            return Math.max(byDefault, (int) Math.min(source.replicas(), usable));
+            return replicationFactor != -1
+                    ? replicationFactor
+                    : Math.max(byDefault, DefaultReplicas.allowed(image, source.replicas()));
+        }
+
+        /** Returns the settings of a copy that exists. Its min ISR rises only once the replicas for it are in sync, so nothing waits. */
+        public Map<String, String> followed(MirrorOrder.SourceTopic source, ClusterImage image, TopicState copy) {
+            int replicas = copy.partitions().stream()
+                    .filter(state -> !state.placing().pinned())
+                    .mapToInt(state -> state.replicas().size() - state.adding().size())
+                    .min()
+                    .orElse(copy.partition(0).targetReplicas());
+            MirroredTopic mirrored = image.mirrors().topic(copy.id());
+            return followed(
+                    source,
+                    image,
+                    replicas,
+                    mirrored != null && mirrored.matched().minIsr());
+        }
+
+        /** Returns the settings of a new copy with that many replicas, without the mirror's own {@link #configs}. */
+        public Map<String, String> followed(MirrorOrder.SourceTopic source, ClusterImage image, int replicas) {
+            return followed(source, image, replicas, false);
         }
 
         /**
-         * Returns the settings of a copy with that many replicas that follows its source. The source can set the
-         * protection, but not lift it. A copy without a min ISR of its own gets the source's, if the default is lower.
+         * The source can set the protection, but not lift it. The copy has the source's min ISR, unless the default is as high or a
+         * user has set one.
+         *
+         * @param minIsrOfMirror true if the mirror has set the copy's min ISR
          */
-        public Map<String, String> followed(MirrorOrder.SourceTopic source, ClusterImage image, int replicas) {
+        private Map<String, String> followed(
+                MirrorOrder.SourceTopic source, ClusterImage image, int replicas, boolean minIsrOfMirror) {
             Map<String, String> ofCopy = image.configs(ConfigResource.topic(source.name()));
             Map<String, String> ofSource = source.configs();
             Map<String, String> after = new TreeMap<>(ofCopy);
@@ -187,10 +206,14 @@ public record Mirror(
                 after.putIfAbsent(Protection.KEY, "true");
             }
             Integer minIsr = Ints.tryParse(ofSource.getOrDefault(ClusterImage.MIN_ISR_KEY, ""));
+            String present = ofCopy.get(ClusterImage.MIN_ISR_KEY);
             if (minIsr != null
                     && !configs.containsKey(ClusterImage.MIN_ISR_KEY)
-                    && Math.min(minIsr, replicas) > image.effectiveMinIsr(source.name(), replicas, replicas)) {
-                after.putIfAbsent(ClusterImage.MIN_ISR_KEY, String.valueOf(Math.min(minIsr, replicas)));
+                    && (present == null || minIsrOfMirror)) {
+                // A new partition with few replicas lowers no value.
+                int value = Math.min(minIsr, Math.max(replicas, present == null ? 0 : Integer.parseInt(present)));
+                boolean higher = value > image.effectiveMinIsr("", replicas, replicas);
+                after.compute(ClusterImage.MIN_ISR_KEY, (key, before) -> higher ? String.valueOf(value) : null);
             }
             return after;
         }

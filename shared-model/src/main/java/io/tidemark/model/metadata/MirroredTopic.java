@@ -16,6 +16,7 @@ import java.util.TreeMap;
  * @param forks by partition, the log end offset at the switch; empty until they are known
  * @param findings one for each partition that has any, in their order
  * @param takeoverEpochs after a rejoin, by partition, the leader epoch in which the source took over from this topic; else empty
+ * @param matched how the copy keeps up with the protection of its source
  */
 public record MirroredTopic(
         TopicId id,
@@ -25,7 +26,8 @@ public record MirroredTopic(
         List<Long> caughtUpEnds,
         List<Long> forks,
         List<Finding> findings,
-        List<Integer> takeoverEpochs) {
+        List<Integer> takeoverEpochs,
+        Matched matched) {
     /**
      * The {@link #caughtUpMs} of a copy that may have missed a tombstone, whatever its delete.retention.ms is (M20).
      */
@@ -44,6 +46,16 @@ public record MirroredTopic(
         }
     }
 
+    /**
+     * The values by which a copy stays as protected as its source (M6). They need {@link MetadataLevel#SOURCE_REPLICAS}.
+     *
+     * @param replicas the source's replication factor; 0 if it is not known
+     * @param minIsr true if the mirror has set the copy's min ISR, and may change it; a user's value stays
+     */
+    public record Matched(int replicas, boolean minIsr) {
+        public static final Matched NONE = new Matched(0, false);
+    }
+
     public MirroredTopic {
         caughtUpEnds = List.copyOf(caughtUpEnds);
         forks = List.copyOf(forks);
@@ -53,7 +65,7 @@ public record MirroredTopic(
 
     /** Returns the state of a topic that begins to copy its source. */
     public MirroredTopic(TopicId id, String mirror, TopicId sourceId, long caughtUpMs, List<Integer> takeoverEpochs) {
-        this(id, mirror, sourceId, caughtUpMs, List.of(), List.of(), List.of(), takeoverEpochs);
+        this(id, mirror, sourceId, caughtUpMs, List.of(), List.of(), List.of(), takeoverEpochs, Matched.NONE);
     }
 
     public Finding finding(int partition) {
@@ -72,7 +84,15 @@ public record MirroredTopic(
         }
         all.values().removeIf(one -> one.equals(Finding.none(one.partition())));
         return new MirroredTopic(
-                id, mirror, sourceId, caughtUpMs, caughtUpEnds, forks, List.copyOf(all.values()), takeoverEpochs);
+                id,
+                mirror,
+                sourceId,
+                caughtUpMs,
+                caughtUpEnds,
+                forks,
+                List.copyOf(all.values()),
+                takeoverEpochs,
+                matched);
     }
 
     public long caughtUpEnd(int partition) {
@@ -85,10 +105,16 @@ public record MirroredTopic(
     }
 
     public MirroredTopic withCaughtUp(long timeMs, List<Long> ends) {
-        return new MirroredTopic(id, mirror, sourceId, timeMs, ends, forks, findings, takeoverEpochs);
+        return new MirroredTopic(id, mirror, sourceId, timeMs, ends, forks, findings, takeoverEpochs, matched);
     }
 
     public MirroredTopic withForks(List<Long> offsets) {
-        return new MirroredTopic(id, mirror, sourceId, caughtUpMs, caughtUpEnds, offsets, findings, takeoverEpochs);
+        return new MirroredTopic(
+                id, mirror, sourceId, caughtUpMs, caughtUpEnds, offsets, findings, takeoverEpochs, matched);
+    }
+
+    public MirroredTopic withMatched(Matched value) {
+        return new MirroredTopic(
+                id, mirror, sourceId, caughtUpMs, caughtUpEnds, forks, findings, takeoverEpochs, value);
     }
 }

@@ -137,6 +137,20 @@ public record PartitionState(
         return placing.moving() && adding.contains(broker);
     }
 
+    /**
+     * Returns how urgent the copy is that the quotas of moves limit (R7.112); NONE if there is no such copy. A missing replica
+     * counts as a repair, and has no quota while the writes wait for it (R7.134).
+     */
+    public MoveReason pacedMove() {
+        boolean growing = placing.grows() && !placing.moving() && !adding.isEmpty();
+        return growing && !underMinIsr() ? MoveReason.REPAIR : placing.move();
+    }
+
+    /** True if the quotas of moves limit the copy to that broker. */
+    public boolean isPacedTo(int broker) {
+        return pacedMove() != MoveReason.NONE && adding.contains(broker);
+    }
+
     /** The number of replicas that the partition has, or will have after the reassignment in progress. */
     public int targetReplicas() {
         return replicas.size() - removing.size();

@@ -6,7 +6,8 @@ package io.tidemark.model.metadata;
  *
  * @param pinned true if a client has chosen them (R7.113)
  * @param move NONE unless the reassignment in progress is the balancer's
- * @param grows true if the partition began with fewer than its {@link DefaultReplicas}, for lack of brokers (R7.134)
+ * @param grows true if the partition began with fewer than its {@link DefaultReplicas} for lack of brokers, or if the
+ *     controllers have added a replica to it (R7.134)
  */
 public record Placing(boolean pinned, MoveReason move, boolean grows) {
     public static final Placing FREE = new Placing(false, MoveReason.NONE);

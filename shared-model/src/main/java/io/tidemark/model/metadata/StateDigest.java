@@ -174,7 +174,14 @@ final class StateDigest {
                                         .map(one ->
                                                 List.of((long) one.partition(), one.lostOffsets(), one.divergedAt()))
                                         .toList())
-                        + (topic.takeoverEpochs().isEmpty() ? 0 : ofTexts('t', topic.id(), topic.takeoverEpochs()));
+                        + (topic.takeoverEpochs().isEmpty() ? 0 : ofTexts('t', topic.id(), topic.takeoverEpochs()))
+                        + (topic.matched().equals(MirroredTopic.Matched.NONE)
+                                ? 0
+                                : ofTexts(
+                                        't',
+                                        topic.id(),
+                                        topic.matched().replicas(),
+                                        topic.matched().minIsr()));
     }
 
     static long of(MetadataRecord.SealOrdered seal) {

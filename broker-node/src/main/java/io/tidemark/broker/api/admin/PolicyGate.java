@@ -5,6 +5,7 @@ import io.tidemark.broker.controllers.QuorumPort;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ConfigResource;
+import io.tidemark.model.metadata.DefaultReplicas;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.Mirror;
 import io.tidemark.model.metadata.MirrorOrder;
@@ -201,7 +202,7 @@ public record PolicyGate(
     }
 
     private int usualReplicas() {
-        return Math.min(defaultReplicas, images.get().brokers().size());
+        return DefaultReplicas.allowed(images.get(), defaultReplicas);
     }
 
     private String ofCopy(String name, int partitions, int replicas, Map<String, String> configs) {
@@ -238,7 +239,8 @@ public record PolicyGate(
                         source.id(),
                         source.partitions(),
                         source.leaderEpoch(),
-                        image.configs(ConfigResource.topic(source.name()))));
+                        image.configs(ConfigResource.topic(source.name())),
+                        source.replicas()));
             }
         }
         return submitRest(
@@ -256,14 +258,13 @@ public record PolicyGate(
         ConfigResource topic = ConfigResource.topic(source.name());
         Map<String, String> before = image.configs(topic);
         TopicState copy = image.topic(source.name());
-        int replicas = copy == null
-                ? settings.replicasOf(source, image, usualReplicas())
-                : copy.partition(0).targetReplicas();
-        Map<String, String> after = settings.followed(source, image, replicas);
         if (copy == null) {
-            after.putAll(settings.configs());
-            return ofCopy(source.name(), source.partitions(), replicas, after);
+            int replicas = settings.replicasOf(source, image, usualReplicas());
+            Map<String, String> first = settings.followed(source, image, replicas);
+            first.putAll(settings.configs());
+            return ofCopy(source.name(), source.partitions(), replicas, first);
         }
+        Map<String, String> after = settings.followed(source, image, copy);
         before.forEach((key, value) -> {
             after.putIfAbsent(key, null);
             after.remove(key, value);

@@ -165,7 +165,7 @@ final class Following extends Role {
 
     @Override
     public boolean isTargetOfMove() {
-        return fetchMayWait() && state.isMovingTo(settings.self());
+        return fetchMayWait() && state.isPacedTo(settings.self());
     }
 
     @Override

@@ -297,7 +297,7 @@ public final class Replica {
         return role instanceof Leading leading
                 && !state.isr().contains(follower)
                 && offset < log.highWatermark()
-                && !(state.isMovingTo(follower) && leading.keepsUp(follower, now.ms()));
+                && !(state.isPacedTo(follower) && leading.keepsUp(follower, now.ms()));
     }
 
     public PartitionId id() {

@@ -166,7 +166,7 @@ public abstract sealed class Role permits Idle, Preparing, Leading, Following {
         return false;
     }
 
-    /** True while the balancer moves the partition to this follower, and the follower is outside the ISR. */
+    /** True while the quota of moves limits the copy to this follower, and the follower is outside the ISR. */
     public boolean isTargetOfMove() {
         return false;
     }

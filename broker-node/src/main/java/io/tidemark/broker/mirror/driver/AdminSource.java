@@ -180,6 +180,10 @@ final class AdminSource implements SourceCluster, AutoCloseable {
         ListOffsetsResult ends = admin.listOffsets(led);
         SortedMap<String, Topic> topics = new TreeMap<>();
         for (TopicDescription topic : described) {
+            int replicas = topic.partitions().stream()
+                    .mapToInt(one -> one.replicas().size())
+                    .min()
+                    .orElse(0);
             topics.put(
                     topic.name(),
                     new Topic(
@@ -188,10 +192,10 @@ final class AdminSource implements SourceCluster, AutoCloseable {
                                     .mapToObj(number -> new TopicPartition(topic.name(), number))
                                     .map(one -> led.containsKey(one) ? end(ends, one) : EpochAndOffset.UNDEFINED)
                                     .toList(),
+                            replicas,
                             topic.partitions().stream()
-                                    .mapToInt(one -> one.replicas().size())
-                                    .min()
-                                    .orElse(0)));
+                                    .anyMatch(one -> one.replicas().size() == replicas
+                                            && one.isr().size() == replicas)));
         }
         return topics;
     }

@@ -8,6 +8,7 @@ import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.Deletion;
 import io.tidemark.model.metadata.MetadataLevel;
+import io.tidemark.model.metadata.MoveReason;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumQuery;
 import java.util.HashSet;
@@ -60,7 +61,7 @@ public final class Balancer {
         fresh.received(image, part, now);
         return image.reassigning().stream()
                 .map(image::partition)
-                .filter(state -> state.placing().moving()
+                .filter(state -> state.pacedMove() != MoveReason.NONE
                         && (state.leader() == part.brokerId() || state.adding().contains(part.brokerId())))
                 .mapToLong(state -> loads.of(state.id()).lastWriteRate)
                 .sum();

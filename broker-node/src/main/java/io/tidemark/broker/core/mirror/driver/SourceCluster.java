@@ -18,8 +18,9 @@ public interface SourceCluster {
      *
      * @param ends the high watermark and the leader epoch of each partition; offset -1 if its leader does not answer
      * @param replicas the fewest that a partition has, because one that is being moved lists its old and its new ones
+     * @param settled true if a partition with that many has all in sync, which shows that it is not being moved
      */
-    record Topic(TopicId id, List<EpochAndOffset> ends, int replicas) {}
+    record Topic(TopicId id, List<EpochAndOffset> ends, int replicas, boolean settled) {}
 
     /**
      * @param values the effective value of every key

@@ -8,6 +8,7 @@ import io.tidemark.model.metadata.Mirror;
 import io.tidemark.model.metadata.MirrorOrder;
 import io.tidemark.model.metadata.MirrorOrder.SourceTopic;
 import io.tidemark.model.metadata.MirrorStatus;
+import io.tidemark.model.metadata.MirroredTopic;
 import io.tidemark.model.metadata.Protection;
 import io.tidemark.model.metadata.TopicState;
 import io.tidemark.model.metadata.UnsetTimes;
@@ -19,7 +20,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Creates the copies of source topics, and keeps their partitions, settings and leader epochs in line (M5, M6, M11). */
+/** Creates the copies of source topics, and keeps their partitions, replicas, settings and leader epochs in line (M5, M6, M11). */
 final class TopicCopier {
     private final SourceCluster source;
     /**
@@ -57,13 +58,13 @@ final class TopicCopier {
             TopicState copy = round.copyOf(name, entry.getValue());
             ClusterImage image = round.local().image();
             Map<String, String> own = new TreeMap<>(image.configs(ConfigResource.topic(name)));
-            SourceTopic topic = described(round, name, entry.getValue(), settings.getOrDefault(name, own));
+            SourceTopic topic =
+                    described(round, name, entry.getValue(), copy == null, settings.getOrDefault(name, own));
             if (copy != null) {
                 if (topic.gainsOn(copy)
                         || (topic.partitions() > copy.partitions().size() && !refused.containsKey(name))
-                        || !mirror.settings()
-                                .followed(topic, image, copy.partition(0).targetReplicas())
-                                .equals(own)) {
+                        || (thorough && hasOtherReplicas(topic, image.mirrors().topic(copy.id())))
+                        || !mirror.settings().followed(topic, image, copy).equals(own)) {
                     changed.add(topic);
                 }
             } else if (thorough && !round.has(name)) {
@@ -81,10 +82,18 @@ final class TopicCopier {
                 .forEach((topic, reason) -> refused.put(topic.name(), reason));
     }
 
+    private static boolean hasOtherReplicas(SourceTopic topic, MirroredTopic mirrored) {
+        return mirrored != null
+                && topic.replicas() > 0
+                && topic.replicas() != mirrored.matched().replicas();
+    }
+
+    /** A copy never loses a replica, so it must not follow a number that a reassignment has raised for a while. */
     private static SourceTopic described(
-            SyncRound round, String name, SourceCluster.Topic topic, Map<String, String> settings) {
+            SyncRound round, String name, SourceCluster.Topic topic, boolean isNew, Map<String, String> settings) {
         int epoch = topic.ends().stream().mapToInt(EpochAndOffset::epoch).reduce(0, Math::max);
-        int replicas = round.local().image().level() < MetadataLevel.SOURCE_REPLICAS ? 0 : topic.replicas();
+        boolean told = round.local().image().level() >= MetadataLevel.SOURCE_REPLICAS && (isNew || topic.settled());
+        int replicas = told ? topic.replicas() : 0;
         return new SourceTopic(name, topic.id().toString(), topic.ends().size(), epoch, settings, replicas);
     }
 

@@ -240,7 +240,7 @@ class DriverTest {
         source.clusterId = "other";
         assertThat(copied(5)).isNull();
         source.clusterId = ScriptedSource.ID;
-        source.topics.put("in", new SourceCluster.Topic(new TopicId(8, 8), List.of(new EpochAndOffset(0, 9)), 1));
+        source.topics.put("in", new SourceCluster.Topic(new TopicId(8, 8), List.of(new EpochAndOffset(0, 9)), 1, true));
         assertThat(copied(5)).isNull();
     }
 
@@ -408,6 +408,22 @@ class DriverTest {
         roundAfter(TIMES.settingsMs());
         assertThat(copy.image().topic("other").partition(0).replicas()).hasSize(2);
         assertThat(copy.image().topic("other").partition(0).minIsr()).isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void copyFollowsARiseOfTheSourcesReplicasUnlessTheyMayBeMoving(boolean settled) {
+        copy.start(2);
+        source.replicas = 2;
+        source.settled = settled;
+        source.ends("in", 100);
+        roundAfter(TIMES.settingsMs());
+        copy.submit(new QuorumCommand.AddReplicas(
+                List.of(copy.image().topic("in").partition(0).id())));
+        assertThat(copy.image().topic("in").partition(0).replicas()).hasSize(settled ? 2 : 1);
+        int commands = copy.commands;
+        roundAfter(TIMES.settingsMs());
+        assertThat(copy.commands).isEqualTo(commands);
     }
 
     @Test

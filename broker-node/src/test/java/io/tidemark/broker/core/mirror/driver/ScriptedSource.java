@@ -38,6 +38,8 @@ final class ScriptedSource implements SourceCluster {
     /** Null while the source does not answer. */
     String clusterId = ID;
 
+    boolean settled = true;
+
     Runnable beforeSettings = () -> {};
 
     void ends(String topic, long... ends) {
@@ -48,7 +50,8 @@ final class ScriptedSource implements SourceCluster {
                         LongStream.of(ends)
                                 .mapToObj(end -> new EpochAndOffset(epoch, end))
                                 .toList(),
-                        replicas));
+                        replicas,
+                        settled));
     }
 
     @Override
