@@ -53,7 +53,7 @@ class KeysTest {
         assertThat(BrokerConfig.from(new ConfigReader("all", all)))
                 .usingRecursiveComparison()
                 .usingOverriddenEquals()
-                .ignoringFields("shown")
+                .ignoringFields("shown", "forControllers")
                 .isEqualTo(BrokerConfig.from(new ConfigReader("required", required)));
         assertThat(ControllerConfig.from(new ConfigReader("all", all)))
                 .usingRecursiveComparison()

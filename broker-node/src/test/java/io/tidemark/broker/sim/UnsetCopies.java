@@ -116,8 +116,11 @@ record UnsetCopies(Simulation sim) {
         }
     }
 
-    /** Returns what a partition lacks when all brokers run; null if nothing. */
+    /** Returns what a partition lacks when all brokers run; null if nothing. A deleted topic grows only after its restore. */
     String missing(PartitionState state) {
-        return replicasAreUnset() && state.replicas().size() != PROMISED ? "it has not three replicas" : null;
+        boolean deleted = sim.controllers().newest().topic(state.id().topicId()) == null;
+        return replicasAreUnset() && !deleted && state.replicas().size() != PROMISED
+                ? "it has not three replicas"
+                : null;
     }
 }

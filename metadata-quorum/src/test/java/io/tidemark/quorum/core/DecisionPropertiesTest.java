@@ -122,11 +122,19 @@ class DecisionPropertiesTest {
         if (state.reassigning()) {
             assertThat(state.replicas()).as("R7.60: %s", state).containsAll(state.adding());
             assertThat(state.replicas()).as("R7.60: %s", state).containsAll(state.removing());
+            boolean keepsSecondCopy = state.minIsr() > 1
+                    && seats.size() > 1
+                    && PartitionChange.without(List.copyOf(seats), state.removing())
+                                    .size()
+                            == 1; // R7.66
             assertThat(state.isr().containsAll(state.adding())
+                            && !keepsSecondCopy
                             && state.adding().size() >= state.removing().size()
                             && !state.removing().containsAll(state.isr())
                             && !state.recovering())
-                    .as("R7.63, it is not over: %s adding %s", state, state.adding())
+                    .as(
+                            "R7.63, it is not over: %s of %s adding %s, removing %s, min ISR %d",
+                            state, state.replicas(), state.adding(), state.removing(), state.minIsr())
                     .isFalse();
         }
         if (!state.underMinIsr()) {
