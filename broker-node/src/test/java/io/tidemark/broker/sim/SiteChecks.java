@@ -40,7 +40,8 @@ final class SiteChecks {
         if (!sim.sites().areWanted()) {
             return false;
         }
-        // Without the keys, a partition needs four replicas for the rule (RK13). The copy of a twin's topic may have three.
+        // Without the keys, a partition needs four replicas for the rule (RK13). The copy of a twin's topic may have
+        // three.
         int wanted = sim.sites().defaults().isEmpty() && state.targetReplicas() < 4
                 ? 1
                 : Math.min(sim.plan().get(Setting.MIN_RACKS), state.targetReplicas());
