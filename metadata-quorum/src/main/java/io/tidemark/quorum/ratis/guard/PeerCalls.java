@@ -39,6 +39,9 @@ public final class PeerCalls {
     /** The answer to the last append that may have replaced entries. */
     private CompletableFuture<?> replacement = CompletableFuture.completedFuture(null);
 
+    /** The log may hold entries that are not synced, whatever its flush index says. */
+    private volatile boolean anAppendFailed;
+
     PeerCalls(RaftServer server) {
         this.server = server;
     }
@@ -73,17 +76,16 @@ public final class PeerCalls {
      * An append that replaces entries has the log to itself. Ratis would confirm its entries without a sync if further
      * writes followed at once, and the sync of an earlier write would note a file that the truncation deletes (R7.103).
      * The first append to an empty log has it to itself too, because Ratis counts its entries as synced beforehand.
-     * A heartbeat writes and confirms nothing, so it never waits for the disk.
+     * A heartbeat writes nothing, so it never waits for the disk.
      */
     public CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request) throws IOException {
         while (true) {
             CompletableFuture<?> obstacle;
             synchronized (this) {
                 if (request.getEntriesCount() == 0) {
-                    return server.appendEntriesAsync(bounded(request));
+                    return heartbeat(request);
                 }
-                RaftServer.Division division = server.getDivision(
-                        ProtoUtils.toRaftGroupId(request.getServerRequest().getRaftGroupId()));
+                RaftServer.Division division = divisionOf(request);
                 boolean replaces = mayReplaceEntries(division, request)
                         || division.getRaftLog().getLastEntryTermIndex() == null;
                 obstacle = replaces ? earlierAppends() : replacement;
@@ -93,6 +95,30 @@ public final class PeerCalls {
             }
             awaitEnd(obstacle);
         }
+    }
+
+    /**
+     * Confirms the leader's own last entry again if it is synced. Ratis does not repeat an append whose answer was lost
+     * with its connection, and its heartbeats confirm nothing. A new leader would then never commit its first entry.
+     */
+    private CompletableFuture<AppendEntriesReplyProto> heartbeat(AppendEntriesRequestProto request) throws IOException {
+        long last = request.getPreviousLog().getIndex();
+        boolean synced = request.hasPreviousLog()
+                && request.getPreviousLog().getTerm() == request.getLeaderTerm()
+                && unfinished.isEmpty()
+                && !anAppendFailed;
+        CompletableFuture<AppendEntriesReplyProto> answer = server.appendEntriesAsync(bounded(request));
+        if (!synced || divisionOf(request).getRaftLog().getFlushIndex() < last) {
+            return answer;
+        }
+        return answer.thenApply(reply -> reply.getResult() == AppendResult.SUCCESS
+                ? reply.toBuilder().setMatchIndex(last).build()
+                : reply);
+    }
+
+    private RaftServer.Division divisionOf(AppendEntriesRequestProto request) throws IOException {
+        return server.getDivision(
+                ProtoUtils.toRaftGroupId(request.getServerRequest().getRaftGroupId()));
     }
 
     /** A leader adds entries of its own until the append deposes it, so its log does not tell beforehand. */
@@ -130,7 +156,12 @@ public final class PeerCalls {
         if (replaces) {
             replacement = answer;
         }
-        return answer.whenComplete((reply, failure) -> unfinished.remove(answer))
+        return answer.whenComplete((reply, failure) -> {
+                    if (failure != null) {
+                        anAppendFailed = true;
+                    }
+                    unfinished.remove(answer);
+                })
                 .thenCompose(reply -> reply.getResult() == AppendResult.SUCCESS
                         ? earlier.thenApply(synced -> reply)
                         : CompletableFuture.completedFuture(reply));

@@ -46,6 +46,8 @@ class PeerCallsTest {
     private final List<String> passed = new ArrayList<>();
 
     private final CompletableFuture<AppendEntriesReplyProto> synced = new CompletableFuture<>();
+    private long flushIndex;
+    private AppendEntriesReplyProto heartbeatAnswer;
 
     @Test
     void voteWaitsUntilAnAppendHasChangedTheLog() throws Exception {
@@ -110,10 +112,49 @@ class PeerCallsTest {
         assertThat(passed).hasSize(1);
     }
 
+    @ParameterizedTest(name = "entry 7 of term {0}, synced up to {1}, last append {2}, {3}: {4}")
+    @CsvSource({
+        "3, 7, none,    SUCCESS,        7",
+        "3, 9, synced,  SUCCESS,        7",
+        "3, 6, none,    SUCCESS,       -1",
+        "3, 7, waiting, SUCCESS,       -1",
+        "3, 7, failed,  SUCCESS,       -1",
+        "2, 7, none,    SUCCESS,       -1",
+        "3, 7, none,    INCONSISTENCY, -1",
+    })
+    void heartbeatConfirmsOnlyASyncedEntryOfItsLeader(
+            long term, long flushed, String append, AppendEntriesReplyProto.AppendResult result, long confirmed)
+            throws IOException {
+        flushIndex = flushed;
+        heartbeatAnswer = AppendEntriesReplyProto.newBuilder()
+                .setResult(result)
+                .setMatchIndex(-1)
+                .build();
+        PeerCalls peers = withSlowDisk(RaftPeerRole.FOLLOWER);
+        if (!append.equals("none")) {
+            peers.append(APPEND);
+        }
+        if (append.equals("synced")) {
+            synced.complete(AppendEntriesReplyProto.getDefaultInstance());
+        } else if (append.equals("failed")) {
+            synced.completeExceptionally(new IOException("the disk fails"));
+        }
+
+        AppendEntriesRequestProto heartbeat = APPEND.toBuilder()
+                .clearEntries()
+                .setLeaderTerm(3)
+                .setPreviousLog(TermIndex.valueOf(term, 7).toProto())
+                .build();
+        assertThat(peers.append(heartbeat).join().getMatchIndex()).isEqualTo(confirmed);
+    }
+
     /** Ratis has none of the entries here, and answers appends when {@link #synced} completes. They make it a follower. */
     private PeerCalls withSlowDisk(RaftPeerRole role) {
-        RaftLog log = Reflection.newProxy(
-                RaftLog.class, (proxy, method, arguments) -> arguments == null ? TermIndex.valueOf(1, 0) : null);
+        RaftLog log = Reflection.newProxy(RaftLog.class, (proxy, method, arguments) -> switch (method.getName()) {
+            case "getFlushIndex" -> flushIndex;
+            case "getLastEntryTermIndex" -> TermIndex.valueOf(1, 0);
+            default -> null;
+        });
         DivisionInfo info = Reflection.newProxy(
                 DivisionInfo.class, (proxy, method, arguments) -> role == RaftPeerRole.FOLLOWER || !passed.isEmpty());
         RaftServer.Division division = Reflection.newProxy(
@@ -122,6 +163,9 @@ class PeerCallsTest {
         return new PeerCalls(Reflection.newProxy(RaftServer.class, (proxy, method, arguments) -> {
             if (method.getName().equals("getDivision")) {
                 return division;
+            }
+            if (arguments[0] instanceof AppendEntriesRequestProto append && append.getEntriesCount() == 0) {
+                return CompletableFuture.completedFuture(heartbeatAnswer);
             }
             passed.add(method.getName());
             return method.getName().equals("installSnapshot")

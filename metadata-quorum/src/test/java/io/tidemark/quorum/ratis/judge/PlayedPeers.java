@@ -216,7 +216,7 @@ final class PlayedPeers implements Run {
         send(new Message("term " + leader.term() + " sends " + what, life -> {
             long promised = promises.hears(leader);
             return life.calls.appendEntriesAsync(request).thenApply(reply -> {
-                if (life.runs() && reply.getResult() == AppendResult.SUCCESS && !entries.isEmpty()) {
+                if (life.runs() && reply.getResult() == AppendResult.SUCCESS && reply.getMatchIndex() >= 0) {
                     promises.confirms(leader.term(), reply.getMatchIndex(), promised);
                 }
                 return words(reply);
