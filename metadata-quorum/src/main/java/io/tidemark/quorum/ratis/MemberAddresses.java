@@ -125,6 +125,7 @@ final class MemberAddresses implements AutoCloseable {
         if (moved || now - leaderKnownMs >= ALONE_MS) {
             hurried = true;
             List<QuorumVoter> reached = announce();
+            announceToNewerMembers();
             // The active controller calls only one process of a member, so a follower is never the second one.
             if (division.getInfo().isLeader() || division.getInfo().getLeaderId() == null) {
                 second.endIfAnotherAnswers(recorded.getAddress(), reached);
@@ -197,6 +198,14 @@ final class MemberAddresses implements AutoCloseable {
                         routes.address(member.getId()).filter(route -> answersAt(member.getId(), route)).stream()
                                 .flatMap(route -> QuorumVoter.parseList(member.getId() + "@" + route).stream()))
                 .toList();
+    }
+
+    /** The active controller may have become a member after the end of this log. Only the file names it then. */
+    private void announceToNewerMembers() {
+        settings.others().stream()
+                .filter(voter ->
+                        !voter.named() || division.getRaftConf().getPeer(RatisProperties.peerId(voter.id())) == null)
+                .forEach(voter -> whoIsAt(voter.address()));
     }
 
     /** Nobody else tests the address of the active controller, and its file may call it "localhost". */
