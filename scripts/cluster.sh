@@ -9,10 +9,10 @@
 #                     takes FILE (needed where there are no sources), copies it and configures the nodes. Running nodes
 #                     keep their version until they are restarted. --start formats the cluster if necessary, and starts
 #                     all nodes
-#   check [--no-load] [--json]  examines the disks, the network, the processes, the store and the settings, before the first
+#   check [--no-load] [--all] [--json]  examines the disks, the network, the processes, the store and the settings, before the first
 #                     start or beside clients. Exit status 1 if something can lose data or stop a node, and 3 if no node
 #                     could be examined. --no-load leaves out the speed of disks, links and the store. If all nodes are
-#                     stopped, it listens on their ports meanwhile
+#                     stopped, it listens on their ports meanwhile. --all also prints what is in order
 #   format [--cluster-id ID] [--ignore-formatted] [--from-image FILE]
 #                     prepares the data directories of all nodes, once, before the first start. Also for a controller
 #                     that lost its directory: it joins again when it starts. This is refused while another controller
@@ -43,6 +43,8 @@
 #   roll [--only brokers|controllers] [--timeout S] [N...]  restarts all nodes, or the nodes N, one at a time and the
 #                     active controller last. Stops at a node that is not safe to stop, or if the cluster is not healthy
 #                     again within S, such as 90 or 2m (60). Exit status 1 if a node was not restarted
+#   diff [--json]     shows how the running nodes differ from the inventory, and which need a restart; exit status 0 if
+#                     nothing differs, 1 if something does, and 2 if a node could not be compared
 #   kill N            kills a node (SIGKILL)
 #   pause N           suspends a node's process (SIGSTOP)
 #   resume N          continues a paused node (SIGCONT)
@@ -72,6 +74,11 @@
 #                     something is open or expires within 30 days
 #   secure check HOST:PORT [FILE] [--json]  shows what a port speaks, its certificate and its SASL mechanisms; with the
 #                     properties FILE of a Java client, logs in or says why that fails
+#   secure timer      prints a systemd service and timer that renew the certificates
+#   operator add NAME FILE [--valid TIME]  writes an identity for a colleague or a CI job to FILE. Its holder operates
+#                     the cluster under this name, but issues no certificate
+#   operator remove NAME  withdraws an operator's identity
+#   operator list [--json]  shows the operators, and when their identities expire
 #   user add NAME [--produce T] [--consume T] [--group G] [--transactional-id X] [--quota Q] [--admin] [--cert] [--renew]
 #                     creates a user with a SCRAM password, or with a certificate (--cert), and writes the files for
 #                     its clients; adds rights to an existing user. Options can be repeated; 'shop*' is a prefix. Q is
@@ -1079,7 +1086,7 @@ name_cluster() {
 
 if [[ -z $on ]]; then
   name=$command
-  if [[ $command =~ ^(quorum|secure|user|disk)$ && $# -gt 0 && $1 != -* ]]; then
+  if [[ $command =~ ^(quorum|secure|operator|user|disk)$ && $# -gt 0 && $1 != -* ]]; then
     name="$command $1"
   fi
   for word in "$@"; do
@@ -1090,7 +1097,7 @@ if [[ -z $on ]]; then
     fi
   done
   [[ $command != help ]] || { usage; exit; }
-  [[ ! $name =~ ^(quorum|user|disk)$ ]] || die "$name needs one of: $(synopses | sed -n "s/^$name \([a-z]*\).*/\1/p" | xargs)"
+  [[ ! $name =~ ^(quorum|operator|user|disk)$ ]] || die "$name needs one of: $(synopses | sed -n "s/^$name \([a-z]*\).*/\1/p" | xargs)"
   synopsis_of "$name" >/dev/null || unknown_command "$name"
 fi
 # Makes the path absolute: units and properties contain it, and are read from other directories.
@@ -1108,11 +1115,7 @@ fi
 read_inventory
 [[ $dry_run == no ]] || TIDEMARK_BUILT=yes
 if [[ -n $on ]]; then
-  case $command in
-    start | stop | halt | kill | pause | resume | logs | facts | directory | format-nodes | await-image | removed | configure) ;;
-    directories | stand-in) ;;
-    *) die "$command does not run on one machine alone" ;;
-  esac
+  declare -F "here_${command//-/_}" >/dev/null || die "$command does not run on one machine alone"
   "here_${command//-/_}" "$@"
   exit
 fi
@@ -1127,7 +1130,8 @@ else
   take_arguments "$name" "$@"
 fi
 name_cluster
-use_operator_of "$data"
+use_identity
+hold_cluster "$name" "$@"
 [[ ! $name =~ ^(deploy|up|start|restart|roll|run|unit|secure)$ ]] || warn_of_kafka_variables
 case $command in
   deploy) deploy ;;
@@ -1144,6 +1148,7 @@ case $command in
   console) console "${WORDS[@]}" ;;
   safe-to-stop) safe_to_stop "$(IFS=, && echo "${WORDS[*]}")" ${GIVEN[--json]:+--json} ;;
   roll) roll ;;
+  diff) differences "$@" ;;
   start) if [[ -n ${GIVEN[--new]:-} ]]; then start_new "${WORDS[0]}"; else start_where_they_are "${WORDS[0]}"; fi ;;
   stop) stop "${WORDS[0]}" stop ;;
   restart) restart "${WORDS[0]}" ;;
@@ -1166,7 +1171,7 @@ case $command in
   copy-log) copy_log "$1" "$2-$3" "$4" ;;
   rpc) rpc ;;
   quorum) quorum "$@" ;;
-  secure | user) secure_command "$name" "${@:2}" ;;
+  secure | operator | user) secure_command "$name" "${@:2}" ;;
   cluster-id) require_formatted; cluster_id ;;
   health-address) echo "${in_address[$1]}:$(health_port "$1")" ;;
   *) die "$command is explained, but does nothing" ;;

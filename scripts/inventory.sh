@@ -10,6 +10,24 @@ declare -A disks
 settings=()
 # Settings of single nodes, as KEY=VALUE KEY=VALUE.
 declare -A own_settings
+# The lines that describe the whole cluster, by their first word: cluster-id, security and secret.
+declare -A of_cluster
+
+is_secured() { [[ ${of_cluster[security]:-} == tls || -e $data/cluster.secured ]]; }
+
+# Adds the line "$1 $2" to the inventory unless it has one that begins with $1, or asks the operator to add it. An inventory
+# of the package stays as it is.
+add_to_inventory() {
+  [[ -z ${of_cluster[$1]:-} && $dry_run == no && ! $inventory -ef $ROOT/config/${inventory##*/} ]] || return 0
+  of_cluster[$1]=$2
+  if [[ -f $inventory && -w $inventory ]]; then
+    [[ -z $(tail -c 1 "$inventory") ]] || echo >>"$inventory"
+    echo "$1 $2" >>"$inventory"
+    echo "added this line to $inventory, which your team needs too: $1 $2"
+  else
+    echo "add this line to $inventory: $1 $2"
+  fi
+}
 
 # Copies an inventory line by line, without byte order marks, carriage returns and comments. A comment begins with a "#"
 # after a blank, but not inside quotes, and not in the value of a password.
@@ -48,6 +66,10 @@ read_inventory() {
       || die "$inventory, line $line: name several disks as the broker's DIRECTORY, with commas, not in log.dirs"
     if [[ $id == set && $a =~ ^(controller|broker|all)$ && $b == *=* ]]; then
       settings+=("$a $b${c:+ $c}${d:+ $d}${rest:+ $rest}")
+      continue
+    fi
+    if [[ $id =~ ^(cluster-id|security|secret)$ ]]; then
+      of_cluster[$id]=$a${b:+ $b}${c:+ $c}${d:+ $d}${rest:+ $rest}
       continue
     fi
     if [[ $id == host ]]; then

@@ -1,6 +1,8 @@
 # Restarts nodes one at a time, each only if it is safe to stop; to be sourced by cluster.sh.
 # shellcheck shell=bash disable=SC2154
 
+hold_cluster() { :; }
+
 safe_to_stop() { ask_all --safe-to-stop "$@"; }
 
 roll() {

@@ -9,7 +9,7 @@
 NODES_DISTANCE=2000
 CERTIFICATES_DISTANCE=3000
 
-is_secured() { [[ -e $data/cluster.secured ]]; }
+use_identity() { use_operator_of "$data"; }
 
 require_secured() {
   is_secured || [[ $dry_run == yes ]] || die "the cluster in $data is not secured; first run: $(hint secure)"
