@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The complete configuration of a broker. Times are in milliseconds, sizes in bytes.
@@ -107,7 +108,7 @@ public record BrokerConfig(
                 TransactionConfig.read(reader),
                 TelemetryConfig.read(reader),
                 reader.number("controlled.shutdown.max.wait.ms"),
-                health(reader, listeners, security),
+                health(reader, listeners, security, voters.stream().filter(voter -> voter.id() == nodeId)),
                 ConsoleConfig.read(reader, listeners, security),
                 SchemaRegistryConfig.read(reader),
                 PolicyConfig.read(reader),
@@ -126,12 +127,18 @@ public record BrokerConfig(
     }
 
     /** An inter-broker listener that does not exist has already been reported as a problem. */
-    private static HealthConfig health(ConfigReader reader, Listeners listeners, SecurityConfig security) {
+    private static HealthConfig health(
+            ConfigReader reader, Listeners listeners, SecurityConfig security, Stream<QuorumVoter> ownController) {
         Listener near = listeners.bound().stream()
                 .filter(listener -> listener.name().equals(listeners.interBrokerName()))
                 .findFirst()
                 .orElse(listeners.bound().get(0));
         Optional<String> encrypted = near.protocol().encrypted() ? Optional.of(near.name()) : Optional.empty();
-        return HealthConfig.read(reader, near.host(), near.port()).secured(reader, security, encrypted);
+        Stream<String> names = Stream.concat(
+                Stream.concat(listeners.bound().stream(), listeners.advertised().stream())
+                        .map(Listener::host),
+                ownController.map(QuorumVoter::host));
+        return HealthConfig.read(reader, near.host(), near.port(), names)
+                .secured(reader, security, encrypted, listeners.bound());
     }
 }

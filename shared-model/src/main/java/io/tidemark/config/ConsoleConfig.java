@@ -1,14 +1,10 @@
 package io.tidemark.config;
 
-import com.google.common.base.Splitter;
 import com.google.common.collect.Streams;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -19,7 +15,7 @@ import java.util.stream.Stream;
  * @param port 0 for any free port, -1 for none
  * @param required true if the file names the port: the broker then does not start without it
  * @param guarded true if the listener has TLS and a login
- * @param allowedHosts the names under which browsers may reach the console, in lower case
+ * @param allowedHosts the names under which browsers may reach the console
  * @param oidc empty without single sign-on
  */
 public record ConsoleConfig(
@@ -29,7 +25,7 @@ public record ConsoleConfig(
         boolean required,
         boolean guarded,
         boolean readOnly,
-        Set<String> allowedHosts,
+        AllowedHosts allowedHosts,
         Optional<OidcConfig> oidc) {
     public static final String HOST = "console.host";
     public static final String PORT = "console.port";
@@ -69,7 +65,7 @@ public record ConsoleConfig(
                         .findFirst()
                         .orElseThrow(() -> new IllegalArgumentException("expected one of "
                                 + listeners.bound().stream().map(Listener::name).toList())));
-        boolean guarded = listener.protocol().encrypted() && knowsUsers(listener, security);
+        boolean guarded = listener.protocol().encrypted() && security.knowsUsers(listener);
         String usualHost = guarded ? listener.host() : "127.0.0.1";
         int usualPort =
                 listener.port() == 0 ? 0 : listener.port() + DISTANCE > HIGHEST ? -1 : listener.port() + DISTANCE;
@@ -82,13 +78,10 @@ public record ConsoleConfig(
                     + ", which listens only on " + listener.host()
                     + "; set that host or 127.0.0.1, or name another listener in " + LISTENER);
         }
-        Set<String> allowed = Streams.concat(
-                        Stream.of("localhost", host),
-                        listeners.advertised().stream().map(Listener::host),
-                        reader.value(ALLOWED_HOSTS, List.<String>of(), ConsoleConfig::names).stream())
-                .filter(name -> !name.isEmpty())
-                .map(name -> name.toLowerCase(Locale.ROOT))
-                .collect(Collectors.toUnmodifiableSet());
+        AllowedHosts allowed = AllowedHosts.of(Streams.concat(
+                Stream.of(host),
+                listeners.advertised().stream().map(Listener::host),
+                AllowedHosts.read(reader, ALLOWED_HOSTS).stream()));
         return new ConsoleConfig(
                 listener,
                 host,
@@ -100,14 +93,6 @@ public record ConsoleConfig(
                 OidcConfig.read(reader, listener, security));
     }
 
-    private static List<String> names(String text) {
-        List<String> names = Splitter.on(',').trimResults().omitEmptyStrings().splitToList(text);
-        if (!names.stream().allMatch(name -> name.matches("[\\w.-]+"))) {
-            throw new IllegalArgumentException("expected host names without a port or a wildcard, separated by commas");
-        }
-        return names;
-    }
-
     /**
      * Prefers a password to a certificate, which few browsers have, and a listener of clients to that of the brokers.
      */
@@ -116,15 +101,7 @@ public record ConsoleConfig(
                 listeners.bound(),
                 Comparator.comparing((Listener one) -> one.protocol().logsIn())
                         .thenComparing(one -> !one.name().equals(listeners.interBrokerName()))
-                        .thenComparing(one -> knowsUsers(one, security))
-                        .thenComparing(one -> one.protocol().encrypted() && knowsUsers(one, security)));
-    }
-
-    private static boolean knowsUsers(Listener listener, SecurityConfig security) {
-        return listener.protocol().logsIn()
-                || listener.protocol().encrypted()
-                        && "required"
-                                .equalsIgnoreCase(
-                                        security.ofListener(listener.name()).get("ssl.client.auth"));
+                        .thenComparing(one -> security.knowsUsers(one))
+                        .thenComparing(one -> one.protocol().encrypted() && security.knowsUsers(one)));
     }
 }

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The complete configuration of a controller. Times are in milliseconds, sizes in bytes.
@@ -127,11 +128,11 @@ public record ControllerConfig(
         HealthConfig health = voters.stream()
                 .filter(voter -> voter.id() == nodeId)
                 .findFirst()
-                .map(self -> HealthConfig.read(reader, self.host(), self.port()))
-                .orElseGet(() -> HealthConfig.read(reader, "", 0));
+                .map(self -> HealthConfig.read(reader, self.host(), self.port(), Stream.empty()))
+                .orElseGet(() -> HealthConfig.read(reader, "", 0, Stream.empty()));
         // In a node with both roles the broker owns the port, and may have a certificate that the controller lacks.
         return roles.contains(NodeRole.BROKER) && security.quorumListener().isEmpty()
                 ? health
-                : health.secured(reader, security, Optional.empty());
+                : health.secured(reader, security, Optional.empty(), List.of());
     }
 }

@@ -1,7 +1,9 @@
 package io.tidemark.config;
 
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The HTTP port on which a node reports its health and metrics.
@@ -12,6 +14,8 @@ import java.util.Optional;
  * @param tlsListener the listener whose certificate the port uses; empty for plain HTTP
  * @param tokenFile holds the bearer token
  * @param security has the keys of that listener
+ * @param logins true if a port of the node asks for a password or a certificate
+ * @param allowedHosts the names of the node, under which a port that is neither guarded nor encrypted is served
  */
 public record HealthConfig(
         String host,
@@ -19,9 +23,12 @@ public record HealthConfig(
         boolean partitionBeans,
         Optional<String> tlsListener,
         Optional<Path> tokenFile,
-        SecurityConfig security) {
+        SecurityConfig security,
+        boolean logins,
+        AllowedHosts allowedHosts) {
     public static final String SSL = "health.ssl";
     public static final String TOKEN_FILE = "health.token.file";
+    public static final String ALLOWED_HOSTS = "health.allowed.hosts";
 
     /** The default port is this far above the port that the node serves on. */
     public static final int DISTANCE = 1_000;
@@ -30,7 +37,15 @@ public record HealthConfig(
 
     /** A plain port that answers everybody. */
     public HealthConfig(String host, int port, boolean partitionBeans) {
-        this(host, port, partitionBeans, Optional.empty(), Optional.empty(), SecurityConfig.NONE);
+        this(
+                host,
+                port,
+                partitionBeans,
+                Optional.empty(),
+                Optional.empty(),
+                SecurityConfig.NONE,
+                false,
+                AllowedHosts.of(Stream.of(host)));
     }
 
     public boolean enabled() {
@@ -39,15 +54,17 @@ public record HealthConfig(
 
     /** True if only callers with the token or with a certificate of the nodes' issuer may read the pages (U4.7). */
     public boolean guarded() {
-        return tokenFile.isPresent() || security.authorizer().isPresent();
+        return tokenFile.isPresent() || logins || security.authorizer().isPresent();
     }
 
     /**
      * Returns this port with the security that the file gives it.
      *
      * @param interBroker name of the inter-broker listener if it has TLS
+     * @param listeners those that this node opens for clients and other brokers; none for a controller
      */
-    HealthConfig secured(ConfigReader reader, SecurityConfig node, Optional<String> interBroker) {
+    HealthConfig secured(
+            ConfigReader reader, SecurityConfig node, Optional<String> interBroker, List<Listener> listeners) {
         boolean tls = reader.flag(SSL);
         Optional<String> listener = tls ? node.quorumListener().or(() -> interBroker) : Optional.empty();
         if (tls && listener.isEmpty()) {
@@ -56,14 +73,16 @@ public record HealthConfig(
         }
         Optional<Path> token = reader.value(
                 TOKEN_FILE, Optional.empty(), text -> text.isEmpty() ? Optional.empty() : Optional.of(Path.of(text)));
-        return new HealthConfig(host, port, partitionBeans, listener, token, node);
+        boolean known = node.quorumListener().isPresent() || listeners.stream().anyMatch(node::knowsUsers);
+        return new HealthConfig(host, port, partitionBeans, listener, token, node, known, allowedHosts);
     }
 
     /**
      * @param host address that the node serves on
      * @param port port that the node serves on; 0 for any free port
+     * @param names further hosts that the file gives this node
      */
-    static HealthConfig read(ConfigReader reader, String host, int port) {
+    static HealthConfig read(ConfigReader reader, String host, int port, Stream<String> names) {
         int fallback = port == 0 ? 0 : port + DISTANCE;
         reader.computed("health.port", fallback);
         reader.computed("health.host", host);
@@ -72,9 +91,18 @@ public record HealthConfig(
             reader.problem("health.port is missing: its default, " + DISTANCE + " above the listener's port " + port
                     + ", is too high for a port");
         }
+        String own = reader.has("health.host") ? reader.text("health.host") : host;
+        // A name without its domain belongs to no site, and is usual among the targets of Prometheus.
+        Stream<String> ofNode = Stream.concat(Stream.of(host, own), names)
+                .flatMap(name -> Stream.of(name, name.replaceFirst("\\..*", "")));
         return new HealthConfig(
-                reader.has("health.host") ? reader.text("health.host") : host,
+                own,
                 chosen,
-                reader.flag("health.partition.mbeans"));
+                reader.flag("health.partition.mbeans"),
+                Optional.empty(),
+                Optional.empty(),
+                SecurityConfig.NONE,
+                false,
+                AllowedHosts.of(Stream.concat(ofNode, AllowedHosts.read(reader, ALLOWED_HOSTS).stream())));
     }
 }

@@ -54,6 +54,14 @@ public record SecurityConfig(Map<String, String> values, Optional<String> quorum
         return Optional.ofNullable(values.get(AUTHORIZER)).filter(name -> !name.isEmpty());
     }
 
+    /** True if a client of this listener must log in, or present a certificate. */
+    boolean knowsUsers(Listener listener) {
+        return listener.protocol().logsIn()
+                || listener.protocol().encrypted()
+                        && "required"
+                                .equalsIgnoreCase(ofListener(listener.name()).get("ssl.client.auth"));
+    }
+
     /** U4.12. The values of a node always have the key; those of a tool are strict without it. */
     public static boolean isStrict(Map<String, String> values) {
         return !"false".equalsIgnoreCase(values.get(STRICT));

@@ -1,11 +1,13 @@
 package io.tidemark.node;
 
+import com.google.common.base.Suppliers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsExchange;
 import com.sun.net.httpserver.HttpsParameters;
 import com.sun.net.httpserver.HttpsServer;
+import io.tidemark.config.AllowedHosts;
 import io.tidemark.config.HealthConfig;
 import io.tidemark.config.SecurityConfig;
 import io.tidemark.tls.Certificates;
@@ -15,21 +17,28 @@ import io.tidemark.tls.Operator;
 import io.tidemark.tls.Peer;
 import io.tidemark.tls.PeerTrust;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLParameters;
 
 /**
  * Secures the health port (U4.7): opens it with or without TLS, and decides who may read its pages. Only the token and
- * the caller's certificate count, never an address or a header of a proxy (X16).
+ * the caller's certificate count, never an address or a header of a proxy (X16). A port that asks for neither keeps the
+ * pages of other sites out.
  */
 final class HealthGate implements AutoCloseable {
     private static final String BEARER = "Bearer ";
 
     private final HealthConfig config;
     private final Complaints complaints = new Complaints();
+    private final Supplier<AllowedHosts> machine = Suppliers.memoize(HealthGate::namesOfMachine);
     /** Null for plain HTTP. */
     private final Certificates certificates;
 
@@ -89,7 +98,25 @@ final class HealthGate implements AutoCloseable {
 
     /** True if the caller may read all pages but those for the operator. */
     boolean admits(HttpExchange exchange) {
-        return !config.guarded() || hasCertificate(exchange) || hasToken(exchange);
+        return config.guarded() ? hasCertificate(exchange) || hasToken(exchange) : isForThisNode(exchange);
+    }
+
+    /** A browser always sends Host. Over TLS it has compared that name with the node's certificate. */
+    private boolean isForThisNode(HttpExchange exchange) {
+        return certificates != null
+                || exchange.getRequestHeaders().getOrDefault("Host", List.of()).stream()
+                        .allMatch(host -> config.allowedHosts().include(host)
+                                || machine.get().include(host));
+    }
+
+    /** Runs at the first request under a name that the file lacks, because the resolver may be slow. */
+    private static AllowedHosts namesOfMachine() {
+        try {
+            InetAddress own = InetAddress.getLocalHost();
+            return AllowedHosts.of(Stream.of(own.getHostName(), own.getCanonicalHostName()));
+        } catch (UnknownHostException e) {
+            return AllowedHosts.of(Stream.empty());
+        }
     }
 
     private static boolean hasCertificate(HttpExchange exchange) {
@@ -120,6 +147,12 @@ final class HealthGate implements AutoCloseable {
 
     /** Logs the refusal of a caller that is not admitted, and returns the response. */
     Page.Answer refuse(HttpExchange exchange) {
+        if (!config.guarded()) {
+            String cure = "use an IP address, or add the name to " + HealthConfig.ALLOWED_HOSTS;
+            complaints.log("refused " + exchange.getRemoteAddress()
+                    + " on the health port: it has used a host name that" + " this node does not have; " + cure);
+            return Page.Answer.text(403, "the health port is not served under this host name; " + cure + "\n");
+        }
         String need = need();
         complaints.log("refused " + exchange.getRemoteAddress() + " on the health port: it needs " + need);
         return Page.Answer.text(
@@ -135,8 +168,8 @@ final class HealthGate implements AutoCloseable {
             return token.map(text -> text + " or ").orElse("a token (set " + HealthConfig.TOKEN_FILE + ") or ")
                     + "a certificate of the nodes' issuer";
         }
-        return token.orElse("a token or a certificate, but this node with an authorizer has neither "
-                + HealthConfig.TOKEN_FILE + " nor " + HealthConfig.SSL + "=true");
+        return token.orElse("a token or a certificate, but this secured node has neither " + HealthConfig.TOKEN_FILE
+                + " nor " + HealthConfig.SSL + "=true");
     }
 
     @Override

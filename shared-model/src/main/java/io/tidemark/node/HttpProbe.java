@@ -164,15 +164,16 @@ public final class HttpProbe {
         return connection;
     }
 
-    /** Returns another address of the host if its first one is down, since HttpURLConnection tries only that. */
+    /**
+     * Returns an IP address of the host that is up, since HttpURLConnection tries only the first. The node need not know
+     * the name by which this process calls it.
+     */
     private static HostPort reachable(HostPort name) {
         try {
             InetAddress found = new HostAddresses()
                     .reachable(name.host(), name.port(), CONNECT_MS)
                     .getAddress();
-            return found.equals(InetAddress.getByName(name.host()))
-                    ? name
-                    : new HostPort(found.getHostAddress(), name.port());
+            return new HostPort(found.getHostAddress(), name.port());
         } catch (IOException e) {
             // The request meets the same failure, and reports it.
             return name;

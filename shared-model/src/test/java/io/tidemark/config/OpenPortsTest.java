@@ -48,10 +48,11 @@ class OpenPortsTest {
                 "listeners", "SSL://10.0.0.1:9092",
                 "inter.broker.listener.name", "SSL",
                 "health.ssl", "true"));
-        assertThat(controller(keys, true))
-                .contains("other machines can reach the port for health (10.0.0.1:10093)" + PAGE);
-        keys.put("health.token.file", "/etc/token");
         assertThat(controller(keys, true)).isEmpty();
+        assertThat(broker(keys)).isEmpty();
+        keys.put("listener.security.protocol.map", "CONTROLLER:PLAINTEXT,SSL:SSL");
+        assertThat(broker(keys)).contains("other machines can reach the port for health (10.0.0.1:10092)" + PAGE);
+        keys.put("health.token.file", "/etc/token");
         assertThat(broker(keys)).isEmpty();
         keys.put("health.ssl", "false");
         assertThat(broker(keys)).contains("other machines can reach the port for health (10.0.0.1:10092)" + PAGE);

@@ -13,6 +13,7 @@ import io.tidemark.tls.Operator;
 import io.tidemark.tls.SecretFile;
 import io.tidemark.tls.TestIssuer;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -28,6 +29,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the access to the pages of a health port (U4.7, X16). */
 @Tag("cluster")
@@ -175,7 +178,57 @@ class HealthGateTest {
         file.keySet().removeIf(key -> key.startsWith("listener.name."));
         file.putAll(keys("listener.name.ssl.", nodes.issue("kafka.example.com", HOST)));
         start(Map.of("listeners", "SSL://127.0.0.1:0", "inter.broker.listener.name", "SSL"));
-        assertThat(send(tls(null), "GET /topics")).endsWith("payments");
+        assertThat(send(tls(null), "GET /topics", "Host: any.example")).endsWith("payments");
+    }
+
+    private void withoutCertificatesOfNodes() {
+        file.keySet().removeIf(key -> key.startsWith("listener.name."));
+        file.put(
+                "listener.security.protocol.map",
+                "CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT,SSL:SSL,SASL:SASL_PLAINTEXT");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"CONTROLLER", "SSL", "SASL"})
+    void anyLoginGuardsThePort(String listener) throws IOException {
+        if (!listener.equals("CONTROLLER")) {
+            withoutCertificatesOfNodes();
+            file.put("listeners", "PLAINTEXT://127.0.0.1:0," + listener + "://127.0.0.1:0");
+            file.putAll(
+                    listener.equals("SSL")
+                            ? Map.of("ssl.client.auth", "required")
+                            : Map.of("sasl.enabled.mechanisms", "SCRAM-SHA-512"));
+        }
+        start(Map.of());
+        assertThat(send(PLAIN, "GET /topics")).contains(" 401 ", "health.token.file");
+        assertThat(send(PLAIN, "GET /livez")).contains(" 200 ");
+    }
+
+    @Test
+    void openPortServesOnlyTheNamesOfItsNode() throws IOException {
+        withoutCertificatesOfNodes();
+        start(Map.of("advertised.listeners", "PLAINTEXT://kafka-1.corp.example:9092"));
+        for (String host : List.of(
+                "10.1.2.3:10092",
+                "[::1]:10092",
+                "localhost",
+                "kafka-1:10092",
+                "Kafka-1.corp.example:10092",
+                InetAddress.getLocalHost().getHostName())) {
+            assertThat(send(PLAIN, "GET /topics", "Host: " + host)).as(host).endsWith("payments");
+        }
+        for (String host : List.of("other.example:10092", "localhost.other.example", "kafka-1.corp", "a:b:c")) {
+            assertThat(send(PLAIN, "GET /topics", "Host: " + host)).as(host).contains(" 403 ", "health.allowed.hosts");
+        }
+        assertThat(send(PLAIN, "GET /livez", "Host: balancer.example"))
+                .contains(" 200 ")
+                .endsWith("\r\n\r\n");
+    }
+
+    @Test
+    void tokenCountsUnderAnyName() throws IOException {
+        start(Map.of("health.token.file", token.toString()));
+        assertThat(send(PLAIN, "GET /topics", TOKEN, "Host: any.example")).endsWith("payments");
     }
 
     @Test

@@ -16,6 +16,7 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import io.netty.handler.ssl.SslHandler;
+import io.tidemark.config.AllowedHosts;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.Set;
@@ -43,7 +44,7 @@ final class Site {
     /** The bytes of response bodies that are not yet written to their sockets, over all connections. */
     private long unsentBytes;
 
-    Site(Set<String> allowedHosts, Function<Request, CompletableFuture<Response>> api) {
+    Site(AllowedHosts allowedHosts, Function<Request, CompletableFuture<Response>> api) {
         this.guard = new SiteGuard(allowedHosts);
         this.api = api;
     }

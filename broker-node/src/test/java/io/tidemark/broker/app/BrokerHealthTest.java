@@ -79,7 +79,10 @@ class BrokerHealthTest {
     @Test
     void progressOfARecoveryIsReported() throws Exception {
         BrokerConfig config = config();
-        assertThat(config.health()).isEqualTo(new HealthConfig("127.0.0.1", 10_092, true));
+        assertThat(config.health())
+                .usingRecursiveComparison()
+                .ignoringFields("allowedHosts")
+                .isEqualTo(new HealthConfig("127.0.0.1", 10_092, true));
         try (HealthServer server = HealthServer.start(new HealthConfig("127.0.0.1", 0, true), "test")) {
             BrokerHealth health = BrokerHealth.on(NodeConfig.of(config), server);
             health.recovery().found(3);

@@ -2,6 +2,7 @@ package io.tidemark.node.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.config.AllowedHosts;
 import io.tidemark.config.ConfigReader;
 import io.tidemark.config.HealthConfig;
 import io.tidemark.config.NodeConfig;
@@ -18,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -26,7 +28,16 @@ import org.junit.jupiter.api.Test;
 class CheckPagesTest {
     private static HealthServer start(SecurityConfig security, int controllerPort) throws IOException {
         HealthServer server = HealthServer.start(
-                new HealthConfig("127.0.0.1", 0, false, Optional.empty(), Optional.empty(), security), "test");
+                new HealthConfig(
+                        "127.0.0.1",
+                        0,
+                        false,
+                        Optional.empty(),
+                        Optional.empty(),
+                        security,
+                        false,
+                        AllowedHosts.of(Stream.empty())),
+                "test");
         Map<String, String> file =
                 Map.of("node.id", "1", "controller.quorum.voters", "101@127.0.0.1:" + controllerPort);
         CheckPages.add(server, NodeConfig.unchecked(new ConfigReader("test", file)), () -> ClusterImage.EMPTY);
