@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** All findings of a check. The gravest come last, where a terminal still shows them. */
+/** All findings of a check. In JSON they are in ascending order of their level. */
 public record Report(long dangers, long warnings, long unknown, List<Finding> findings) implements Json.Output {
     private static final String INDENT = " ".repeat(9);
 
@@ -25,22 +25,32 @@ public record Report(long dangers, long warnings, long unknown, List<Finding> fi
         return findings.stream().filter(finding -> finding.is(level));
     }
 
-    public List<String> lines() {
+    /**
+     * Returns the text: the worst findings first, and the counts last.
+     *
+     * @param all false to only count what is ok
+     */
+    public List<String> lines(boolean all) {
         List<String> lines = new ArrayList<>();
-        for (Finding finding : findings) {
-            String head = String.format("%-8s %s: %s", finding.level(), finding.subject(), finding.measured());
-            lines.addAll(
-                    finding.is(Level.OK)
-                            ? List.of(head)
-                            : List.of(
-                                    "",
-                                    head + " [" + finding.check() + "]",
-                                    INDENT + finding.consequence(),
-                                    INDENT + finding.remedy()));
+        Stream.of(Level.DANGER, Level.WARNING, Level.UNKNOWN)
+                .flatMap(level -> with(findings, level))
+                .forEach(finding -> lines.addAll(List.of(
+                        head(finding) + " [" + finding.check() + "]",
+                        INDENT + finding.consequence(),
+                        INDENT + finding.remedy(),
+                        "")));
+        List<String> ok = with(findings, Level.OK).map(Report::head).toList();
+        if (all && !ok.isEmpty()) {
+            lines.addAll(ok);
+            lines.add("");
         }
-        lines.add("");
         lines.add(Quantities.count(dangers, "danger") + ", " + Quantities.count(warnings, "warning")
-                + (unknown > 0 ? ", " + unknown + " not examined" : ""));
+                + (unknown > 0 ? ", " + unknown + " not examined" : "")
+                + ", " + ok.size() + " ok" + (all || ok.isEmpty() ? "" : " (--all shows them)"));
         return lines;
+    }
+
+    private static String head(Finding finding) {
+        return String.format("%-8s %s: %s", finding.level(), finding.subject(), finding.measured());
     }
 }

@@ -92,7 +92,7 @@ class BundleTest {
                             "node-1/latency.json",
                             "node-1/stderr.log")
                     .contains("node-101/threads.txt", "node-101/metrics.txt", "node-101/node.log");
-            assertThat(cluster.run(SCRIPTS.resolve("cluster.sh"), "check", environment)
+            assertThat(cluster.run(SCRIPTS.resolve("cluster.sh"), "check --all", environment)
                             .output())
                     .contains("certificate of CLIENTS: It expires in", "broker 1: It reaches 1 port")
                     .doesNotContain("not examined");

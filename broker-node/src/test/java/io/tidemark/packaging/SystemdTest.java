@@ -63,7 +63,7 @@ class SystemdTest {
         assertThat(NODES)
                 .allSatisfy(
                         node -> assertThat(property(unit(node), "ActiveState")).isEqualTo("active"));
-        assertThat(operate("tidemark cluster check --no-load || true")).contains("broker 1: It may open");
+        assertThat(operate("tidemark cluster check --no-load --all || true")).contains("broker 1: It may open");
         operate("tidemark topic create orders --partitions 3; seq 1 100 | tidemark produce orders");
 
         cluster("kill 1");

@@ -256,7 +256,7 @@ public final class Bundle {
         silent.values().forEach(node -> surveyor.add(node.profile));
         archive.add(
                 "check.txt",
-                () -> String.join("\n", Report.of(surveyor.findings()).lines()) + "\n");
+                () -> String.join("\n", Report.of(surveyor.findings()).lines(true)) + "\n");
         for (int id : Sets.union(answering, silent.keySet())) {
             NodeProfile node = surveyor.nodes().get(id);
             if (node == null) {

@@ -26,6 +26,9 @@ final class CheckCluster implements Callable<Integer> {
     @Option(names = "--no-load", description = "leaves out the speed of disks, links and the store")
     private boolean noLoad;
 
+    @Option(names = "--all", description = "also prints what is ok")
+    private boolean all;
+
     @Option(names = "--json", description = "JSON in place of text")
     private boolean json;
 
@@ -52,7 +55,7 @@ final class CheckCluster implements Callable<Integer> {
             surveyor.tryStores(!noLoad);
         }
         Report report = Report.of(surveyor.findings());
-        terminal.print(json, report, report.lines());
+        terminal.print(json, report, report.lines(all));
         if (report.dangers() > 0) {
             return 1;
         }

@@ -47,7 +47,7 @@ final class CheckStore implements Callable<Integer> {
         } finally {
             ended.complete(null);
         }
-        terminal.print(json, report, report.lines());
+        terminal.print(json, report, report.lines(true));
         return report.dangers() > 0 ? 1 : 0;
     }
 }

@@ -118,7 +118,7 @@ class OtherPlatformsTest {
                 operate(cluster, "start " + leader);
             }
             operate(cluster, "wait-healthy --timeout 120");
-            assertThat(cluster.run(CLUSTER_SH, "check", environment).output())
+            assertThat(cluster.run(CLUSTER_SH, "check --all", environment).output())
                     .contains(platform)
                     .doesNotContain("not examined", "can kill a node");
             operate(cluster, "down");

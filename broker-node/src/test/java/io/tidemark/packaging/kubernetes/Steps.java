@@ -265,7 +265,7 @@ final class Steps {
     private void check() throws Exception {
         String nodeFile = " --node-file /tmp/tidemark/node.properties";
         String report =
-                cluster.attempt(tidemark(1) + "cluster check" + nodeFile).output();
+                cluster.attempt(tidemark(1) + "cluster check --all" + nodeFile).output();
         cluster.write("log/check.log", report);
         assertThat(report).doesNotContain("not examined").contains("one machine");
         if (cluster.limits) {
