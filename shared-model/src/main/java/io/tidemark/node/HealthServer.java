@@ -19,7 +19,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
@@ -48,9 +47,6 @@ public final class HealthServer implements AutoCloseable {
     /** Longest time in seconds until a client has received its response. */
     private static final String RESPONSE_S = "10";
 
-    private static final String WARNINGS = "/warnings";
-    private static final String PROBLEMS = "/problems";
-
     /** Callers that are not admitted get the status codes of these pages. */
     private static final Set<String> PROBES = Set.of("/livez", "/readyz", "/insyncz");
 
@@ -70,8 +66,8 @@ public final class HealthServer implements AutoCloseable {
 
     private final Map<String, Page> pages = new ConcurrentSkipListMap<>();
     private final Map<String, Page> operatorPages = new ConcurrentHashMap<>();
-    private final List<Supplier<List<String>>> furtherWarnings = new CopyOnWriteArrayList<>();
-    private final List<Supplier<List<String>>> furtherProblems = new CopyOnWriteArrayList<>();
+    private final HealthFindings findings = new HealthFindings();
+    private volatile Supplier<Readiness> readiness;
 
     private HealthServer(HttpServer http, HealthGate gate, String name, boolean partitionBeans) {
         this.http = http;
@@ -85,11 +81,14 @@ public final class HealthServer implements AutoCloseable {
         http.setExecutor(threads);
         http.createContext("/", this::answer);
         add("/livez", query -> Page.Answer.json(200, Map.of("alive", true)));
-        add(WARNINGS, query -> Page.Answer.text(200, ""));
-        warnings(FileWarnings::current);
-        add(PROBLEMS, query -> Page.Answer.text(200, ""));
+        add(HealthFindings.WARNINGS, query -> Page.Answer.text(200, findings.warningsText()));
+        add(HealthFindings.PROBLEMS, query -> Page.Answer.text(200, findings.problemsText()));
         add(NodeFacts.PATH, query -> Page.Answer.text(200, NodeFacts.ofProcess().text()));
         ready(() -> Readiness.of(false, "starting", Map.of()));
+        findings.warnings(FindingKind.SECURITY_GAP, FileWarnings::current);
+        findings.unlisted(
+                () -> readiness.get().ready() ? List.of() : List.of(FindingKind.NODE_NOT_READY.of("is not ready")));
+        add(new FindingMetrics(findings, threads, MonoClock.SYSTEM));
         for (Spelling spelling : Spelling.values()) {
             add(
                     spelling.path,
@@ -151,6 +150,7 @@ public final class HealthServer implements AutoCloseable {
 
     /** Sets the source of the response to {@code /readyz}. */
     public void ready(Supplier<Readiness> readiness) {
+        this.readiness = readiness;
         add("/readyz", query -> {
             Readiness told = readiness.get();
             return Page.Answer.json(told.ready() ? 200 : 503, told.facts());
@@ -174,23 +174,9 @@ public final class HealthServer implements AutoCloseable {
         replicasToRejoin = count;
     }
 
-    private static List<String> all(List<Supplier<List<String>>> sources) {
-        return sources.stream().flatMap(lines -> lines.get().stream()).toList();
-    }
-
-    /** Adds a line at the top of {@code /warnings}, for as long as this server runs. */
-    public void warn(String line) {
-        warnings(() -> List.of(line));
-    }
-
-    /** Adds a source of lines that appear at the top of {@code /warnings}. */
-    public void warnings(Supplier<List<String>> lines) {
-        furtherWarnings.add(lines);
-    }
-
-    /** Adds a source of lines that appear at the top of {@code /problems}. */
-    public void problems(Supplier<List<String>> lines) {
-        furtherProblems.add(lines);
+    /** The sources of {@code /problems} and {@code /warnings}. */
+    public HealthFindings findings() {
+        return findings;
     }
 
     public void add(MetricSource source) {
@@ -199,8 +185,9 @@ public final class HealthServer implements AutoCloseable {
 
     /** Adds the warnings and the expiry of a listener's certificate (U1.6). */
     public void report(Certificates certificates) {
-        warnings(certificates::warnings);
-        add(new CertificateMetrics(certificates));
+        CertificateMetrics report = new CertificateMetrics(certificates);
+        findings.warnings(report::warnings);
+        add(report);
     }
 
     private synchronized ProcessMetrics process() {
@@ -268,12 +255,7 @@ public final class HealthServer implements AutoCloseable {
 
     /** Returns a page that exists, as an admitted caller receives it. */
     public Page.Answer page(String path, Map<String, String> query) {
-        Page.Answer answer = pages.get(path).answer(query);
-        return switch (path) {
-            case WARNINGS -> answer.below(all(furtherWarnings));
-            case PROBLEMS -> answer.below(all(furtherProblems));
-            default -> answer;
-        };
+        return pages.get(path).answer(query);
     }
 
     /** Ignores the caller's parameters, which could make the page wait, and hides the text of a failure. */

@@ -1,9 +1,7 @@
 package io.tidemark.node;
 
 import io.tidemark.model.codec.Json;
-import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 
 /** Responds to GET requests for one path. */
 public interface Page {
@@ -18,12 +16,6 @@ public interface Page {
 
         public static Answer json(int status, Object body) {
             return new Answer(status, "application/json", Json.of(body) + "\n", Map.of());
-        }
-
-        /** Returns the same response with these lines at the top. */
-        Answer below(List<String> lines) {
-            String top = lines.stream().map(line -> line + "\n").collect(Collectors.joining());
-            return new Answer(status, contentType, top + body, headers);
         }
 
         public Answer with(String header, String value) {

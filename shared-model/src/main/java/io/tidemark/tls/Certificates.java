@@ -19,12 +19,14 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
@@ -284,21 +286,26 @@ public final class Certificates implements AutoCloseable {
 
     /** Returns sentences about files that were refused, and about a certificate that expires within 30 days. */
     public List<String> warnings() {
-        List<String> warnings = new ArrayList<>();
-        String refused = problem;
-        if (refused != null) {
-            warnings.add(refused);
-        }
+        return Stream.concat(refusal().stream(), expiry().stream()).toList();
+    }
+
+    /** Returns a sentence while new files cannot be used. */
+    public Optional<String> refusal() {
+        return Optional.ofNullable(problem);
+    }
+
+    /** Returns a sentence if the certificate expires within 30 days. */
+    public Optional<String> expiry() {
         Instant end = expires();
         Instant now = Instant.now();
-        if (end.isBefore(now.plus(SOON))) {
-            String when = end.isBefore(now)
-                    ? "has expired"
-                    : "expires within " + (end.isBefore(now.plus(VERY_SOON)) ? VERY_SOON : SOON).toDays() + " days";
-            warnings.add("the certificate of " + listener + " " + when + " (" + end
-                    + "); replace its file or secret. With an inventory, run 'tidemark cluster secure rotate'");
+        if (!end.isBefore(now.plus(SOON))) {
+            return Optional.empty();
         }
-        return warnings;
+        String when = end.isBefore(now)
+                ? "has expired"
+                : "expires within " + (end.isBefore(now.plus(VERY_SOON)) ? VERY_SOON : SOON).toDays() + " days";
+        return Optional.of("the certificate of " + listener + " " + when + " (" + end
+                + "); replace its file or secret. With an inventory, run 'tidemark cluster secure rotate'");
     }
 
     @Override

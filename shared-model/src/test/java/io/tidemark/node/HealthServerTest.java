@@ -77,13 +77,19 @@ class HealthServerTest {
     }
 
     @Test
-    void lastingWarningPrecedesTheWarningsPage() throws Exception {
+    void findingsAreListedInTheOrderOfTheirKindsAndCounted() throws Exception {
         try (HealthServer server = HealthServer.start(ANY_PORT, "test")) {
-            server.warn("a port is open");
-            assertThat(get(server.port(), "/warnings").body()).isEqualTo("a port is open\n");
-            server.add("/warnings", query -> Page.Answer.text(200, "the disk is nearly full\n"));
-            assertThat(get(server.port(), "/warnings").body()).isEqualTo("a port is open\nthe disk is nearly full\n");
+            server.findings().warnings(FindingKind.PORT_OPEN, () -> List.of("a port is open", "another one too"));
+            server.findings().warnings(FindingKind.DISK_FILLING, () -> List.of("the disk is nearly full"));
+            assertThat(get(server.port(), "/warnings").body())
+                    .isEqualTo("the disk is nearly full\na port is open\nanother one too\n");
             assertThat(get(server.port(), "/problems").body()).isEmpty();
+            assertThat(get(server.port(), "/metrics").body().lines())
+                    .filteredOn(line -> line.startsWith("tidemark_health_findings"))
+                    .containsExactly(
+                            "tidemark_health_findings{kind=\"node-not-ready\"} 1",
+                            "tidemark_health_findings{kind=\"disk-filling\"} 1",
+                            "tidemark_health_findings{kind=\"port-open\"} 2");
         }
     }
 

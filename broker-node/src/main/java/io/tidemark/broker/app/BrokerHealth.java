@@ -20,6 +20,8 @@ import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.Departures;
 import io.tidemark.model.metadata.Endpoint;
 import io.tidemark.model.metadata.QuorumQuery;
+import io.tidemark.node.FindingKind;
+import io.tidemark.node.HealthFindings;
 import io.tidemark.node.HealthServer;
 import io.tidemark.node.MetricSource;
 import io.tidemark.node.MonoClock;
@@ -37,7 +39,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -70,7 +71,7 @@ final class BrokerHealth {
     private volatile boolean stopping;
     private volatile Supplier<String> state = () -> "recovering";
     private final List<Supplier<List<String>>> loadProblems = new CopyOnWriteArrayList<>();
-    private final List<Supplier<List<String>>> warnings = new CopyOnWriteArrayList<>();
+    private final HealthFindings findings;
 
     private BrokerHealth(NodeConfig node, HealthServer server, boolean owned) {
         this.node = node;
@@ -81,8 +82,9 @@ final class BrokerHealth {
         this.trend = new LagTrend(config.replication().lagTimeMaxMs());
         Optional<String> openPorts = OpenPorts.warning(config);
         openPorts.ifPresent(LOG::warn);
+        this.findings = server == null ? new HealthFindings() : server.findings();
+        findings.warnings(FindingKind.PORT_OPEN, () -> openPorts.stream().toList());
         if (server != null) {
-            openPorts.ifPresent(server::warn);
             server.ready(() -> Readiness.of(false, "recovering", recovery.facts()));
             server.add(new ServerMetrics(() -> state.get()));
         }
@@ -113,9 +115,9 @@ final class BrokerHealth {
         }
     }
 
-    /** Returns the text of a page that was added. Without a health port it lacks the lines of other sources. */
+    /** Returns the text of a page that was added, also without a health port. */
     String text(String path) {
-        return (server == null ? pages.get(path).answer(Map.of()) : server.page(path, Map.of())).body();
+        return pages.get(path).answer(Map.of()).body();
     }
 
     /** Adds a page or replaces it. */
@@ -126,27 +128,9 @@ final class BrokerHealth {
         }
     }
 
-    /** Adds lines to {@code /problems}, unless there is no health port. */
-    void problems(Supplier<List<String>> lines) {
-        if (server != null) {
-            server.problems(lines);
-        }
-    }
-
-    /** Adds lines to {@code /warnings}. The console shows them also if there is no health port. */
-    void warnsOf(Supplier<List<String>> lines) {
-        warnings.add(lines);
-    }
-
-    /** Returns that page of warnings with the lines of {@link #warnsOf} before its own. */
-    Page withWarningsOfParts(Page page) {
-        return query -> Page.Answer.text(
-                200,
-                warnings.stream()
-                                .flatMap(lines -> lines.get().stream())
-                                .map(line -> line + "\n")
-                                .collect(Collectors.joining())
-                        + page.answer(query).body());
+    /** The sources of problems and warnings. The console shows them also if there is no health port. */
+    HealthFindings findings() {
+        return findings;
     }
 
     /** Reports on the certificate for the controllers' port, unless a controller in this process does. */
@@ -160,8 +144,8 @@ final class BrokerHealth {
     void watches(SecuredListeners listeners) {
         if (server != null) {
             server.add(listeners);
-            server.warnings(listeners::warnings);
         }
+        findings.warnings(listeners::warnings);
     }
 
     /**
@@ -170,7 +154,7 @@ final class BrokerHealth {
      */
     void watchesLoads(Supplier<List<String>> problems) {
         loadProblems.add(problems);
-        problems(problems);
+        findings.problems(FindingKind.COORDINATOR_FAILS, problems);
     }
 
     SlowMachine machine() {

@@ -7,6 +7,7 @@ import io.tidemark.broker.storage.directory.DataDirectory;
 import io.tidemark.broker.storage.log.Segment;
 import io.tidemark.node.ClockFile;
 import io.tidemark.node.ClusterClock;
+import io.tidemark.node.FindingKind;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -53,7 +54,10 @@ final class ClockWiring implements Part {
     @Override
     public void register(Registry registry) {
         ClusterClock clock = broker.clock();
-        registry.health().warnsOf(() -> clock.warning().stream().toList());
+        registry.health()
+                .findings()
+                .warnings(
+                        FindingKind.CLOCK_WRONG, () -> clock.warning().stream().toList());
         registry.jobs().every(ClusterClock.COMPARE_MS, "compare the clocks", () -> {
             compare();
             clock.warning().filter(warning -> complaints.tryAcquire()).ifPresent(LOG::warn);

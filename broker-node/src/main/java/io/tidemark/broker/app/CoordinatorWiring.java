@@ -24,6 +24,7 @@ import io.tidemark.broker.security.access.Authorization;
 import io.tidemark.broker.storage.directory.Removal;
 import io.tidemark.config.ClientLimit;
 import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.node.FindingKind;
 import io.tidemark.node.MonoClock;
 
 /**
@@ -100,8 +101,8 @@ final class CoordinatorWiring implements Part {
         shares.register(registry, groups);
         StreamsApis.register(apis, groups, streamsTopics::create);
         registry.health().add(groups.metrics());
-        registry.health().warnsOf(groups.room()::warnings);
-        registry.health().warnsOf(transactions::warnings);
+        registry.health().findings().warnings(FindingKind.LIMIT_NEAR, groups.room()::warnings);
+        registry.health().findings().warnings(FindingKind.LIMIT_NEAR, transactions::warnings);
         registry.health().watchesLoads(groups::loadProblems);
         registry.health().watchesLoads(transactions::loadProblems);
     }

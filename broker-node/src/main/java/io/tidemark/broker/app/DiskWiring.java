@@ -66,7 +66,7 @@ final class DiskWiring implements Part {
         DriveHealth health = new DriveHealth(broker.id(), broker.image(), drives);
         registry.health().add(health);
         if (drives.size() > 1) {
-            registry.health().problems(health::problems);
+            registry.health().findings().problems(health::problems);
             registry.jobs().every(FULL_RETRY_MS, "open a full disk again", this::reopenFull);
         }
     }

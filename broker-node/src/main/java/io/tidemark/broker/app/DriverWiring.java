@@ -14,6 +14,7 @@ import io.tidemark.broker.storage.directory.Removal;
 import io.tidemark.config.BrokerConfig;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.MirrorStatus;
+import io.tidemark.node.FindingKind;
 import java.util.concurrent.CompletableFuture;
 
 /** The {@link Part} that runs the drivers of mirrors, takes their group offsets, and tells the status of mirrors. */
@@ -65,7 +66,7 @@ final class DriverWiring implements Part {
         registry.resources().register(MirrorStatus.RESOURCE, status);
         MirrorWatch watch = new MirrorWatch(drivers::statuses);
         registry.health().add(watch);
-        registry.health().warnsOf(watch::warnings);
+        registry.health().findings().warnings(FindingKind.MIRROR_HINDERED, watch::warnings);
     }
 
     @Override

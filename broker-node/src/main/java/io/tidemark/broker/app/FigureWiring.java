@@ -20,6 +20,7 @@ import io.tidemark.broker.net.relay.Reception;
 import io.tidemark.broker.net.relay.Relay;
 import io.tidemark.broker.partition.loop.Partitions;
 import io.tidemark.model.metadata.OwnResource;
+import io.tidemark.node.NodeFacts;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -56,7 +57,11 @@ final class FigureWiring implements Part {
     @Override
     public void register(Registry registry) {
         Supplier<BrokerReport> report = Suppliers.memoizeWithExpiration(
-                () -> BrokerReport.read(registry.health()::text, partitions, traffic),
+                () -> BrokerReport.read(
+                        NodeFacts.parse(registry.health().text(NodeFacts.PATH)),
+                        registry.health().findings(),
+                        partitions,
+                        traffic),
                 Duration.ofMillis(BrokerReport.FRESH_MS));
         registry.resources().register(OwnResource.PACE, paces);
         Reception questions = registry.questions();

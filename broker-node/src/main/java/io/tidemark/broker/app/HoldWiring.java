@@ -7,6 +7,7 @@ import io.tidemark.broker.health.hold.HoldQuery;
 import io.tidemark.broker.health.hold.HoldSurvey;
 import io.tidemark.broker.net.Caller;
 import io.tidemark.broker.partition.loop.Partitions;
+import io.tidemark.node.FindingKind;
 import io.tidemark.node.Threads;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -51,7 +52,7 @@ final class HoldWiring implements Part {
     @Override
     public void register(Registry registry) {
         registry.questions().answer(HoldQuery.QUESTION, answers::answer);
-        registry.health().warnsOf(survey::warnings);
+        registry.health().findings().warnings(FindingKind.RETENTION_WAITS, survey::warnings);
     }
 
     @Override

@@ -34,6 +34,7 @@ import io.tidemark.config.BrokerConfig;
 import io.tidemark.config.ReplicaSelector;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.node.FindingKind;
 import io.tidemark.node.MonoClock;
 import io.tidemark.node.NodeFacts;
 import java.io.IOException;
@@ -159,10 +160,10 @@ final class LoopWiring implements Part {
                         partitions.directories()),
                 new ExportedTopics(broker.id(), publisher::image)));
         health.add(NodeFacts.PATH, new NodePage(publisher::image, partitions));
-        health.warnsOf(partitions.producers()::warnings);
+        health.findings().warnings(FindingKind.LIMIT_NEAR, partitions.producers()::warnings);
         health.add("/livez", new LoopsAlive(partitions));
-        health.add(
-                "/problems", new ProblemsPage(broker.id(), publisher::image, partitions, quorum.failures()::keepsRole));
+        health.findings()
+                .problems(new ProblemsPage(broker.id(), publisher::image, partitions, quorum.failures()::keepsRole));
 
         for (DataDrive drive : storage.drives().all()) {
             registry.jobs()

@@ -20,6 +20,7 @@ import io.tidemark.model.metadata.NodeHeap;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumCommand.NoteDifference;
 import io.tidemark.model.metadata.SafestValue;
+import io.tidemark.node.FindingKind;
 import io.tidemark.node.MetricName;
 import io.tidemark.node.MonoClock;
 import io.tidemark.node.Uuids;
@@ -95,8 +96,16 @@ final class QuorumWiring implements Part {
         ImageCheck check = link.check();
         // The note's entry also gives the controllers an image that is newer than the last one published here.
         check.onOutvoted(index -> link.submit(new NoteDifference(NoteDifference.Kind.BROKER, broker.id(), index)));
-        registry.health().problems(() -> check.problem().stream().toList());
-        registry.health().warnsOf(() -> check.warning().stream().toList());
+        registry.health()
+                .findings()
+                .problems(
+                        FindingKind.METADATA_DIFFERS,
+                        () -> check.problem().stream().toList());
+        registry.health()
+                .findings()
+                .warnings(
+                        FindingKind.METADATA_REPAIRED,
+                        () -> check.warning().stream().toList());
         registry.health().add(sink -> {
             sink.gauge(
                     MetricName.of("tidemark.server", "Metadata", "Differs"),

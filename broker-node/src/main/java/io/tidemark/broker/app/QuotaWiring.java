@@ -8,6 +8,7 @@ import io.tidemark.broker.security.access.Authorization;
 import io.tidemark.broker.storage.directory.Removal;
 import io.tidemark.config.BrokerConfig;
 import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.node.FindingKind;
 import java.util.Optional;
 import org.apache.kafka.common.acl.AclOperation;
 
@@ -27,7 +28,7 @@ final class QuotaWiring implements Part {
     @Override
     public void register(Registry registry) {
         registry.health().add(quotas);
-        registry.health().warnsOf(quotas::warnings);
+        registry.health().findings().warnings(FindingKind.QUOTA_HOLDS_CLIENT, quotas::warnings);
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.Endpoint;
 import io.tidemark.model.metadata.RackSettings;
+import io.tidemark.node.FindingKind;
 import io.tidemark.node.MonoClock;
 import io.tidemark.node.Threads;
 import io.tidemark.node.check.NetworkTrials;
@@ -42,7 +43,7 @@ final class RackWiring implements Part {
     public void register(Registry registry) {
         broker.config().rack().ifPresent(own -> {
             registry.health().add(roundTrips);
-            registry.health().warnsOf(roundTrips::warnings);
+            registry.health().findings().warnings(FindingKind.RACK_TOO_FAR, roundTrips::warnings);
             registry.jobs().every(LOOK_MS, "measure the distances to other racks", () -> look(own));
         });
     }

@@ -13,6 +13,7 @@ import io.tidemark.config.Listeners;
 import io.tidemark.config.SecurityConfig;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.node.CertificateMetrics;
+import io.tidemark.node.HealthFinding;
 import io.tidemark.node.MetricSink;
 import io.tidemark.node.MetricSource;
 import io.tidemark.tls.Certificates;
@@ -184,8 +185,10 @@ final class SecuredListeners implements MetricSource {
         return peers;
     }
 
-    List<String> warnings() {
-        return certificates.stream().flatMap(one -> one.warnings().stream()).toList();
+    List<HealthFinding> warnings() {
+        return certificates.stream()
+                .flatMap(one -> new CertificateMetrics(one).warnings().stream())
+                .toList();
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.tidemark.node.DirectoryException;
 import io.tidemark.node.DiskReserve;
 import io.tidemark.node.DiskSpace;
 import io.tidemark.node.FileWarnings;
+import io.tidemark.node.FindingKind;
 import io.tidemark.node.HealthServer;
 import io.tidemark.node.NodeDirectory;
 import io.tidemark.node.ProcessStart;
@@ -50,8 +51,11 @@ public final class StandaloneMain {
                     : NodeDirectory.open(controllerConfig.directory(), node.nodeId(), node.clusterId());
             HealthServer health = HealthServer.start(brokerConfig.health(), "node-" + brokerConfig.nodeId());
             if (metadata != node && health != null) {
-                health.warnings(
-                        () -> DiskSpace.warning(metadata.path()).stream().toList());
+                health.findings()
+                        .warnings(
+                                FindingKind.DISK_FILLING,
+                                () -> DiskSpace.warning(metadata.path()).stream()
+                                        .toList());
             }
             DataPathClasses.load();
             ControllerNode controller = ControllerNode.start(

@@ -8,6 +8,7 @@ import io.tidemark.config.TierConfig;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.OwnResource;
 import io.tidemark.model.metadata.Tiering;
+import io.tidemark.node.FindingKind;
 import io.tidemark.store.Store;
 import java.util.List;
 import java.util.Optional;
@@ -30,7 +31,7 @@ record TierReports(BrokerContext broker, Partitions partitions, NetworkWiring ne
                 network.server().workers());
         registry.resources().register(OwnResource.TIER, new TierHandler(broker.image(), survey::view));
         if (tier.isEmpty()) {
-            registry.health().warnsOf(this::missingStore);
+            registry.health().findings().warnings(FindingKind.TIER_STORE_MISSING, this::missingStore);
             registry.questions()
                     .answer(
                             TierSurvey.QUESTION,
@@ -43,8 +44,8 @@ record TierReports(BrokerContext broker, Partitions partitions, NetworkWiring ne
                 partitions.loop(0).cache()::figures,
                 tier.get().probe());
         registry.health().add(watch);
-        registry.health().warnsOf(watch::warnings);
-        registry.health().problems(watch::problems);
+        registry.health().findings().warnings(FindingKind.TIER_DELAYED, watch::warnings);
+        registry.health().findings().problems(FindingKind.TIER_FAULT, watch::problems);
         registry.questions()
                 .answer(
                         TierSurvey.QUESTION,

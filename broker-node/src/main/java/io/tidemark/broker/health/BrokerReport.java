@@ -7,11 +7,11 @@ import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.partition.loop.OnLoops;
 import io.tidemark.broker.partition.loop.PartitionLoop;
 import io.tidemark.broker.partition.loop.Partitions;
+import io.tidemark.node.HealthFindings;
 import io.tidemark.node.NodeFacts;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -34,17 +34,13 @@ public record BrokerReport(
 
     private static final int MOST_LINES = 20;
 
-    /** @param pages returns the text of a page of the health port */
-    public static BrokerReport read(UnaryOperator<String> pages, Partitions partitions, TrafficMeter traffic) {
+    public static BrokerReport read(
+            NodeFacts facts, HealthFindings findings, Partitions partitions, TrafficMeter traffic) {
         Map<String, Long> bytes = new HashMap<>();
         OnLoops.ask(partitions.loops(), BrokerReport::sizes, WarningsPage.PATIENCE_MS)
                 .forEach(loop -> loop.forEach((topic, size) -> bytes.merge(topic, size, Long::sum)));
         return new BrokerReport(
-                NodeFacts.parse(pages.apply(NodeFacts.PATH)),
-                some(pages.apply("/problems")),
-                some(pages.apply("/warnings")),
-                bytes,
-                traffic.rates());
+                facts, some(findings.problemsText()), some(findings.warningsText()), bytes, traffic.rates());
     }
 
     private static Map<String, Long> sizes(PartitionLoop loop) {

@@ -21,7 +21,8 @@ import java.util.stream.Stream;
 
 /** The metrics of compaction, under Kafka's names (G1.62), and of the scrubber. Not called on a partition loop. */
 public final class CleanerMetrics implements MetricSource {
-    private static final long PATIENCE_MS = 5_000;
+    /** With a blocked loop, all sources together must answer within the 10 s of a scrape. */
+    private static final long PATIENCE_MS = 1_500;
 
     private final Partitions partitions;
     private final List<Path> directories;

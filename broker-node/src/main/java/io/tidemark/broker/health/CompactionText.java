@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 
 /** Explains the compaction of one replica (G1.60). */
 final class CompactionText {
@@ -45,6 +46,13 @@ final class CompactionText {
                     + status.failure().error());
         }
         return lines;
+    }
+
+    /** Returns a line while the last round has failed. */
+    static Optional<String> warning(CompactionStatus status) {
+        return Optional.ofNullable(status.failure())
+                .map(failure -> "cannot be compacted, so its log grows: "
+                        + failure.error().replaceAll("\\R", " ") + ". See docs/reference/storage.md#compaction");
     }
 
     /** Returns the figures for programs, with the sentences; null if the log is not compacted. */

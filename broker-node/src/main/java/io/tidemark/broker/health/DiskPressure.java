@@ -12,6 +12,8 @@ import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.Deletion;
 import io.tidemark.model.metadata.HiddenName;
 import io.tidemark.node.DiskSpace;
+import io.tidemark.node.FindingKind;
+import io.tidemark.node.HealthFinding;
 import io.tidemark.node.MetricName;
 import io.tidemark.node.MetricSink;
 import io.tidemark.node.MetricSource;
@@ -57,10 +59,12 @@ public final class DiskPressure implements MetricSource {
     }
 
     /** One line for each disk that is nearly full, and one for each disk on which replicas wait for room. */
-    List<String> warnings() {
+    List<HealthFinding> warnings() {
         return Stream.concat(
                         nearlyFull(),
-                        partitions.directories().serving().stream().flatMap(this::waitingCopies))
+                        partitions.directories().serving().stream()
+                                .flatMap(this::waitingCopies)
+                                .map(FindingKind.COPY_WAITS_FOR_ROOM::of))
                 .toList();
     }
 
@@ -82,16 +86,21 @@ public final class DiskPressure implements MetricSource {
                         + " alone. Make room there, lower the topic's retention, or reassign the partition");
     }
 
-    private Stream<String> nearlyFull() {
+    private Stream<HealthFinding> nearlyFull() {
         return partitions.directories().serving().stream()
                 .flatMap(one -> warning(one.path(), one.room())
-                        .or(() -> one == partitions.directories().only()
-                                ? DiskSpace.warning(one.path())
-                                : DiskSpace.warning(
-                                        one.path(),
-                                        one.room().totalBytes(),
-                                        one.room().freeBytes()))
+                        .map(FindingKind.DISK_FULL::of)
+                        .or(() -> filling(one).map(FindingKind.DISK_FILLING::of))
                         .stream());
+    }
+
+    private Optional<String> filling(LogDirectory directory) {
+        return directory == partitions.directories().only()
+                ? DiskSpace.warning(directory.path())
+                : DiskSpace.warning(
+                        directory.path(),
+                        directory.room().totalBytes(),
+                        directory.room().freeBytes());
     }
 
     /** A warning if clients' records are refused. Waits for the partition loops, so it must not be called on one. */

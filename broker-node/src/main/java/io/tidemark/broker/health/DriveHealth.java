@@ -3,6 +3,8 @@ package io.tidemark.broker.health;
 import io.tidemark.broker.disks.Drive;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.DiskProblems;
+import io.tidemark.node.FindingKind;
+import io.tidemark.node.HealthFinding;
 import io.tidemark.node.MetricName;
 import io.tidemark.node.MetricSink;
 import io.tidemark.node.MetricSource;
@@ -16,7 +18,7 @@ import java.util.stream.Stream;
  */
 public record DriveHealth(int broker, Supplier<ClusterImage> image, List<? extends Drive> drives)
         implements MetricSource {
-    public List<String> problems() {
+    public List<HealthFinding> problems() {
         DiskProblems known = new DiskProblems(image.get(), broker);
         List<String> paths =
                 drives.stream().map(drive -> drive.path().toString()).toList();
@@ -24,7 +26,10 @@ public record DriveHealth(int broker, Supplier<ClusterImage> image, List<? exten
                 .filter(drive -> drive.serving() == null)
                 .map(drive ->
                         known.ofPath(drive.path().toString(), drive.problem().replaceAll("\\R", " "), paths));
-        return Stream.concat(offline, known.ofReplicas().stream()).toList();
+        return Stream.concat(
+                        offline.map(FindingKind.DISK_OFFLINE::of),
+                        known.ofReplicas().stream().map(FindingKind.REPLICAS_NOT_REBUILT::of))
+                .toList();
     }
 
     @Override

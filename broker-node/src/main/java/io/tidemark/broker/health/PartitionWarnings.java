@@ -1,8 +1,11 @@
 package io.tidemark.broker.health;
 
 import io.tidemark.broker.core.replica.Explanation;
+import io.tidemark.node.FindingKind;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Early warnings about partitions, by kind. A condition must last for some time, because each of them occurs briefly on
@@ -15,12 +18,7 @@ final class PartitionWarnings {
     static final long PENDING_MS = 5_000;
 
     private final long lagLimitMs;
-    private final List<String> frozen = new ArrayList<>();
-    private final List<String> pending = new ArrayList<>();
-    private final List<String> behind = new ArrayList<>();
-    private final List<String> slow = new ArrayList<>();
-    private final List<String> transactions = new ArrayList<>();
-    private final List<String> removals = new ArrayList<>();
+    private final Map<FindingKind, List<String>> lines = new EnumMap<>(FindingKind.class);
 
     /** @param lagLimitMs time after which a member that is behind leaves the ISR, ms */
     PartitionWarnings(long lagLimitMs) {
@@ -32,37 +30,31 @@ final class PartitionWarnings {
         Explanation.Leadership leadership = why.leadership();
         if (leadership.mark().hold() != Explanation.Hold.NOTHING
                 && leadership.mark().standsForMs() > FROZEN_MS) {
-            frozen.add(name + ": " + ExplanationText.mark(why, leadership));
+            add(FindingKind.HIGH_WATERMARK_HELD, name + ": " + ExplanationText.mark(why, leadership));
         }
         if (leadership.pending() != null && leadership.pending().ageMs() > PENDING_MS) {
-            pending.add(name + ": " + ExplanationText.pending(leadership.pending()));
+            add(FindingKind.ISR_CHANGE_PENDING, name + ": " + ExplanationText.pending(leadership.pending()));
         }
-        leadership.slow().forEach(replica -> slow.add(name + ": " + ExplanationText.slow(replica)));
+        leadership
+                .slow()
+                .forEach(replica -> add(FindingKind.FOLLOWER_BEHIND, name + ": " + ExplanationText.slow(replica)));
         for (Explanation.Follower follower : leadership.followers()) {
             if (follower.leavesInMs() < lagLimitMs / 2) {
-                behind.add(name + ": " + ExplanationText.member(why, follower));
+                add(FindingKind.FOLLOWER_BEHIND, name + ": " + ExplanationText.member(why, follower));
             }
         }
     }
 
-    void transactions(List<String> warnings) {
-        transactions.addAll(warnings);
-    }
-
-    void removal(String warning) {
-        removals.add(warning);
+    void add(FindingKind kind, String line) {
+        lines.computeIfAbsent(kind, any -> new ArrayList<>()).add(line);
     }
 
     void addAll(PartitionWarnings other) {
-        frozen.addAll(other.frozen);
-        pending.addAll(other.pending);
-        behind.addAll(other.behind);
-        slow.addAll(other.slow);
-        transactions.addAll(other.transactions);
-        removals.addAll(other.removals);
+        other.lines.forEach((kind, some) -> some.forEach(line -> add(kind, line)));
     }
 
-    List<List<String>> kinds() {
-        return List.of(frozen, pending, behind, slow, transactions, removals);
+    /** Has only the kinds with a warning. */
+    Map<FindingKind, List<String>> kinds() {
+        return lines;
     }
 }

@@ -8,10 +8,10 @@ import io.tidemark.broker.partition.loop.Partitions;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.PartitionState;
-import io.tidemark.node.Page;
+import io.tidemark.node.FindingKind;
+import io.tidemark.node.HealthFinding;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -20,7 +20,7 @@ import java.util.function.Supplier;
  * and a colon. Empty if there are none. A partition that is out of service answers no requests; another broker leads it
  * if possible.
  */
-public final class ProblemsPage implements Page {
+public final class ProblemsPage implements Supplier<List<HealthFinding>> {
     private static final String KEPT =
             "; another replica failed in the same way shortly before, so the controllers move its role to no further"
                     + " replica. See docs/operating/troubleshooting.md";
@@ -43,30 +43,30 @@ public final class ProblemsPage implements Page {
     }
 
     @Override
-    public Answer answer(Map<String, String> query) {
-        List<String> lines = new ArrayList<>();
+    public List<HealthFinding> get() {
         ClusterImage known = image.get();
-        OnLoops.ask(partitions.loops(), loop -> ofLoop(loop, known), WarningsPage.PATIENCE_MS)
-                .forEach(lines::addAll);
-        return Answer.text(200, lines.isEmpty() ? "" : String.join("\n", lines) + "\n");
+        return OnLoops.ask(partitions.loops(), loop -> ofLoop(loop, known), WarningsPage.PATIENCE_MS).stream()
+                .flatMap(List::stream)
+                .toList();
     }
 
-    private List<String> ofLoop(PartitionLoop loop, ClusterImage known) {
-        List<String> found = new ArrayList<>();
+    private List<HealthFinding> ofLoop(PartitionLoop loop, ClusterImage known) {
+        List<HealthFinding> found = new ArrayList<>();
         for (PartitionHost host : loop.hosts()) {
             if (host.outOfService() != null) {
                 PartitionState state = known.partition(host.id());
                 boolean led = state != null && state.leader() == brokerId;
-                found.add(host.name() + ": out of service until this broker is restarted"
-                        + (led ? ". It is the leader, so clients cannot use the partition" : "")
-                        + (keepsRole.test(host.id()) ? KEPT : "") + ": "
-                        // One line for each problem, even if the cause has several.
-                        + host.outOfService().replaceAll("\\R", " "));
+                found.add(FindingKind.REPLICA_OUT_OF_SERVICE.of(
+                        host.name() + ": out of service until this broker is restarted"
+                                + (led ? ". It is the leader, so clients cannot use the partition" : "")
+                                + (keepsRole.test(host.id()) ? KEPT : "") + ": "
+                                // One line for each problem, even if the cause has several.
+                                + host.outOfService().replaceAll("\\R", " ")));
             } else if (host.replica() != null) {
                 Explanation.Damage damage = host.replica().damage();
                 if (damage != null) {
-                    found.add(host.name() + ": "
-                            + ExplanationText.damage(host.name().toString(), damage));
+                    found.add(FindingKind.RECORDS_DAMAGED.of(host.name() + ": "
+                            + ExplanationText.damage(host.name().toString(), damage)));
                 }
             }
         }

@@ -15,7 +15,8 @@ import java.util.function.UnaryOperator;
 
 /** The metrics of share groups (Q6.2). They appear with the first share fetch. Not called on a partition loop. */
 public record QueueMetrics(Queues queues, ShareSessions sessions) implements MetricSource {
-    private static final long PATIENCE_MS = 5_000;
+    /** With a blocked loop, all sources together must answer within the 10 s of a scrape. */
+    private static final long PATIENCE_MS = 1_500;
 
     /** A member that holds records is named only after this time, because each name is a series of its own. */
     private static final long LONG_HOLD_MS = 10_000;

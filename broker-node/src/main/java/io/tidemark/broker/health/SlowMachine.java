@@ -1,6 +1,8 @@
 package io.tidemark.broker.health;
 
 import io.tidemark.model.MonoTime;
+import io.tidemark.node.FindingKind;
+import io.tidemark.node.HealthFinding;
 import io.tidemark.node.MonoClock;
 import java.util.List;
 import java.util.Optional;
@@ -101,8 +103,15 @@ public final class SlowMachine {
     }
 
     List<String> warnings() {
+        return HealthFinding.texts(findings());
+    }
+
+    List<HealthFinding> findings() {
         return Stream.concat(
-                        memory.get().stream(), Stream.of(writes, syncs, pauses).flatMap(Symptom::warning))
+                        memory.get().map(FindingKind.MEMORY_SHORT::of).stream(),
+                        Stream.of(writes, syncs, pauses)
+                                .flatMap(Symptom::warning)
+                                .map(FindingKind.BROKER_SLOW::of))
                 .toList();
     }
 }

@@ -1,19 +1,20 @@
 package io.tidemark.broker.health;
 
-import io.tidemark.broker.core.transaction.Answer;
 import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.partition.loop.OnLoops;
 import io.tidemark.broker.partition.loop.PartitionLoop;
 import io.tidemark.broker.partition.loop.Partitions;
+import io.tidemark.node.FindingKind;
+import io.tidemark.node.HealthFinding;
 import io.tidemark.node.MonoClock;
-import io.tidemark.node.Page;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** {@code /warnings}: conditions that may become a problem on this broker, one line each. Empty if there are none. */
-public final class WarningsPage implements Page {
+public final class WarningsPage implements Supplier<List<HealthFinding>> {
     /**
      * How long a loop may take to answer, ms. Less than the timeout of the callers that check the health of a cluster.
      */
@@ -28,11 +29,11 @@ public final class WarningsPage implements Page {
     private final SessionWatch session;
     private final LagTrend trend;
     private final SlowMachine machine;
-    private final Function<PartitionLoop, List<String>> transactions;
+    private final Function<PartitionLoop, List<HealthFinding>> ofCoordinators;
 
     /**
      * @param lagLimitMs {@code replica.lag.time.max.ms}
-     * @param transactions see {@link CoordinatorWatch#warnings}
+     * @param ofCoordinators returns the warnings about the transactions and queues of a loop, on that loop
      */
     public WarningsPage(
             Partitions partitions,
@@ -41,8 +42,8 @@ public final class WarningsPage implements Page {
             SessionWatch session,
             LagTrend trend,
             SlowMachine machine,
-            Function<PartitionLoop, List<String>> transactions) {
-        this.transactions = transactions;
+            Function<PartitionLoop, List<HealthFinding>> ofCoordinators) {
+        this.ofCoordinators = ofCoordinators;
         this.machine = machine;
         this.partitions = partitions;
 
@@ -53,31 +54,36 @@ public final class WarningsPage implements Page {
     }
 
     @Override
-    public Answer answer(Map<String, String> query) {
-        List<String> lines = new ArrayList<>();
-        lines.addAll(machine.warnings());
+    public List<HealthFinding> get() {
+        List<HealthFinding> lines = new ArrayList<>(machine.findings());
         ofPartitions(lines);
-        lines.addAll(trend.warnings());
+        lines.addAll(FindingKind.FOLLOWER_BEHIND.ofEach(trend.warnings()));
         session(lines);
         lines.addAll(disk.warnings());
-        lines.addAll(OldCopies.warnings(partitions.directories()));
-        return Answer.text(200, lines.isEmpty() ? "" : String.join("\n", lines) + "\n");
+        lines.addAll(FindingKind.OLD_COPY.ofEach(OldCopies.warnings(partitions.directories())));
+        return lines;
     }
 
-    private void ofPartitions(List<String> lines) {
+    private void ofPartitions(List<HealthFinding> lines) {
         PartitionWarnings all = new PartitionWarnings(lagLimitMs);
         try {
             OnLoops.ask(partitions.loops(), this::ofLoop, PATIENCE_MS).forEach(all::addAll);
         } catch (IllegalStateException e) {
-            lines.add("cannot check the partitions of this broker: " + e.getMessage());
+            lines.add(FindingKind.NODE_STUCK.of("cannot check the partitions of this broker: " + e.getMessage()));
             return;
         }
-        all.kinds().forEach(kind -> {
-            lines.addAll(kind.subList(0, Math.min(MOST_OF_A_KIND, kind.size())));
-            if (kind.size() > MOST_OF_A_KIND) {
-                lines.add("... and " + (kind.size() - MOST_OF_A_KIND) + " more partitions with the same warning");
-            }
-        });
+        all.kinds().forEach((kind, some) -> lines.addAll(kind.ofEach(shortened(some))));
+    }
+
+    /** Keeps the first warnings of one kind, and counts the others. */
+    static List<String> shortened(List<String> warnings) {
+        int more = warnings.size() - MOST_OF_A_KIND;
+        return more <= 0
+                ? warnings
+                : Stream.concat(
+                                warnings.stream().limit(MOST_OF_A_KIND),
+                                Stream.of("... and " + more + " more partitions with the same warning"))
+                        .toList();
     }
 
     private PartitionWarnings ofLoop(PartitionLoop loop) {
@@ -94,23 +100,26 @@ public final class WarningsPage implements Page {
                                 host.compaction().status(),
                                 host.compaction().bound(),
                                 host.replica().state())
-                        .ifPresent(warning -> found.removal(host.name() + ": " + warning));
+                        .ifPresent(warning -> found.add(FindingKind.TOMBSTONES_OVERDUE, host.name() + ": " + warning));
+                CompactionText.warning(host.compaction().status())
+                        .ifPresent(warning -> found.add(FindingKind.COMPACTION_FAILS, host.name() + ": " + warning));
             }
         }
-        found.transactions(transactions.apply(loop));
+        ofCoordinators.apply(loop).forEach(one -> found.add(one.kind(), one.text()));
         return found;
     }
 
-    private void session(List<String> lines) {
+    private void session(List<HealthFinding> lines) {
         long now = MonoClock.SYSTEM.now().ms();
         long longest = session.longestGapMs(now);
         if (longest > session.sessionMs() / 2) {
-            lines.add("the controllers answered no heartbeat for " + longest + " ms recently; the session of "
-                    + session.sessionMs()
-                    + (session.marginMs(now) > 0
-                            ? " ms would have expired " + session.marginMs(now) + " ms later"
-                            : " ms is shorter than that")
-                    + ". They were late, or this broker stood still");
+            lines.add(FindingKind.HEARTBEATS_LATE.of(
+                    "the controllers answered no heartbeat for " + longest + " ms recently; the session of "
+                            + session.sessionMs()
+                            + (session.marginMs(now) > 0
+                                    ? " ms would have expired " + session.marginMs(now) + " ms later"
+                                    : " ms is shorter than that")
+                            + ". They were late, or this broker stood still"));
         }
     }
 }

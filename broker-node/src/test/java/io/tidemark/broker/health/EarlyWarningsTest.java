@@ -10,6 +10,7 @@ import io.tidemark.broker.storage.log.LogName;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.PartitionState;
+import io.tidemark.node.FindingKind;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -50,7 +51,7 @@ class EarlyWarningsTest {
                 Explanation.Change.SHRINK, List.of(2), List.of(1), "2 lags", ageMs, false, false, -1);
     }
 
-    private static List<List<String>> warnings(Explanation why) {
+    private static Map<FindingKind, List<String>> warnings(Explanation why) {
         PartitionWarnings warnings = new PartitionWarnings(LAG_MS);
         warnings.leader("orders-0", why);
         return warnings.kinds();
@@ -58,17 +59,17 @@ class EarlyWarningsTest {
 
     @Test
     void lastingConditionsCauseWarnings() {
-        List<List<String>> kinds = warnings(leader(held(6_000), member(14_000), pending(5_500)));
-        assertThat(kinds.get(0))
+        Map<FindingKind, List<String>> kinds = warnings(leader(held(6_000), member(14_000), pending(5_500)));
+        assertThat(kinds.get(FindingKind.HIGH_WATERMARK_HELD))
                 .containsExactly(
                         "orders-0: high watermark 100 (20 records above it) has not moved for 6.0 s: held back by"
                                 + " replica 2 (a member of the ISR, at 100)");
-        assertThat(kinds.get(1))
+        assertThat(kinds.get(FindingKind.ISR_CHANGE_PENDING))
                 .singleElement()
                 .asString()
                 .contains("pending for 5.5 s")
                 .contains("changing the ISR to [1], removing [2]");
-        assertThat(kinds.get(2))
+        assertThat(kinds.get(FindingKind.FOLLOWER_BEHIND))
                 .singleElement()
                 .asString()
                 .contains("last caught up 16.0 s ago")
@@ -78,9 +79,9 @@ class EarlyWarningsTest {
     @Test
     void briefConditionsCauseNoWarnings() {
         assertThat(warnings(leader(held(4_000), member(20_000), pending(3_000))))
-                .allSatisfy(kind -> assertThat(kind).isEmpty());
+                .isEmpty();
         assertThat(warnings(leader(new Explanation.Mark(Hold.NOTHING, -1, List.of()), member(Long.MAX_VALUE), null)))
-                .allSatisfy(kind -> assertThat(kind).isEmpty());
+                .isEmpty();
     }
 
     @Test

@@ -99,7 +99,7 @@ class ExplanationTextTest {
 
         String words = "broker 3 has been slow for 7.0 s: it needed 120 ms; it returns to the ISR after keeping up for";
         assertThat(ExplanationText.of("t-0", 1, standing, absences)).contains(words);
-        assertThat(warnings.kinds().stream().flatMap(List::stream))
+        assertThat(warnings.kinds().values().stream().flatMap(List::stream))
                 .singleElement()
                 .asString()
                 .startsWith("t-0: " + words);

@@ -8,7 +8,8 @@ import io.tidemark.model.metadata.PossibleLoss;
 import io.tidemark.model.metadata.QuorumQuery;
 import io.tidemark.model.metadata.TopicState;
 import io.tidemark.node.ClusterCommand;
-import io.tidemark.node.DiskSpace;
+import io.tidemark.node.FindingKind;
+import io.tidemark.node.HealthFinding;
 import io.tidemark.node.MetricName;
 import io.tidemark.node.MetricSink;
 import io.tidemark.node.NodeFacts;
@@ -16,13 +17,14 @@ import io.tidemark.node.Page;
 import io.tidemark.node.Readiness;
 import io.tidemark.quorum.ratis.Difference;
 import io.tidemark.quorum.ratis.QuorumServer;
+import io.tidemark.quorum.status.ImageWarnings;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiFunction;
-import java.util.stream.Stream;
 
 /** Reports on a controller's health port: its metrics (R9.14), its problems and warnings, and whether it is ready. */
 final class ControllerHealth {
@@ -63,30 +65,41 @@ final class ControllerHealth {
         return Readiness.of(acts || follows, acts ? "acting" : follows ? "following" : "no active controller", facts);
     }
 
-    /** The page of warnings on a port that this controller owns. A broker's port already names the node's volumes. */
-    static Page.Answer volumeWarning(Path directory) {
-        return Page.Answer.text(
-                200, DiskSpace.warning(directory).map(line -> line + "\n").orElse(""));
+    /** The active controller warns of controllers that it has not heard from, of the last early purge, and of TLS with brokers. */
+    List<HealthFinding> warnings() {
+        long now = System.currentTimeMillis();
+        List<HealthFinding> warnings = new ArrayList<>(FindingKind.CONTROLLER_SILENT.ofEach(
+                ofOthers((voter, members) -> silent(voter, now, server.actsSinceMs()))));
+        server.earlyPurge().map(FindingKind.EARLY_PURGE::of).ifPresent(warnings::add);
+        warnings.addAll(FindingKind.HANDSHAKE_FAILS.ofEach(server.listenerWarnings()));
+        return warnings;
     }
 
-    /** The active controller warns of controllers that it has not heard from, and of the last early purge. */
-    List<String> warnings() {
-        long now = System.currentTimeMillis();
-        Stream<String> silent = ofOthers((voter, members) -> silent(voter, now, server.actsSinceMs())).stream();
-        return Stream.concat(silent, server.earlyPurge().stream()).toList();
+    /** Returns the warnings that {@code health} derives from the metadata. Empty unless this is the active controller. */
+    List<HealthFinding> ofMetadata() {
+        return server.leads()
+                ? ImageWarnings.of(
+                        server.status().image(),
+                        server.members().voters().stream()
+                                .map(QuorumQuery.Member::id)
+                                .toList())
+                : List.of();
     }
 
     /**
      * Problems, a line each: a lost directory. The active controller also names the controllers that do not keep up with
      * the metadata log, and second processes with a live broker's id.
      */
-    List<String> problems() {
+    List<HealthFinding> problems() {
         long now = System.currentTimeMillis();
-        Stream<String> behind =
-                ofOthers((voter, members) -> behind(voter, members.endIndex(), now, server.actsSinceMs())).stream();
-        Stream<String> ofOthers = Stream.concat(behind, server.brokerProblems().stream());
-        return Stream.concat(server.hasItsFiles() ? Stream.empty() : Stream.of(lost()), ofOthers)
-                .toList();
+        List<HealthFinding> problems = new ArrayList<>();
+        if (!server.hasItsFiles()) {
+            problems.add(FindingKind.CONTROLLER_DIRECTORY_LOST.of(lost()));
+        }
+        problems.addAll(FindingKind.CONTROLLER_BEHIND.ofEach(
+                ofOthers((voter, members) -> behind(voter, members.endIndex(), now, server.actsSinceMs()))));
+        problems.addAll(FindingKind.DUPLICATE_BROKER.ofEach(server.brokerProblems()));
+        return problems;
     }
 
     private String lost() {
@@ -162,10 +175,25 @@ final class ControllerHealth {
         sink.gauge(
                 MetricName.of("tidemark.controller", "PossibleLoss", "Partitions"),
                 PossibleLoss.partitions(PossibleLoss.in(image)));
+        comparable(status, sink);
         raft.collect(status, sink);
         if (acts) {
             members(sink);
             backup(image.backups().last(), sink);
+        }
+    }
+
+    /** Adds the values by which alerts compare the controllers, as {@code health} does. */
+    private void comparable(QuorumQuery.StatusAnswer status, MetricSink sink) {
+        server.landmark().ifPresent(landmark -> {
+            sink.gauge(MetricName.of("tidemark.controller", "MetadataLog", "DigestIndex"), landmark.index());
+            // The numbers of Prometheus have 53 bits.
+            sink.gauge(MetricName.of("tidemark.controller", "MetadataLog", "Digest"), landmark.digest() >>> 12);
+        });
+        if (!status.members().isEmpty()) {
+            sink.gauge(
+                    MetricName.of("tidemark.controller", "MetadataLog", "MembersDigest"),
+                    status.members().toString().hashCode());
         }
     }
 

@@ -9,6 +9,8 @@ import io.tidemark.config.QuorumVoter;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.NodeHeap;
 import io.tidemark.node.DirectoryException;
+import io.tidemark.node.DiskSpace;
+import io.tidemark.node.FindingKind;
 import io.tidemark.node.Founders;
 import io.tidemark.node.HealthServer;
 import io.tidemark.node.NodeDirectory;
@@ -63,7 +65,12 @@ public final class ControllerNode implements AutoCloseable {
         try {
             ControllerNode node = start(config, directory, fatal, health, true);
             if (health != null) {
-                health.add("/warnings", query -> ControllerHealth.volumeWarning(directory.path()));
+                // A broker's port already names the volumes of its node.
+                health.findings()
+                        .warnings(
+                                FindingKind.DISK_FILLING,
+                                () -> DiskSpace.warning(directory.path()).stream()
+                                        .toList());
                 health.add(NodeFacts.PATH, query -> ControllerHealth.facts(directory.path()));
                 health.ready(new RepairHealth(node.server, directory.path())::readiness);
                 CheckPages.add(health, new NodeConfig(Optional.of(config), Optional.empty()), node.server::image);
@@ -101,11 +108,12 @@ public final class ControllerNode implements AutoCloseable {
             if (health != null) {
                 RepairHealth told = new RepairHealth(server, directory.path());
                 health.add(told::collect);
-                health.problems(told::problems);
-                health.warnings(told::warnings);
+                health.findings().problems(told::problems);
+                health.findings().warnings(told::warnings);
+                health.findings().unlisted(told::ofMetadata);
                 if (owned) {
                     // A broker in this process warns of their clock.
-                    health.warnings(told::clockWarnings);
+                    health.findings().warnings(FindingKind.CLOCK_WRONG, told::clockWarnings);
                 }
                 identity.ifPresent(own -> health.report(own.certificates()));
             }
@@ -119,7 +127,8 @@ public final class ControllerNode implements AutoCloseable {
     private static void warn(Optional<String> openPorts, HealthServer health) {
         openPorts.ifPresent(LOG::warn);
         if (health != null) {
-            openPorts.ifPresent(health::warn);
+            health.findings()
+                    .warnings(FindingKind.PORT_OPEN, () -> openPorts.stream().toList());
         }
     }
 

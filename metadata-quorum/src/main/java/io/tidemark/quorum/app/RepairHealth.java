@@ -1,5 +1,7 @@
 package io.tidemark.quorum.app;
 
+import io.tidemark.node.FindingKind;
+import io.tidemark.node.HealthFinding;
 import io.tidemark.node.MetricName;
 import io.tidemark.node.MetricSink;
 import io.tidemark.node.Readiness;
@@ -39,18 +41,22 @@ final class RepairHealth {
         return current().map(ControllerHealth::readiness).orElse(ControllerHealth.OUTVOTED);
     }
 
-    List<String> problems() {
-        return Stream.concat(servers.problem().stream(), current().stream().flatMap(one -> one.problems().stream()))
+    List<HealthFinding> problems() {
+        return Stream.concat(
+                        servers.problem().map(FindingKind.METADATA_DIFFERS::of).stream(),
+                        current().stream().flatMap(one -> one.problems().stream()))
                 .toList();
     }
 
-    List<String> warnings() {
-        return Stream.of(
-                        servers.warning().stream().toList(),
-                        current().map(ControllerHealth::warnings).orElse(List.of()),
-                        servers.current().map(QuorumServer::listenerWarnings).orElse(List.of()))
-                .flatMap(List::stream)
+    List<HealthFinding> warnings() {
+        return Stream.concat(
+                        servers.warning().map(FindingKind.METADATA_REPAIRED::of).stream(),
+                        current().stream().flatMap(one -> one.warnings().stream()))
                 .toList();
+    }
+
+    List<HealthFinding> ofMetadata() {
+        return current().map(ControllerHealth::ofMetadata).orElse(List.of());
     }
 
     List<String> clockWarnings() {

@@ -3,6 +3,7 @@ package io.tidemark.quorum.ratis;
 import io.tidemark.config.QuorumVoter;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.QuorumQuery;
+import io.tidemark.model.metadata.Stamp;
 import io.tidemark.node.OtherClusterException;
 import io.tidemark.quorum.files.NodeFiles;
 import io.tidemark.quorum.files.RecoveryFile;
@@ -282,6 +283,14 @@ public final class QuorumServer implements AutoCloseable {
     /** Empty unless the other controllers have confirmed that this one's metadata differs from one of theirs. */
     public Optional<Difference> difference() {
         return machine.stamps().difference();
+    }
+
+    /**
+     * Returns the digest after the first entry of the latest five minutes. All controllers choose the same entry, so
+     * scrapes at different moments can be compared. Empty until this server has applied such an entry.
+     */
+    public Optional<Stamp> landmark() {
+        return machine.stamps().landmark();
     }
 
     /** Entries since this server started whose stamp differed from its own. Outside of fault tests each is a bug. */

@@ -13,7 +13,10 @@ import java.util.concurrent.atomic.AtomicLong;
  * result of the {@link Inquiry} that follows. Thread-safe.
  */
 final class StampCheck {
+    private static final long LANDMARK_MS = 300_000;
+
     private final StampTrail trail = new StampTrail();
+    private volatile Stamp landmark;
     /** The highest index at which a question contradicted this controller. */
     private final AtomicLong contradicted = new AtomicLong(-1);
 
@@ -30,9 +33,17 @@ final class StampCheck {
         suspectIfDifferent();
     }
 
+    /** See {@link QuorumServer#landmark}. Unlike the trail, it exists at every metadata level. */
+    Optional<Stamp> landmark() {
+        return Optional.ofNullable(landmark);
+    }
+
     /** See {@link StampTrail#apply}. */
     ClusterImage apply(ClusterImage image, long index, MetadataEntry entry) {
         ClusterImage after = trail.apply(image, index, entry);
+        if (after.timestampMs() / LANDMARK_MS != image.timestampMs() / LANDMARK_MS) {
+            landmark = new Stamp(index, after.digest());
+        }
         suspectIfDifferent();
         return after;
     }

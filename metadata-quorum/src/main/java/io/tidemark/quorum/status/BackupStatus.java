@@ -4,6 +4,8 @@ import io.tidemark.model.Quantities;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.Deletion;
 import io.tidemark.model.metadata.LastBackup;
+import io.tidemark.node.FindingKind;
+import io.tidemark.node.HealthFinding;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -43,6 +45,10 @@ public record BackupStatus(ClusterImage image, long nowMs) {
 
     /** Warns of a backup that is overdue or was incomplete. No warning names a topic. */
     public List<String> warnings() {
+        return HealthFinding.texts(findings());
+    }
+
+    List<HealthFinding> findings() {
         Optional<String> overdue = last().filter(last -> last.isOverdue(nowMs))
                 .map(last -> "a backup is overdue: the last one was " + ago(last.timeMs()) + ", and one is due every "
                         + Quantities.time(last.intervalMs())
@@ -53,7 +59,10 @@ public record BackupStatus(ClusterImage image, long nowMs) {
                                 ? "there is no complete one"
                                 : "the last complete one was " + ago(last.lastCompleteMs()))
                         + ". Mend the cause that 'tidemark backup create' printed, and back up again");
-        return Stream.concat(overdue.stream(), incomplete.stream()).toList();
+        return Stream.concat(
+                        overdue.map(FindingKind.BACKUP_OVERDUE::of).stream(),
+                        incomplete.map(FindingKind.BACKUP_INCOMPLETE::of).stream())
+                .toList();
     }
 
     Optional<Map<String, Object>> json() {

@@ -7,17 +7,17 @@ import io.tidemark.model.metadata.ConfigResource;
 import io.tidemark.model.metadata.Departure;
 import io.tidemark.model.metadata.Departures;
 import io.tidemark.model.metadata.DiskProblems;
-import io.tidemark.model.metadata.HeapLimit;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.PossibleLoss;
 import io.tidemark.model.metadata.QuorumQuery.StatusAnswer;
 import io.tidemark.model.metadata.TopicState;
+import io.tidemark.node.FindingKind;
+import io.tidemark.node.HealthFinding;
 import io.tidemark.node.NodeFacts;
 import io.tidemark.node.Versions;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -288,42 +288,52 @@ public record ClusterStatus(
      * comes first.
      */
     List<String> problems() {
-        List<String> problems =
-                new ArrayList<>(impacts().stream().map(ImpactGroup::words).toList());
-        if (image != null) {
-            RackStatus.waivers(partitions, absences()).forEach(line -> problems.add(line.text()));
-        }
-        // Nodes that already have a line.
-        Set<Integer> told = new HashSet<>();
-        for (Controller controller : controllers) {
-            if (!controller.reachable()) {
-                problems.add("controller " + controller.id() + " (" + controller.address() + ") does not answer: "
-                        + controller.problem());
-                told.add(controller.id());
-            }
-        }
-        if (leaderId < 0) {
-            problems.add(MissingLeader.doubt(controllers).orElse(Diagnosis.NO_CONTROLLER));
-        }
-        if (replicasDiverge()) {
-            problems.add("controllers that have applied the same entries hold different metadata");
-        }
-        membersDiffer().ifPresent(problems::add);
-        if (image != null && image.brokers().isEmpty()) {
-            problems.add("no broker is registered");
-        }
-        for (BrokerState broker : brokers()) {
-            if (!broker.active()) {
-                told.add(broker.id());
-                problems.add("broker " + broker.id() + " " + absences().state(broker.id()) + complaint(broker.id()));
-            }
-            problems.addAll(diskProblems(broker.id()));
-        }
+        List<String> problems = new ArrayList<>(HealthFinding.texts(ofCluster()));
+        // These nodes already have a line.
+        Set<Integer> told = Stream.concat(
+                        controllers.stream().filter(one -> !one.reachable()).map(Controller::id),
+                        brokers().stream().filter(one -> !one.active()).map(BrokerState::id))
+                .collect(Collectors.toSet());
         for (NodeAnswer node : nodes) {
             problems.addAll(told.contains(node.id()) ? node.furtherProblems() : node.problems());
         }
         if (image != null) {
-            problems.addAll(counts().problems());
+            problems.addAll(HealthFinding.texts(counts().problems()));
+        }
+        return problems;
+    }
+
+    private List<HealthFinding> ofCluster() {
+        List<HealthFinding> problems =
+                new ArrayList<>(impacts().stream().map(ImpactGroup::finding).toList());
+        if (image != null) {
+            RackStatus.waivers(partitions, absences())
+                    .forEach(line -> problems.add(FindingKind.RACKS_WAIVED.of(line.text())));
+        }
+        for (Controller controller : controllers) {
+            if (!controller.reachable()) {
+                problems.add(FindingKind.NODE_DOWN.of("controller " + controller.id() + " (" + controller.address()
+                        + ") does not answer: " + controller.problem()));
+            }
+        }
+        if (leaderId < 0) {
+            problems.add(FindingKind.NO_ACTIVE_CONTROLLER.of(
+                    MissingLeader.doubt(controllers).orElse(Diagnosis.NO_CONTROLLER)));
+        }
+        if (replicasDiverge()) {
+            problems.add(FindingKind.DIGESTS_DIFFER.of(
+                    "controllers that have applied the same entries hold different metadata"));
+        }
+        membersDiffer().map(FindingKind.MEMBERS_DIFFER::of).ifPresent(problems::add);
+        if (image != null && image.brokers().isEmpty()) {
+            problems.add(FindingKind.NO_BROKER.of("no broker is registered"));
+        }
+        for (BrokerState broker : brokers()) {
+            if (!broker.active()) {
+                problems.add(FindingKind.BROKER_FENCED.of(
+                        "broker " + broker.id() + " " + absences().state(broker.id()) + complaint(broker.id())));
+            }
+            problems.addAll(FindingKind.DISK_OFFLINE.ofEach(diskProblems(broker.id())));
         }
         return problems;
     }
@@ -353,28 +363,16 @@ public record ClusterStatus(
 
     /** Returns the records that may be missing and what may become a problem, a sentence each. */
     List<String> warnings() {
-        List<String> warnings = new ArrayList<>(LossStatus.warnings(losses(), ZoneId.systemDefault()));
+        List<HealthFinding> found = new ArrayList<>(
+                FindingKind.RECORDS_MAY_BE_MISSING.ofEach(LossStatus.warnings(losses(), ZoneId.systemDefault())));
         if (image != null) {
-            warnings.addAll(minIsrWarnings());
-            warnings.addAll(RackStatus.warnings(
-                    image,
-                    image.topics().values(),
-                    controllers.stream().map(Controller::id).toList()));
-            warnings.addAll(IdleSettings.warnings(image, any -> true));
-            warnings.addAll(UnheededFiles.of(image));
-            warnings.addAll(HeapLimit.warnings(image));
+            found.addAll(ImageWarnings.of(
+                    image, controllers.stream().map(Controller::id).toList()));
         }
-        warnings.addAll(backups().warnings());
+        found.addAll(backups().findings());
+        List<String> warnings = new ArrayList<>(HealthFinding.texts(found));
         nodes.forEach(node -> node.warnings().forEach(warning -> warnings.add("node " + node.id() + ": " + warning)));
         return warnings;
-    }
-
-    /** As on Kafka, a topic may ask for more replicas in sync than it has, and then gets what it has (B3). */
-    private List<String> minIsrWarnings() {
-        return image.topics().values().stream()
-                .sorted(Comparator.comparing(TopicState::name))
-                .flatMap(topic -> minIsrWarning(image, topic).stream())
-                .toList();
     }
 
     static Optional<String> minIsrWarning(ClusterImage image, TopicState topic) {

@@ -88,7 +88,7 @@ public final class Diagnosis {
                 .findFirst()
                 .ifPresent(example -> PartitionCounts.of(ailing, absences::isAbsent, Set.of())
                         .problems()
-                        .forEach(text -> lines.add(Line.about(example, text, false))));
+                        .forEach(found -> lines.add(Line.about(example, found.text(), false))));
         return lines;
     }
 

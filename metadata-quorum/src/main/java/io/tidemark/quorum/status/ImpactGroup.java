@@ -2,6 +2,8 @@ package io.tidemark.quorum.status;
 
 import io.tidemark.model.metadata.Absences;
 import io.tidemark.model.metadata.ClientImpact;
+import io.tidemark.node.FindingKind;
+import io.tidemark.node.HealthFinding;
 import io.tidemark.quorum.status.ClusterStatus.Partition;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -24,6 +26,13 @@ record ImpactGroup(ClientImpact impact, List<Partition> partitions) {
                 .map(group -> new ImpactGroup(group.getKey(), group.getValue()))
                 .sorted(Comparator.comparing(group -> group.impact.kind()))
                 .toList();
+    }
+
+    HealthFinding finding() {
+        return switch (impact.kind()) {
+            case READS_AND_WRITES -> FindingKind.PARTITIONS_OFFLINE.of(words());
+            case ACKS_ALL -> FindingKind.UNDER_MIN_ISR.of(words());
+        };
     }
 
     String words() {

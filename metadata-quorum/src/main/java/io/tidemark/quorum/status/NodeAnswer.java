@@ -2,6 +2,7 @@ package io.tidemark.quorum.status;
 
 import io.tidemark.config.HostPort;
 import io.tidemark.config.QuorumVoter;
+import io.tidemark.node.HealthFindings;
 import io.tidemark.node.HttpProbe;
 import io.tidemark.node.NodeFacts;
 import java.util.ArrayList;
@@ -37,8 +38,6 @@ record NodeAnswer(
 
     private static final String READY = "/readyz";
     private static final String ALIVE = "/livez?within=";
-    private static final String PROBLEMS = "/problems";
-    private static final String WARNINGS = "/warnings";
     /** More lines of one node are only counted. */
     private static final int MOST_LINES = 5;
 
@@ -117,8 +116,10 @@ record NodeAnswer(
     }
 
     private static List<NodeAnswer> ask(List<QuorumVoter> nodes, int loopPatienceMs) {
-        List<List<HttpProbe.Reply>> replies =
-                probe(nodes, List.of(READY, ALIVE + loopPatienceMs, PROBLEMS, WARNINGS), loopPatienceMs);
+        List<List<HttpProbe.Reply>> replies = probe(
+                nodes,
+                List.of(READY, ALIVE + loopPatienceMs, HealthFindings.PROBLEMS, HealthFindings.WARNINGS),
+                loopPatienceMs);
         List<NodeAnswer> answers = new ArrayList<>();
         for (int i = 0; i < nodes.size(); i++) {
             answers.add(of(

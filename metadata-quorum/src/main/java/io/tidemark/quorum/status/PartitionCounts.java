@@ -1,5 +1,7 @@
 package io.tidemark.quorum.status;
 
+import io.tidemark.node.FindingKind;
+import io.tidemark.node.HealthFinding;
 import io.tidemark.quorum.status.ClusterStatus.Partition;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,18 +61,20 @@ record PartitionCounts(
     }
 
     /** Returns a sentence for each problem that {@link ImpactGroup} does not name. */
-    List<String> problems() {
-        List<String> problems = new ArrayList<>();
+    List<HealthFinding> problems() {
+        List<HealthFinding> problems = new ArrayList<>();
         leaderSilent.stream()
                 .collect(Collectors.groupingBy(
                         partition -> partition.state().leader(), TreeMap::new, Collectors.toList()))
-                .forEach((leader, led) -> problems.add("reads and writes fail on " + PartitionNames.count(led)
-                        + ": the leader, broker " + leader + ", does not answer" + PartitionNames.examples(led)));
+                .forEach((leader, led) -> problems.add(FindingKind.NODE_DOWN.of(
+                        "reads and writes fail on " + PartitionNames.count(led) + ": the leader, broker " + leader
+                                + ", does not answer" + PartitionNames.examples(led))));
         List<Partition> lacking = underReplicated.stream()
                 .filter(partition -> !partition.underMinIsr())
                 .toList();
         if (!lacking.isEmpty()) {
-            problems.add(are(lacking) + " under-replicated" + nextLoss(lacking) + PartitionNames.examples(lacking));
+            problems.add(FindingKind.UNDER_REPLICATED.of(
+                    are(lacking) + " under-replicated" + nextLoss(lacking) + PartitionNames.examples(lacking)));
         }
         return problems;
     }

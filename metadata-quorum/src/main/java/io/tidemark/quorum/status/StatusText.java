@@ -63,7 +63,7 @@ final class StatusText {
         out.println(Quantities.count(status.image().topics().size(), "topic") + ", "
                 + Quantities.count(status.partitions().size(), "partition"));
         status.impacts().forEach(impact -> out.println(impact.words()));
-        status.counts().problems().forEach(out::println);
+        status.counts().problems().forEach(found -> out.println(found.text()));
         printSome(status.partitions().stream()
                 .filter(partition -> partition.underReplicated() || partition.underMinIsr())
                 .map(StatusText::line)

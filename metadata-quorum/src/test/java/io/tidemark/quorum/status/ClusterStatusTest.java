@@ -13,6 +13,7 @@ import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.QuorumQuery.StatusAnswer;
 import io.tidemark.model.metadata.QuorumReply;
+import io.tidemark.node.HealthFinding;
 import io.tidemark.quorum.status.ClusterStatus.Partition;
 import java.util.ArrayList;
 import java.util.List;
@@ -80,6 +81,7 @@ class ClusterStatusTest {
                 .doesNotContain("orders-5")
                 .hasSize(7);
         assertThat(counts.problems())
+                .extracting(HealthFinding::text)
                 .containsExactly(
                         "reads and writes fail on orders-6: the leader, broker 3, does not answer",
                         "2 partitions are under-replicated; acks=all will be refused on all of them if one more in-sync"

@@ -41,6 +41,7 @@ import io.tidemark.model.metadata.MetadataEntry;
 import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.QuorumReply;
+import io.tidemark.node.HealthFinding;
 import io.tidemark.node.MonoClock;
 import io.tidemark.node.Page;
 import java.io.IOException;
@@ -177,23 +178,25 @@ class HealthOfLoopsTest {
         PartitionHost host = led(0);
         led(1);
         ProblemsPage problems = new ProblemsPage(1, () -> image(1), partitions, id -> false);
-        assertThat(whileItTurns(problems).body()).isEmpty();
+        assertThat(lines(problems)).isEmpty();
         fail(host);
-        assertThat(whileItTurns(problems).body().lines())
+        assertThat(lines(problems))
                 .singleElement()
                 .asString()
                 .startsWith("orders-0: out of service until this broker is restarted. It is the leader, so clients"
                         + " cannot use the partition: ");
-        assertThat(whileItTurns(new ProblemsPage(1, () -> image(2), partitions, id -> false))
-                        .body())
+        assertThat(lines(new ProblemsPage(1, () -> image(2), partitions, id -> false)))
+                .singleElement()
+                .asString()
                 .startsWith("orders-0: out of service until this broker is restarted: ");
     }
 
     @Test
     void logThatCannotBeCreatedIsListedAsAProblem() throws Exception {
         broken(0);
-        assertThat(whileItTurns(new ProblemsPage(1, () -> ClusterImage.EMPTY, partitions, id -> false))
-                        .body())
+        assertThat(lines(new ProblemsPage(1, () -> ClusterImage.EMPTY, partitions, id -> false)))
+                .singleElement()
+                .asString()
                 .startsWith("orders-0: out of service until this broker is restarted: ");
     }
 
@@ -341,10 +344,9 @@ class HealthOfLoopsTest {
     }
 
     /** The lines of the page, without a warning about the disk of the machine that runs the test. */
-    private List<String> lines(Page page) {
-        return whileItTurns(page)
-                .body()
-                .lines()
+    private List<String> lines(Supplier<List<HealthFinding>> page) {
+        return whileItTurns(page).stream()
+                .map(HealthFinding::text)
                 .filter(line -> !line.contains("% of the volume of "))
                 .toList();
     }
