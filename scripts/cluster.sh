@@ -5,10 +5,10 @@
 #        scripts/cluster.sh --node-file FILE status|health|why|racks|safe-to-stop|console|check|bundle [ARGUMENTS]
 #        scripts/cluster.sh COMMAND --help
 #
-#   deploy [--tarball FILE] [--start]  installs Tidemark on the other machines of the inventory: builds a tarball, or
-#                     takes FILE (needed where there are no sources), copies it and configures the nodes. Running nodes
-#                     keep their version until they are restarted. --start formats the cluster if necessary, and starts
-#                     all nodes
+#   deploy [--tarball FILE] [--start]  installs this version of Tidemark, or FILE, on the machines of the inventory, and
+#                     configures the nodes. Running nodes keep their version until they are restarted. --start formats
+#                     the cluster if necessary, and starts all nodes. A new cluster that reaches beyond loopback is
+#                     secured, unless the inventory says "security none"
 #   check [--no-load] [--all] [--json]  examines the disks, the network, the processes, the store and the settings, before the first
 #                     start or beside clients. Exit status 1 if something can lose data or stop a node, and 3 if no node
 #                     could be examined. --no-load leaves out the speed of disks, links and the store. If all nodes are
@@ -108,16 +108,18 @@
 #   health-address N  prints the address of a node's port for health and metrics (docs/operating/monitoring.md)
 #
 # The inventory is TIDEMARK_INVENTORY, and if that is not set config/local-3x3.conf, which explains the format. DIR is
-# data/NAME for an inventory NAME.conf. DIR holds the nodes' generated properties, process ids, logs and data. Nodes on
-# other machines have theirs there; docs/operating/deploy.md explains what such a machine needs. --dry-run prints the commands
-# and runs none of them. Each command first names the cluster that it is for: on standard error if its output is for
+# ~/.local/state/tidemark/data/NAME for an inventory NAME.conf. It holds the generated properties, process ids, logs and
+# data of a cluster on this machine. Deployed nodes have theirs on their machines; docs/operating/deploy.md explains what
+# such a machine needs. --dry-run prints the commands and runs none of them.
+# Each command first names the cluster that it is for: on standard error if its output is for
 # programs.
 #
 # A secured cluster has its keys, and the files for its clients, in DIR/security. The tools use the operator's
 # certificate from there, unless TIDEMARK_OPERATOR names other properties.
 #
 # Environment: JAVA_HOME; TIDEMARK_CONTROLLER_HEAP_OPTS (-Xmx256m) and TIDEMARK_BROKER_HEAP_OPTS (-Xmx512m);
-# TIDEMARK_HEAP_OPTS (instead of both) and TIDEMARK_JVM_OPTS for every node; TIDEMARK_CLASSPATH to run other classes
+# TIDEMARK_HEAP_OPTS (instead of both), unless the inventory has a line "heap" for the node;
+# TIDEMARK_JVM_OPTS for every node, before the inventory's lines "jvm"; TIDEMARK_CLASSPATH to run other classes
 # than the built jars; TIDEMARK_TMP, where each node has a folder for temporary files (DIR/tmp; it must not be mounted
 # noexec); TIDEMARK_START_TIMEOUT_S and TIDEMARK_STOP_TIMEOUT_S (60, 30); TIDEMARK_SSH_OPTS, more options for ssh;
 # TIDEMARK_SSH_TIMEOUT_S (5), for a machine that does not answer; TIDEMARK_SSH_CONTROL_DIR, where connections are kept
@@ -300,6 +302,27 @@ pid_of() {
   echo "$pid"
 }
 
+# Finds the nodes of this machine that run without a process id in DIR, and writes that file again. Ends the script if the
+# default DIR has no cluster, but the nodes run from another folder, such as that of another package.
+find_processes() {
+  local id process file missing=
+  for id in "${ids[@]}"; do
+    ! is_here "$id" || [[ -e $data/run/node-$id.pid ]] || missing+="|$id"
+  done
+  [[ -n $missing && -d /proc/self && $dry_run == no ]] || return 0
+  while IFS= read -r process; do
+    process=${process%/cmdline}
+    [[ $(tr '\0' '\n' 2>/dev/null <"$process/cmdline") =~ (Broker|Controller)Main.((/.*)/config/node-([0-9]+)\.properties)$ ]] || continue
+    file=${BASH_REMATCH[2]} id=${BASH_REMATCH[4]}
+    if [[ ${BASH_REMATCH[3]} == "$data" ]]; then
+      mkdir -p "$data/run" && echo "${process#/proc/}" >"$(pid_file_of "$id")"
+    elif [[ -z $on && " ${named[*]} " != *" --data "* && ! -e $data/cluster.id && $process/ns/net -ef /proc/self/ns/net ]] \
+      && grep -Fxqs "controller.quorum.voters=$(controllers)" "$file"; then
+      die "the nodes of $inventory run from another folder; name it with: --data $(quoted "${file%/config/*}")"
+    fi
+  done < <(grep -lsE "/config/node-(${missing#|})\\.properties" /proc/[0-9]*/cmdline || true)
+}
+
 is_running() { pid_of "$1" >/dev/null; }
 is_gone() { ! is_running "$1" && ! is_ending "$1"; }
 
@@ -338,11 +361,12 @@ require_free_port() {
   fi
 }
 
-# If this machine does not know the cluster's id, asks the other machines for it.
+# If neither the inventory nor DIR has the cluster's id, asks the machines for it.
 require_formatted() {
-  [[ ! -r $data/cluster.id && $dry_run == no ]] || return 0
-  [[ -n $on || -z $(hosts_of "${ids[@]}") ]] || ask_nodes || true
+  [[ -z $(known_id) && $dry_run == no ]] || return 0
+  ask_nodes || true
   [[ -r $data/cluster.id ]] || die "the cluster in $data is not formatted; first run: $(hint format)"
+  [[ -n $on ]] || use_identity
 }
 
 # Stores the cluster's id $1 atomically: an interruption leaves no partial file.
@@ -351,13 +375,28 @@ keep_cluster_id() {
   mv "$data/cluster.id.$$" "$data/cluster.id"
 }
 
-cluster_id() { if [[ $dry_run == yes && ! -r $data/cluster.id ]]; then echo CLUSTER_ID; else cat "$data/cluster.id"; fi; }
+known_id() { if [[ -r $data/cluster.id ]]; then echo "$(<"$data/cluster.id")"; else echo "${of_cluster[cluster-id]:-}"; fi; }
+cluster_id() { known_id | sed 's/^$/CLUSTER_ID/'; }
+
+# Ends the script if the inventory or DIR has another id than $1. $2 says who has that id.
+require_same_cluster() {
+  [[ ${of_cluster[cluster-id]:-$1} == "$1" ]] || die "$2 the cluster $1, but $inventory has the line cluster-id ${of_cluster[cluster-id]}"
+  [[ ! -r $data/cluster.id || $(<"$data/cluster.id") == "$1" ]] || die "$2 the cluster $1, but $data belongs to $(<"$data/cluster.id")"
+}
+
+# Sets JVM_OPTIONS for node $1, with the heap and the options of the inventory. $2 is as for jvm_options.
+options_of_node() {
+  local heap=${of_cluster[heap $1]:-${of_cluster[heap ${role[$1]}]:-${of_cluster[heap all]:-}}}
+  [[ -z $heap ]] || local TIDEMARK_HEAP_OPTS=-Xmx$heap
+  local TIDEMARK_JVM_OPTS="${TIDEMARK_JVM_OPTS:-} ${of_cluster[jvm all]:-} ${of_cluster[jvm ${role[$1]}]:-} ${of_cluster[jvm $1]:-}"
+  jvm_options "${role[$1]}" "$(log_directory_of "$1")" "${@:2}"
+}
 
 # Sets LAUNCH to the command line of node $1.
 launch_command() {
   local main=io.tidemark.broker.app.BrokerMain
   [[ ${role[$1]} == broker ]] || main=io.tidemark.quorum.app.ControllerMain
-  jvm_options "${role[$1]}" "$(log_directory_of "$1")"
+  options_of_node "$1"
   node_java "$(temporary_of "$1")"
   LAUNCH=("${NODE_JAVA[@]}" "${JVM_OPTIONS[@]}" -cp "$CLASS_PATH" "$main" "$(properties_of "$1")")
 }
@@ -607,7 +646,7 @@ here_stand_in() {
   done
   require_java
   require_class_path
-  jvm_options "${role[$2]}" "$(log_directory_of "$2")" "-Dlog4j2.configurationFile=$ROOT/config/log4j2-tools.xml"
+  options_of_node "$2" "-Dlog4j2.configurationFile=$ROOT/config/log4j2-tools.xml"
   print_properties "$2" | ${TIDEMARK_LAUNCHER:+"$TIDEMARK_LAUNCHER" "$2"} "$JAVA" "${JVM_OPTIONS[@]}" \
     -cp "$CLASS_PATH" io.tidemark.broker.app.StandInMain "$1" "${all[@]}"
 }
@@ -625,19 +664,24 @@ signal_node() {
 declare -A state process marks path
 
 here_facts() {
-  local id mark found
+  local id mark found has_run=- secured=''
+  [[ ! -e $data/cluster.started ]] || has_run=started
+  ! was_secured || secured=secured
   for id in "$@"; do
     found=
-    for mark in meta.properties quorum.joining quorum.awaiting-image quorum.removed quorum.started; do
+    for mark in .lock meta.properties quorum.joining quorum.awaiting-image quorum.removed quorum.started; do
       has_several_disks "$id" || [[ ! -e ${directory[$id]}/$mark ]] || found+=$mark,
     done
     echo "node $id $(state_of "$id") $(pid_of "$id" || echo -) ,$found ${directory[$id]}"
+    # The directories know it too, and outlive the files of DIR.
+    [[ $found != *meta.properties,* ]] || sed -n 's/^cluster\.id=/cluster /p' "${directory[$id]}/meta.properties"
+    [[ ! $found =~ (quorum\.started|\.lock), && ! -d $(log_directory_of "$id") ]] || has_run=started
   done
-  echo "cluster $(cat "$data/cluster.id" 2>/dev/null || echo -)" "$([[ ! -e $data/cluster.started ]] || echo started)"
+  echo "cluster $(cat "$data/cluster.id" 2>/dev/null || echo -) $has_run $secured"
 }
 
 # Asks all machines, or those of the nodes "$@", for the state of their nodes; fails if any does not answer. Stores the
-# cluster's id, and whether the cluster was started, if another machine knows it.
+# cluster's id, and whether the cluster was started and secured, if a machine knows it.
 ask_nodes() {
   local answers complete=0 kind a b c d rest id of=("$@")
   [[ ${#of[@]} -gt 0 ]] || of=("${ids[@]}")
@@ -653,13 +697,11 @@ ask_nodes() {
     case $kind in
       node) state[$a]=$b process[$a]=$c marks[$a]=$d path[$a]=$rest ;;
       cluster)
-        [[ $a == - && $b != started ]] || mkdir -p "$data"
-        if [[ $a != - && ! -r $data/cluster.id ]]; then
-          keep_cluster_id "$a"
-        fi
-        [[ $a == - || $a == "$(<"$data/cluster.id")" ]] \
-          || die "a machine of $inventory has nodes of the cluster $a, but $data belongs to $(<"$data/cluster.id")"
+        [[ $a == - ]] || require_same_cluster "$a" "a machine of $inventory has nodes of"
+        [[ $a == - && $b != started && -z $c ]] || mkdir -p "$data"
+        [[ $a == - || -r $data/cluster.id ]] || keep_cluster_id "$a"
         [[ $b != started ]] || : >"$data/cluster.started"
+        [[ $c != secured ]] || : >"$data/cluster.secured"
         ;;
     esac
   done <<<"$answers"
@@ -676,6 +718,7 @@ up() { start_where_they_are "${ids[@]}"; }
 start_where_they_are() {
   local id
   require_formatted
+  require_no_secure_pending
   for id in "$@"; do
     # From here on a controller without a log is one that has lost it.
     [[ $dry_run == yes || ${role[$id]} != controller ]] || is_here "$id" || : >"$data/cluster.started"
@@ -723,6 +766,7 @@ format() {
   require_class_path
   [[ $dry_run == yes ]] || mkdir -p "$data"
   ask_nodes || die "nothing was formatted: not all machines answered"
+  [[ -n $cluster_id$image ]] || ! is_new || { choose_security; require_no_secure_pending; }
   if [[ -s $data/cluster.formatting ]]; then
     # The first format was interrupted. The directories that it has formatted belong to the same cluster and are kept.
     mode=again
@@ -731,7 +775,8 @@ format() {
     known=$(<"$data/cluster.id")
   fi
   [[ -z $known || -z $cluster_id || $cluster_id == "$known" ]] || die "$data already belongs to the cluster $known"
-  cluster_id=${known:-$cluster_id}
+  cluster_id=${known:-${cluster_id:-${of_cluster[cluster-id]:-}}}
+  [[ -z $cluster_id ]] || require_same_cluster "$cluster_id" "this would format"
   if [[ -n $image ]]; then
     format_from_image "$image" "$cluster_id"
     return
@@ -759,6 +804,7 @@ format() {
   if [[ $dry_run == no ]]; then
     keep_cluster_id "$cluster_id"
     rm -f "$data/cluster.formatting"
+    complete_inventory
   fi
 }
 
@@ -997,11 +1043,12 @@ ask_all() {
 
 health() {
   local id lost='' controllers
-  if [[ -e $data/cluster.started && $dry_run == no ]]; then
+  require_formatted
+  if [[ (-e $data/cluster.started || -n ${of_cluster[cluster-id]:-}) && $dry_run == no ]]; then
     mapfile -t controllers < <(of_role controller)
     ask_nodes "${controllers[@]}" || true
     for id in "${controllers[@]}"; do
-      [[ ${state[$id]} == unreachable ]] || has_mark "$id" meta.properties || lost+=,$id
+      [[ ${state[$id]} == unreachable || ! -e $data/cluster.started ]] || has_mark "$id" meta.properties || lost+=,$id
     done
   fi
   ask_all --health ${lost:+--lost "${lost#,}"} "$@"
@@ -1010,7 +1057,7 @@ health() {
 # Passes the command "$@", check or bundle, on to Java.
 examine() {
   local words=("$BIN/tidemark" cluster "$@" "--script=$BIN/cluster.sh" "${named[@]/#/--script=}" --controllers "$(controllers)"
-    --rpc "$(rpc)" "--cluster-id=$([[ ! -r $data/cluster.id ]] || cluster_id)" "--health-ports=$(health_addresses controller broker)")
+    --rpc "$(rpc)" "--cluster-id=$(known_id)" "--health-ports=$(health_addresses controller broker)")
   if [[ $dry_run == yes ]]; then quoted "${words[@]}"; else exec "${words[@]}"; fi
 }
 
@@ -1104,15 +1151,24 @@ fi
 [[ $inventory == /* ]] || inventory=$PWD/$inventory
 data=${data:-$(default_data_of "$inventory")}
 data=$(absolute "$(dirname "$data")")/$(basename "$data")
-if [[ -n $on ]]; then
-  mkdir -p "$data"
+if [[ -z $on ]]; then
+  require_text_file
+  read_inventory <"$inventory"
+  [[ ! -r $data/cluster.id ]] || require_same_cluster "$(<"$data/cluster.id")" "another inventory of this name needs another --data: $data belongs to"
+else
   inventory=$data/inventory.conf
   received=$(cat)
-  # On a full disk, deletes the nodes' reserves to make room; a node needs its reserve only at its start.
-  echo "$received" >"$inventory.$$" || { rm -f "$data"/*/"$RESERVE" && echo "$received" >"$inventory.$$"; }
-  mv "$inventory.$$" "$inventory"
+  read_inventory < <(echo "$received")
+  # systemd starts nodes from this copy, so a command that only looks must not replace it with a draft or an old inventory.
+  if [[ $command =~ ^(start|configure|format-nodes)$ ]]; then
+    [[ ! -r $data/cluster.id ]] || require_same_cluster "$(<"$data/cluster.id")" "$data belongs to"
+    mkdir -p "$data"
+    # On a full disk, deletes the nodes' reserves to make room; a node needs its reserve only at its start.
+    echo "$received" >"$inventory.$$" || { rm -f "$data"/*/"$RESERVE" && echo "$received" >"$inventory.$$"; }
+    mv "$inventory.$$" "$inventory"
+  fi
 fi
-read_inventory
+find_processes
 [[ $dry_run == no ]] || TIDEMARK_BUILT=yes
 if [[ -n $on ]]; then
   declare -F "here_${command//-/_}" >/dev/null || die "$command does not run on one machine alone"
@@ -1132,7 +1188,7 @@ fi
 name_cluster
 use_identity
 hold_cluster "$name" "$@"
-[[ ! $name =~ ^(deploy|up|start|restart|roll|run|unit|secure)$ ]] || warn_of_kafka_variables
+[[ ! $name =~ ^(deploy|up|start|restart|roll|run|unit|secure)$ ]] || { warn_of_kafka_variables; warn_of_own_variables; }
 case $command in
   deploy) deploy ;;
   format) format ;;
@@ -1160,8 +1216,8 @@ case $command in
       cluster_there "${host[${WORDS[0]}]}" logs "${WORDS[0]}" ${GIVEN[-f]:+-f}
     fi
     ;;
-  run) is_here "$1" || die "node $1 is on ${host[$1]}"; run_here "$1" ;;
-  unit) is_here "$1" || die "node $1 is on ${host[$1]}"; unit_text "$1" ;;
+  run) require_here "$1"; run_here "$1" ;;
+  unit) require_here "$1"; unit_text "$1" ;;
   directories) directories "$1" ;;
   disk) disk_command "$@" ;;
   bootstrap) bootstrap ;;

@@ -18,7 +18,7 @@ console() {
   found=$(java_tool "${JVM_OPTIONS[@]}" -XX:TieredStopAtLevel=1 -cp "$CLASS_PATH" io.tidemark.broker.health.ConsoleMain "$brokers")
   [[ $dry_run == no ]] || { echo "$found"; return; }
   read -r id address <<<"$found"
-  if is_here "$id" || [[ ! $address =~ ^(https?)://(127\.[0-9.]+|localhost|\[::1\]):([0-9]+)/$ ]]; then
+  if [[ -n ${own_host[${host[$id]}]:-} ]] || [[ ! $address =~ ^(https?)://(127\.[0-9.]+|localhost|\[::1\]):([0-9]+)/$ ]]; then
     echo "$address"
   elif [[ -n ${GIVEN[--no-tunnel]:-} ]]; then
     echo "$address on ${host[$id]}"

@@ -1,4 +1,4 @@
-# Installs Tidemark on the other machines of an inventory and configures their nodes; to be sourced by cluster.sh.
+# Installs Tidemark on the machines of an inventory and configures their nodes; to be sourced by cluster.sh.
 #
 # Each installation has its own folder, and a link points to the current one. A running process therefore keeps its jars
 # when another version is deployed.
@@ -7,17 +7,21 @@
 VERSIONS_KEPT=3
 
 deploy() {
-  local tarball=${GIVEN[--tarball]:-} hosts version name failed=() job
+  local tarball=${GIVEN[--tarball]:-} hosts version name failed=() job own=''
   local -A jobs=()
   hosts=$(hosts_of "${@:-${ids[@]}}")
   [[ -n $hosts ]] || die "nothing to deploy: all nodes of $inventory run on this machine"
   if [[ -n $tarball ]]; then
     [[ -r $tarball ]] || die "cannot read the tarball $tarball"
+  elif [[ ! -x $ROOT/scripts/dist.sh ]]; then
+    # A package packs itself, without the files that it has got since it was unpacked.
+    own=$data/tidemark-$(own_version).tar.gz tarball=$own
+    [[ $dry_run == yes ]] || (mkdir -p "$data" && cd "$ROOT" && shopt -s nullglob \
+      && tar -cf - ./{bin,config,docs,lib,runtim[e],*.md,broker-node,metadata-quorum,LICENSE,NOTICE,VERSION,COMMIT} | gzip -1n >"$own")
   elif [[ $dry_run == yes ]]; then
     quoted "$ROOT/scripts/dist.sh"
     tarball=$ROOT/target/tidemark.tar.gz
   else
-    [[ -x $ROOT/scripts/dist.sh ]] || die "deploy needs --tarball FILE, because the sources are not here"
     tarball=$("$ROOT/scripts/dist.sh") || exit 1
   fi
   version=$(basename "$tarball" .tar.gz)-$(if [[ -r $tarball ]]; then cksum_of "$tarball"; else echo DIGEST; fi)
@@ -31,12 +35,69 @@ deploy() {
     wait "${jobs[$name]}" || job=$?
     [[ $job -eq 0 ]] || failed+=("$name")
   done
+  [[ -z $own || $dry_run == yes ]] || rm "$own"
   [[ ${#failed[@]} -eq 0 ]] || die "deploy failed on: ${failed[*]}"
-  if [[ -n ${GIVEN[--start]:-} ]]; then
-    ask_nodes || die "no node was started: not all machines answered"
-    [[ -r $data/cluster.id ]] || format
+  [[ $# -eq 0 ]] || return 0
+  ask_nodes || die "Tidemark is installed, but not all machines answered; repeat the command"
+  if is_new; then choose_security; else complete_inventory; fi
+  [[ -n ${GIVEN[--start]:-} ]] || return 0
+  if [[ ${of_cluster[security]:-} == tls && (! -e $data/cluster.started || -e $data/cluster.securing) ]]; then
+    [[ $dry_run == yes ]] || { mkdir -p "$data" && : >"$data/cluster.securing"; }
+    secure
+    [[ $dry_run == yes ]] || rm "$data/cluster.securing"
+  else
+    [[ -r $data/cluster.id && ! -s $data/cluster.formatting ]] || format
     up
   fi
+}
+
+# Succeeds if no machine has a node of the cluster; needs ask_nodes. Ends the script if the inventory has an id then: an
+# empty cluster with that id would take the tier and the backups of the old one for its own.
+is_new() {
+  [[ ! -r $data/cluster.id && ! -s $data/cluster.formatting ]] || return 1
+  [[ -z ${of_cluster[cluster-id]:-} || $dry_run == yes ]] || die "no machine has a node of the cluster" \
+    "${of_cluster[cluster-id]}: check the folders in $inventory, and that the disks are mounted. For a new cluster, delete" \
+    "the line cluster-id"
+}
+
+# Decides on the security of a new cluster whose inventory is silent: one that other machines can reach is secured.
+choose_security() {
+  local id
+  [[ -z ${of_cluster[security]:-}${TIDEMARK_LAUNCHER:-} ]] && ! has_own_security || return 0
+  for id in "${ids[@]}"; do
+    ! is_loopback "${host[$id]}" || continue
+    (require_securable) || die "a new cluster beyond loopback is secured, unless $inventory has the line: security none"
+    add_to_inventory security tls
+  done
+}
+
+# Ends the script if the inventory asks for a secured cluster, and secure has not run yet.
+require_no_secure_pending() {
+  [[ ${of_cluster[security]:-} == tls && $dry_run == no ]] && ! was_secured && ask_nodes && ! was_secured || return 0
+  die "this cluster is to be secured, and has no certificates yet; this makes them and starts it: $(hint secure)." \
+    "For an open cluster, change the line \"security tls\" of $inventory to \"security none\""
+}
+
+# Adds to the inventory of a deployed cluster what every operator must know of it.
+complete_inventory() {
+  local security=none
+  [[ -n $(hosts_of "${ids[@]}") ]] || return 0
+  ! has_own_security || security=own
+  ! is_secured || security=tls
+  add_to_inventory cluster-id "$(cluster_id)"
+  [[ -n ${of_cluster[security]:-} ]] || add_to_inventory security "$security"
+}
+
+# Names the lines for the heaps and the options that only this shell knows.
+warn_of_own_variables() {
+  local of heap
+  [[ -n $(hosts_of "${ids[@]}") ]] || return 0
+  for of in controller broker; do
+    heap=$(own_heap_of "$of")
+    [[ ! $heap =~ -Xmx([0-9]+[mMgG]) || -n ${of_cluster[heap $of]:-${of_cluster[heap all]:-}} ]] \
+      || echo "only this shell knows the heap; add this line to $inventory: heap $of ${BASH_REMATCH[1]}" >&2
+  done
+  [[ -z ${TIDEMARK_JVM_OPTS:-} ]] || echo "only this shell knows TIDEMARK_JVM_OPTS; $inventory can have them in a line \"jvm all\"" >&2
 }
 
 # Prints a digest that is long enough to distinguish builds of one version.
@@ -177,6 +238,10 @@ ProtectSystem=full
 [Install]
 WantedBy=multi-user.target
 UNIT
+}
+
+require_here() {
+  is_here "$1" || die "node $1 is deployed on ${host[$1]}; its unit is there, in $(data_of "${host[$1]}")/config"
 }
 
 # Replaces this script by the process of node $1, for a service manager.

@@ -13,7 +13,9 @@ PASSED_ON=(TIDEMARK_CONTROLLER_HEAP_OPTS TIDEMARK_BROKER_HEAP_OPTS TIDEMARK_HEAP
 
 # Settings of hosts under "HOST KEY", from the inventory's lines "host HOST|all KEY=VALUE".
 declare -A host_setting
-declare -A is_local
+# The hosts that are this machine: "direct" if their nodes run from this installation and have their files in DIR, and
+# "deployed" if they are installed and operated like those of any other machine.
+declare -A own_host
 
 # Reads one line "host $1 KEY=VALUE ..." of the inventory; fails if it is invalid.
 read_host_line() {
@@ -42,13 +44,13 @@ own_addresses() {
   fi
 }
 
+is_loopback() { [[ $1 =~ ^(localhost|127\.[0-9.]+|::1)$ ]]; }
+
 # Succeeds if the host $1 is this machine: by its name, or because one of our addresses belongs to it.
 looks_local() {
   local address own
   set -- "${1//[\[\]]/}"
-  case $1 in
-    localhost | 127.* | ::1 | 0.0.0.0) return 0 ;;
-  esac
+  ! is_loopback "$1" && [[ $1 != 0.0.0.0 ]] || return 0
   [[ $1 != "$(hostname 2>/dev/null)" ]] || return 0
   own=$(own_addresses)
   ! grep -Fxq -- "$1" <<<"$own" || return 0
@@ -57,22 +59,33 @@ looks_local() {
   [[ $address == 127.* || $address == ::1 ]] || grep -Fxq -- "${address:-none}" <<<"$own"
 }
 
-# Succeeds if node $1 runs on this machine. Nodes of a launcher always do, whatever network it gives them.
-is_here() {
-  local name=${host[$1]}
-  [[ -z ${TIDEMARK_LAUNCHER:-} ]] || return 0
-  if [[ -n $on ]]; then
-    [[ $name == "$on" ]]
-    return
-  fi
-  if [[ -z ${is_local[$name]:-} ]]; then
-    is_local[$name]=no
-    ! looks_local "$name" || is_local[$name]=yes
-  fi
-  [[ ${is_local[$name]} == yes ]]
+# Fills own_host. Every operator must find a node in the same place, so a cluster on several machines, and a host with
+# folders of its own, is deployed here too. Nodes that have run from DIR stay there. Nodes of a launcher are always
+# direct, whatever network it gives them.
+find_own_hosts() {
+  local id name others=
+  for name in $(printf '%s\n' "${host[@]}" | sort -u); do
+    if [[ -n ${TIDEMARK_LAUNCHER:-} || $name == "$on" ]] || { [[ -z $on ]] && looks_local "$name"; }; then
+      own_host[$name]=direct
+    else
+      others=yes
+    fi
+  done
+  [[ -z $on${TIDEMARK_LAUNCHER:-} ]] || return 0
+  for name in "${!own_host[@]}"; do
+    [[ -z $(host_setting_of "$name" data)$(host_setting_of "$name" install) ]] \
+      && { [[ -z $others ]] || is_loopback "$name"; } || own_host[$name]=deployed
+  done
+  for id in "${ids[@]}"; do
+    [[ -z ${own_host[${host[$id]}]:-} || (! -e $(properties_of "$id") && ! -d $(log_directory_of "$id")) ]] \
+      || own_host[${host[$id]}]=direct
+  done
 }
 
-# Prints the other machines on which the nodes "$@" run, one per line.
+# Succeeds if this script itself starts and stops node $1.
+is_here() { [[ ${own_host[${host[$1]}]:-} == direct ]]; }
+
+# Prints the machines on which the nodes "$@" are deployed, one per line.
 hosts_of() {
   local id
   for id in "$@"; do
@@ -119,9 +132,18 @@ ssh_options() {
 }
 
 # Runs the shell command $2 on the host $1, with the file $3 as its input. Later commands share the connection, whose
-# process would keep our output open. So a separate ssh opens the connection first, without our output.
+# process would keep our output open. So a separate ssh opens the connection first, without our output. This machine needs
+# no ssh, unless its nodes belong to another user.
 over_ssh() {
   local problem
+  if [[ -n ${own_host[$1]:-} && $(host_setting_of "$1" user "$(id -un)") == "$(id -un)" ]]; then
+    if [[ $dry_run == yes ]]; then
+      echo "(cd && $(quoted sh -c "$2"))${3:+ <$(quoted "$3")}"
+    else
+      (cd && unset TIDEMARK_CLASSPATH && sh -c "$2") <"${3:-/dev/null}"
+    fi
+    return
+  fi
   ssh_options "$1"
   if [[ $dry_run == yes ]]; then
     echo "$(quoted ssh "${SSH_OPTIONS[@]}" "$1" "$(quoted sh -c "$2")")${3:+ <$(quoted "$3")}"
@@ -141,7 +163,7 @@ over_ssh() {
 
 # Runs cluster.sh on the host $1 with the command "${@:2}".
 cluster_there() {
-  local name=$1 variable program environment=(env "TIDEMARK_COMMAND=$TIDEMARK_COMMAND") flags status
+  local name=$1 variable program environment=(env "TIDEMARK_COMMAND=$TIDEMARK_COMMAND") flags status input=$inventory
   shift
   for variable in "${PASSED_ON[@]}"; do
     [[ -z ${!variable:-} ]] || environment+=("$variable=${!variable}")
@@ -149,7 +171,9 @@ cluster_there() {
   [[ -z $(host_setting_of "$name" java_home) ]] || environment+=("JAVA_HOME=$(host_setting_of "$name" java_home)")
   program=$(install_of "$name")/current/bin/cluster.sh
   flags="$(quoted --on "$name" --data) $(far "$(data_of "$name")")"
-  over_ssh "$name" "exec $(quoted "${environment[@]}" bash) $(far "$program") $flags $(quoted "$@")" "$inventory" || {
+  [[ $dry_run == yes ]] || input=/dev/stdin
+  over_ssh "$name" "exec $(quoted "${environment[@]}" bash) $(far "$program") $flags $(quoted "$@")" "$input" \
+    < <(for_another_machine) || {
     status=$?
     [[ $status -ne 127 ]] || echo "Tidemark is not installed in $(install_of "$name"); first run: $(hint deploy)" >&2
     return "$status"

@@ -15,11 +15,11 @@ ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd -P)
 # The folder of the scripts.
 BIN=$ROOT/scripts
 [[ -e $BIN/lib.sh ]] || BIN=$ROOT/bin
-# The folder for data, logs and reports by default: the installation, unless that belongs to the system.
+# The folder for data, keys and process ids, which must outlive a package or a clone.
+USER_STATE=${XDG_STATE_HOME:-~/.local/state}/tidemark
+# The folder for reports, and for the log of a node that runs from its file: the installation, unless that is the system's.
 STATE=$ROOT
-if [[ $ROOT == /usr/lib/tidemark || (! -w $ROOT && ! -e $ROOT/data) ]]; then
-  STATE=${XDG_STATE_HOME:-${HOME:-}/.local/state}/tidemark
-fi
+[[ $ROOT != /usr/lib/tidemark && (-w $ROOT || -e $ROOT/data) ]] || STATE=$USER_STATE
 [[ ${TIDEMARK_INVENTORY:-} != \~/* ]] || TIDEMARK_INVENTORY=$HOME/${TIDEMARK_INVENTORY:2}
 # The command tidemark as messages suggest it. The command itself sets TIDEMARK_LAUNCHED to the name that was typed.
 printf -v TIDEMARK_PROGRAM %q "${TIDEMARK_LAUNCHED:-$BIN/tidemark}"
@@ -94,8 +94,13 @@ own_commit() {
 # Prints the first line of a command: names the cluster with the inventory $1 and the data directory $2.
 cluster_line() { echo "cluster $(basename "$1" .conf) (inventory $1, data $2)"; }
 
-# Prints the default data directory of the cluster with the inventory $1.
-default_data_of() { echo "$STATE/data/$(basename "$1" .conf)"; }
+# Prints the default data directory of the cluster with the inventory $1, or of the node "standalone". One that the
+# installation already has stays in use.
+default_data_of() {
+  local name=${1##*/}
+  name=data/${name%.conf}
+  if [[ -d $ROOT/$name ]]; then echo "$ROOT/$name"; else echo "$USER_STATE/$name"; fi
+}
 
 # Prints the data directory of the cluster that the options "$@" of cluster.sh name.
 data_named_by() {

@@ -7,7 +7,8 @@
 #        scripts/tidemark.sh start [-daemon] FILE [--override KEY=VALUE ...]
 #        scripts/tidemark.sh start --from-env
 #
-# standalone formats a directory if it does not exist and starts a node with both roles in it (default data/standalone).
+# standalone formats a directory if it does not exist and starts a node with both roles in it. DIR is by default
+#   ~/.local/state/tidemark/data/standalone.
 #   Clients connect to 127.0.0.1:P (default 9092); the controller uses port P+1, health and metrics port P+1000
 #   (docs/operating/monitoring.md). Topics have one replica. Its log is DIR/logs/node.log. FILE is used instead of
 #   config/standalone.properties; its directory and its ports are replaced as above.
@@ -76,7 +77,8 @@ start_from_env() {
 }
 
 standalone() {
-  local data=$STATE/data/standalone port=9092 config=$ROOT/config/standalone.properties taken
+  local data port=9092 config=$ROOT/config/standalone.properties taken
+  data=$(default_data_of standalone)
   while [[ $# -gt 0 ]]; do
     case $1 in
       -h | --help) usage; exit 0 ;;

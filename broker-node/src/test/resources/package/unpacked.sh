@@ -10,7 +10,7 @@ cp "$2" 'my tidemark/config/local-3x3.conf'
 ln -s "$PWD/my tidemark/bin/tidemark" path/tidemark
 ln -s /bin/false path/mvn
 ln -s /bin/false path/java
-export PATH=$PWD/path:$PATH
+export PATH=$PWD/path:$PATH XDG_STATE_HOME="$PWD/my state"
 unset JAVA_HOME
 trap 'tidemark cluster down' EXIT
 
@@ -40,7 +40,7 @@ prints 'the cluster is secured' tidemark cluster secure
 prints zstd tidemark consume orders --until end
 prints orders tidemark kafka topics --list
 prints healthy tidemark cluster wait-healthy
-prints healthy tidemark cluster health --node-file 'my tidemark/data/local-3x3/config/node-1.properties'
-prints '^$' cat 'my tidemark'/data/local-3x3/logs/node-*/stderr.log
+prints healthy tidemark cluster health --node-file 'my state/tidemark/data/local-3x3/config/node-1.properties'
+prints '^$' cat 'my state'/tidemark/data/local-3x3/logs/node-*/stderr.log
 prints stopped tidemark cluster down
 prints leader-killed tidemark drill run leader-killed

@@ -76,7 +76,7 @@ class MigrationRecipeTest {
         run(0, commandsOf("4. Switch"));
         Map<String, String> moved = kafka.client("app");
         moved.put("bootstrap.servers", run(0, "tidemark cluster bootstrap").strip());
-        moved.put("ssl.truststore.location", root + "/data/local-3x3/security/users/admin/ca.pem");
+        moved.put("ssl.truststore.location", root + "/" + ScratchTree.DATA + "/security/users/admin/ca.pem");
         shop.work(moved, state);
         assertThat(run(1, commandsOf("Back again"))).contains("has records that the source lacks");
 

@@ -19,11 +19,16 @@ public final class ScratchTree {
     /** The real source tree. */
     public static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
 
+    /** The folder of the default cluster, relative to the copy, which is also the user's home. */
+    public static final String DATA = ".local/state/tidemark/data/local-3x3";
+
     private final Path tree;
     private final Map<String, String> environment = new HashMap<>(NodeClasses.environment());
 
     public ScratchTree(Path tree) throws IOException {
         this.tree = tree;
+        environment.put("HOME", tree.toString());
+        environment.put("XDG_STATE_HOME", "");
         Path scripts = Files.createDirectory(tree.resolve("scripts"));
         try (Stream<Path> files = Files.list(ROOT.resolve("scripts"))) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
@@ -58,6 +63,6 @@ public final class ScratchTree {
     }
 
     public void stopCluster() throws IOException, InterruptedException {
-        run("! test -e data/local-3x3 || scripts/tidemark cluster down");
+        run("! test -e " + DATA + " || scripts/tidemark cluster down");
     }
 }

@@ -165,7 +165,8 @@ abstract class ClusterScriptCases {
             + " 1|health-address 1|console|secure|secure rotate|secure rotate 2 --valid 1d|secure rotate --issuers finish"
             + "|secure status --json|secure check h:1|user add shop --produce t|user remove shop|user list"
             + "|check|check --no-load --json|bundle|bundle FOLDER/incident.zip --since 2h|stand-in 1 profile"
-            + "|stand-in 105 profile|racks|racks --json";
+            + "|stand-in 105 profile|racks|racks --json|diff|diff --json|secure timer"
+            + "|operator add anna FOLDER/anna.pem|operator remove anna|operator list";
 
     static Stream<String> dryCommands() {
         return Stream.of(DRY.split("\\|"));

@@ -103,6 +103,7 @@ class DiskInventoryTest {
         standInForSsh();
         inventory(
                 "host all install=" + root + " data=" + root + "/far",
+                "security none",
                 "101 controller 192.0.2.1 19101 c",
                 "1 broker 192.0.2.1 9092 a," + root + "/b");
         cluster(0, "format");

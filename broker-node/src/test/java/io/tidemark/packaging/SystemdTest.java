@@ -105,6 +105,7 @@ class SystemdTest {
         List<String> lines = new ArrayList<>(List.of(
                 "host all user=tidemark install=/opt/tidemark data=/var/lib/tidemark",
                 "host all identity=" + key + " known_hosts=" + knownHosts,
+                "security none",
                 "set all default.replication.factor=3",
                 "set all min.insync.replicas=2"));
         for (int node : NODES) {

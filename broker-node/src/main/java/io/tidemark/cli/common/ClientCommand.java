@@ -57,7 +57,7 @@ public abstract class ClientCommand implements Callable<Integer> {
     @Option(
             names = "--data",
             paramLabel = "DIR",
-            description = "the inventory's data directory, if that is not data/NAME")
+            description = "the inventory's data directory, if tidemark cluster gets one")
     private String data;
 
     @Option(

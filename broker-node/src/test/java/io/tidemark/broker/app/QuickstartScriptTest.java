@@ -90,7 +90,7 @@ class QuickstartScriptTest {
         for (String command : commands(parts[2])) {
             succeeds(command);
         }
-        assertThat(tree.resolve("data/local-3x3")).doesNotExist();
+        assertThat(tree.resolve(ScratchTree.DATA)).doesNotExist();
     }
 
     /** Runs the commands of a part of a page as they are, but for the inventory and the port. */

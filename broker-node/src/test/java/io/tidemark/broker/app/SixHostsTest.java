@@ -255,6 +255,7 @@ class SixHostsTest {
                             ? "10" + n + " controller 10.99.0." + n + " 19101 controller"
                             : n - 3 + " broker 10.99.0." + n + " 19092 broker broker.rack=r" + (n - 3));
         }
+        lines.add("security none");
         lines.add("set all default.replication.factor=3");
         lines.add("set all min.insync.replicas=2");
         Files.write(directory.resolve("six.conf"), lines);

@@ -56,7 +56,7 @@ class RetireTest {
         String dead = leader.equals("1") ? "2" : "1";
         tidemark(0, "cluster kill " + dead);
         Path copy = Files.copy(inventory, tree.resolve("my copy.conf"));
-        assertThat(tidemark(0, "retire " + dead + " --wait --inventory='my copy.conf' --data data/local-3x3"))
+        assertThat(tidemark(0, "retire " + dead + " --wait --inventory='my copy.conf' --data " + ScratchTree.DATA))
                 .contains("broker " + dead + " is retired and unregistered");
         assertThat(copy).content().contains("# retired: " + dead);
         assertThat(inventory).content().doesNotContain("# retired: " + dead);
@@ -71,7 +71,7 @@ class RetireTest {
         tidemark(0, "retire 3 --wait" + alias);
         assertThat(inventory).content().contains("# retired: 3");
 
-        Files.writeString(tree.resolve("data/local-3x3/cluster.id"), "another\n");
+        Files.writeString(tree.resolve(ScratchTree.DATA + "/cluster.id"), "another\n");
         tidemark(0, "retire 2 --wait" + alias);
         assertThat(inventory).content().doesNotContain("# retired: 2");
     }
