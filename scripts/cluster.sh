@@ -67,9 +67,10 @@
 #   secure            turns a new or stopped cluster into one whose ports are all encrypted and authenticated: creates
 #                     certificates and the user admin, starts the nodes, and tries an allowed and a refused message.
 #                     Keeps the data, and raises the metadata level if users need that. Repeat it if it was interrupted
-#   secure rotate [N...] [--valid TIME] [--issuers begin|finish]  renews the certificates of all nodes, or of the nodes
-#                     N, without a restart. TIME is like 90d or 12h (365d). --issuers replaces the issuers too: after
-#                     begin, both are trusted and all clients need their new files; finish locks out the old issuers
+#   secure rotate [N...] [--due] [--valid TIME] [--issuers begin|finish]  renews the certificates of all nodes, or of the
+#                     nodes N, without a restart. TIME is like 90d or 12h; without it they last 9 to 12 months, and end on
+#                     different days. --due renews only those that end within 60 days. --issuers replaces the issuers too:
+#                     after begin, both are trusted and all clients need their new files; finish locks out the old issuers
 #   secure status [--json]  shows what expires when, what each port speaks, and who may do what; exit status 1 if
 #                     something is open or expires within 30 days
 #   secure check HOST:PORT [FILE] [--json]  shows what a port speaks, its certificate and its SASL mechanisms; with the
@@ -114,8 +115,9 @@
 # Each command first names the cluster that it is for: on standard error if its output is for
 # programs.
 #
-# A secured cluster has its keys, and the files for its clients, in DIR/security. The tools use the operator's
-# certificate from there, unless TIDEMARK_OPERATOR names other properties.
+# A secured cluster has one secret: the file of the inventory's line "secret", or of TIDEMARK_SECRET
+# (docs/operating/team.md). The tools use the operator's certificate from it, unless TIDEMARK_OPERATOR names other
+# properties. The files for clients are in DIR/security.
 #
 # Environment: JAVA_HOME; TIDEMARK_CONTROLLER_HEAP_OPTS (-Xmx256m) and TIDEMARK_BROKER_HEAP_OPTS (-Xmx512m);
 # TIDEMARK_HEAP_OPTS (instead of both), unless the inventory has a line "heap" for the node;
@@ -129,6 +131,9 @@
 set -euo pipefail
 # shellcheck source-path=SCRIPTDIR source=lib.sh
 source "$(dirname "$0")/lib.sh"
+
+# Other users of the machine must not read what a node writes. Java cannot set this.
+umask o=
 
 START_TIMEOUT_S=${TIDEMARK_START_TIMEOUT_S:-60}
 STOP_TIMEOUT_S=${TIDEMARK_STOP_TIMEOUT_S:-30}
@@ -265,6 +270,7 @@ write_properties() {
   (umask 077 && : >"$file.tmp")
   print_properties "$id" >"$file.tmp"
   mv "$file.tmp" "$file"
+  ! is_opened || rm -f "$data/cluster.secured"
 }
 
 print_properties() {
@@ -902,7 +908,7 @@ send_directory() {
     tar -czf "$2.tar.gz" -C "$2" . || return
   fi
   told_of "${host[$1]}" over_ssh "${host[$1]}" "rm -rf $place.new && mkdir -p $place.new \
-&& tar -xzf - -C $place.new && { test ! -e $place || mv $place $place.before-\$(date +%Y%m%d%H%M%S)-\$\$; } \
+&& tar -xzf - -C $place.new && { test ! -e $place || { chmod go= $place && mv $place $place.before-\$(date +%Y%m%d%H%M%S)-\$\$; }; } \
 && mv $place.new $place" "$2.tar.gz"
 }
 
@@ -1122,8 +1128,8 @@ name_cluster() {
   local line
   [[ -z ${TIDEMARK_NAMED:-} ]] || return 0
   line=$(cluster_line "$inventory" "$data")
-  case $command in
-    run | unit | logs | bootstrap | controllers | brokers | nodes | rpc | cluster-id | directory | directories \
+  case $name in
+    "secure timer" | run | unit | logs | bootstrap | controllers | brokers | nodes | rpc | cluster-id | directory | directories \
       | health-address | console | stand-in)
       echo "$line" >&2
       ;;

@@ -20,10 +20,13 @@ has_own_security() {
     && "${settings[*]} ${own_settings[*]}" =~ (keystore\.(location|key)|sasl\.enabled\.mechanisms|authorizer\.class\.name)= ]]
 }
 
+# Succeeds if the inventory says twice that a secured cluster is to be open again.
+is_opened() { [[ ${of_cluster[security]:-} == none && " ${settings[*]} " == *" all security.waive=all "* ]]; }
+
 # Succeeds if a machine has said that the cluster was secured, or the directory of a node on this machine says so.
 was_secured() {
   local id
-  [[ ${of_cluster[security]:-} != own ]] || return 1
+  [[ ${of_cluster[security]:-} != own ]] && ! is_opened || return 1
   [[ ! -e $data/cluster.secured ]] || return 0
   # A node with certificates of the user's own has the same mark.
   ! has_own_security || return 1

@@ -32,6 +32,9 @@ source "$(dirname "$0")/commands.sh"
 # shellcheck source-path=SCRIPTDIR source=kafka-variables.sh
 source "$(dirname "$0")/kafka-variables.sh"
 
+# Other users of the machine must not read what a node writes. Java cannot set this.
+umask o=
+
 LOG_OPTION=
 
 format() {

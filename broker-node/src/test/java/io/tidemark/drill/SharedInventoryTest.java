@@ -200,6 +200,18 @@ class SharedInventoryTest {
     }
 
     @Test
+    void returnToAnOpenClusterNeedsBothLines() throws Exception {
+        Files.writeString(inventory, LOCAL + "security none\nset all security.waive=all\n");
+        Path mark = Files.createFile(Files.createDirectories(folderOf("ann")).resolve("cluster.secured"));
+
+        as("ann", 0, "format");
+        assertThat(folderOf("ann").resolve("config/node-1.properties"))
+                .content()
+                .contains("PLAINTEXT");
+        assertThat(mark).doesNotExist();
+    }
+
+    @Test
     void dataLiesOutsideThePackageUnlessItIsThereAlready() throws Exception {
         Path bin = Files.createDirectories(root.resolve("package/bin"));
         try (Stream<Path> scripts = Files.list(SCRIPTS)) {

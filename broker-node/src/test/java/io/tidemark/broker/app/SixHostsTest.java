@@ -137,7 +137,7 @@ class SixHostsTest {
     }
 
     private void stoppedNodesAreExaminedOverSsh() throws Exception {
-        assertThat(cluster("check", "--no-load").output())
+        assertThat(cluster("check", "--no-load", "--all").output())
                 .contains("broker 2: It is stopped", "controller 103: It reaches 5 ports")
                 .as("without a controller, only the topics and backups are left out")
                 .contains("The topics and backups were not examined", ", 1 not examined");
