@@ -308,23 +308,24 @@ pid_of() {
   echo "$pid"
 }
 
-# Finds the nodes of this machine that run without a process id in DIR, and writes that file again. Ends the script if the
-# default DIR has no cluster, but the nodes run from another folder, such as that of another package.
+# Finds the nodes of this machine that run without a process id in DIR, and writes that file again. Ends the script if a
+# node runs from a folder that this command does not know, such as that of another package.
 find_processes() {
-  local id process file missing=
+  local id process folder missing=
   for id in "${ids[@]}"; do
-    ! is_here "$id" || [[ -e $data/run/node-$id.pid ]] || missing+="|$id"
+    [[ -z ${own_host[${host[$id]}]:-} || -e $data/run/node-$id.pid ]] || missing+="|$id"
   done
   [[ -n $missing && -d /proc/self && $dry_run == no ]] || return 0
   while IFS= read -r process; do
     process=${process%/cmdline}
-    [[ $(tr '\0' '\n' 2>/dev/null <"$process/cmdline") =~ (Broker|Controller)Main.((/.*)/config/node-([0-9]+)\.properties)$ ]] || continue
-    file=${BASH_REMATCH[2]} id=${BASH_REMATCH[4]}
-    if [[ ${BASH_REMATCH[3]} == "$data" ]]; then
+    [[ $(tr '\0' '\n' 2>/dev/null <"$process/cmdline") =~ (Broker|Controller)Main.(/.*)/config/node-([0-9]+)\.properties$ ]] || continue
+    folder=${BASH_REMATCH[2]} id=${BASH_REMATCH[3]}
+    if [[ $folder == "$data" ]]; then
       mkdir -p "$data/run" && echo "${process#/proc/}" >"$(pid_file_of "$id")"
-    elif [[ -z $on && " ${named[*]} " != *" --data "* && ! -e $data/cluster.id && $process/ns/net -ef /proc/self/ns/net ]] \
-      && grep -Fxqs "controller.quorum.voters=$(controllers)" "$file"; then
-      die "the nodes of $inventory run from another folder; name it with: --data $(quoted "${file%/config/*}")"
+    elif [[ " ${named[*]} " != *" --data "* || -n $on ]] && [[ $process/ns/net -ef /proc/self/ns/net && ! -e $folder/inventory.conf ]] \
+      && [[ ! -e $(properties_of "$id") || -n $on ]] && grep -Fxqs "controller.quorum.voters=$(controllers)" "$folder/config/node-$id.properties"; then
+      die "node $id runs from another folder of its machine; name that there with --data $(quoted "$folder")" \
+        "(docs/operating/deploy.md#nodes-on-this-machine)"
     fi
   done < <(grep -lsE "/config/node-(${missing#|})\\.properties" /proc/[0-9]*/cmdline || true)
 }

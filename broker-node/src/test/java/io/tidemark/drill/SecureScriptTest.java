@@ -179,7 +179,7 @@ class SecureScriptTest {
     }
 
     /** Returns a port from which both nodes find all their ports free. */
-    private static int freePorts() {
+    static int freePorts() {
         return IntStream.range(15_000, 16_000)
                 .filter(first -> IntStream.of(0, 1, 1_000, 1_001, 2_000, 3_000).allMatch(more -> isFree(first + more)))
                 .findFirst()
