@@ -7,7 +7,8 @@
 #       static_configs:
 #         - targets: ["kafka-1:10092", "kafka-2:10092", "controller-1:10101"]
 #
-# tidemark cluster health-address N prints the address of node N. For a secured cluster, start from prometheus-secured.yml.
+# tidemark cluster health-address N prints the address of node N.
+# For a secured cluster, start from prometheus-secured.yml.
 #
 # Every problem and warning of tidemark cluster health has an alert here; docs/reference/alerts.md lists them. Page for
 # the severity critical. A warning can wait for the morning, and info is a setting that may be intended.

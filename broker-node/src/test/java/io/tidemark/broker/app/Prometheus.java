@@ -44,7 +44,6 @@ public final class Prometheus implements AutoCloseable {
     /** @param page the path that is scraped */
     public static Prometheus start(Path folder, String page, List<Integer> targets, List<Path> rules)
             throws IOException, InterruptedException {
-        String program = TestSoftware.PROMETHEUS.program("prometheus");
         String config = """
                 global: {scrape_interval: 2s, scrape_timeout: 2s, evaluation_interval: 1s}
                 rule_files: [%s]
@@ -57,6 +56,13 @@ public final class Prometheus implements AutoCloseable {
                         rules.stream().map(Path::toString).collect(Collectors.joining(", ")),
                         page,
                         targets.stream().map(port -> "'127.0.0.1:" + port + "'").collect(Collectors.joining(", "))));
+        return start(file);
+    }
+
+    /** Starts with that configuration, and keeps its data beside it. */
+    static Prometheus start(Path file) throws IOException, InterruptedException {
+        String program = TestSoftware.PROMETHEUS.program("prometheus");
+        Path folder = file.getParent();
         String address = "127.0.0.1:" + FreePorts.next();
         Path output = folder.resolve("prometheus.out");
         Process process = new ProcessBuilder(

@@ -113,11 +113,7 @@ class PrometheusAlertsTest {
         }
         createTopics();
         prometheus = Prometheus.start(
-                root,
-                targets,
-                List.of(
-                        hastened(SHIPPED, Files.readString(Path.of("..", "config", SHIPPED))),
-                        hastened(CUSTOMARY, customary())));
+                root, targets, List.of(hastened(SHIPPED, shipped()), hastened(CUSTOMARY, customary())));
     }
 
     @AfterEach
@@ -138,6 +134,12 @@ class PrometheusAlertsTest {
                 rules.replaceAll("for: \\d+m", "for: 0s")
                         .replaceAll("\\[\\d+m]", "[10s]")
                         .replace("idle_percent < 0.3", "idle_percent < 0.6"));
+    }
+
+    /** Leaves the group of findings to {@code AlertRulesTest} and {@link AlertsOfRealNodesTest}. */
+    private static String shipped() throws IOException {
+        String rules = Files.readString(Path.of("..", "config", SHIPPED));
+        return rules.substring(0, rules.indexOf("  - name: tidemark-findings"));
     }
 
     private static String customary() throws IOException {
