@@ -21,7 +21,9 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} does not answer. See docs/operating/troubleshooting.md#a-node-has-shut-down"
-          description: "Look at the end of its log (tidemark cluster logs N) and start it again (tidemark cluster start N)."
+          description: >-
+            Look at the end of its log (tidemark cluster logs N) and start it again (tidemark cluster start N). If it
+            runs, the page of targets in Prometheus says why the scrape fails, such as for an old token.
 
       # A node without the metric counts as 0, so that the alert also fires if no controller is left.
       - alert: TidemarkNoActiveController
@@ -760,6 +762,15 @@ groups:
             See docs/reference/cluster-defaults.md#files-that-disagree
           description: >-
             tidemark cluster health names the key and the nodes. Give them one value, and restart those that change.
+
+      # No node knows the inventory. A job of yours must report this series: docs/reference/alerts.md#a-pending-roll
+      - alert: TidemarkRollPending
+        expr: tidemark_health_findings{kind="roll-pending"} > 0
+        for: 60m
+        labels: {severity: info}
+        annotations:
+          summary: "The running nodes differ from their inventory. See docs/reference/alerts.md#a-pending-roll"
+          description: "tidemark cluster diff shows how. Apply the change with tidemark cluster roll."
 
       - alert: TidemarkSettingWithoutEffect
         expr: max by (job) (tidemark_health_findings{kind="setting-without-effect"}) > 0

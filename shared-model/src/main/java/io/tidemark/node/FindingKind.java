@@ -15,6 +15,8 @@ public enum FindingKind {
     /** An event loop is blocked, or the node cannot examine itself for another reason. */
     NODE_STUCK,
     NODE_NOT_READY,
+    /** A health port refuses the caller. Prometheus takes such a node for down. */
+    NODE_UNREAD,
     BROKER_FENCED,
     NO_BROKER,
     DUPLICATE_BROKER,
@@ -90,6 +92,8 @@ public enum FindingKind {
     MIN_ISR_TOO_HIGH,
     RACKS_AT_RISK,
     FILES_DISAGREE,
+    /** No node knows the inventory, so the series of this kind comes from a job that runs {@code cluster diff}. */
+    ROLL_PENDING,
     SETTING_WITHOUT_EFFECT;
 
     /** The value of the metric's label {@code kind}, such as {@code disk-full}. */

@@ -12,12 +12,15 @@ import java.util.Map;
 final class ShippedAlerts {
     static final Path FILE = Path.of("..", "config", "prometheus-alerts.yml").toAbsolutePath();
 
+    private static final String SCRAPE_FAILS = "up a 0\nkafka_controller_kafkacontroller_activecontrollercount b 1";
+
     /**
      * The kinds whose alerts read other metrics than the count of findings, each with the series of a cluster in that
      * state. A line has a name, the node and the value.
      */
     static final Map<FindingKind, String> MEASURED = Map.ofEntries(
-            Map.entry(FindingKind.NODE_DOWN, "up a 0\nkafka_controller_kafkacontroller_activecontrollercount b 1"),
+            Map.entry(FindingKind.NODE_DOWN, SCRAPE_FAILS),
+            Map.entry(FindingKind.NODE_UNREAD, SCRAPE_FAILS),
             Map.entry(FindingKind.NO_ACTIVE_CONTROLLER, "kafka_controller_kafkacontroller_activecontrollercount a 0"),
             Map.entry(FindingKind.BROKER_FENCED, "kafka_controller_kafkacontroller_fencedbrokercount a 1"),
             Map.entry(FindingKind.NO_BROKER, """

@@ -363,6 +363,11 @@ public record ClusterStatus(
 
     /** Returns the records that may be missing and what may become a problem, a sentence each. */
     List<String> warnings() {
+        return warnings(List.of());
+    }
+
+    /** @param further what the command has found by other means; each needs a kind, and so an alert */
+    List<String> warnings(List<HealthFinding> further) {
         List<HealthFinding> found = new ArrayList<>(
                 FindingKind.RECORDS_MAY_BE_MISSING.ofEach(LossStatus.warnings(losses(), ZoneId.systemDefault())));
         if (image != null) {
@@ -372,6 +377,7 @@ public record ClusterStatus(
         found.addAll(backups().findings());
         List<String> warnings = new ArrayList<>(HealthFinding.texts(found));
         nodes.forEach(node -> node.warnings().forEach(warning -> warnings.add("node " + node.id() + ": " + warning)));
+        warnings.addAll(HealthFinding.texts(further));
         return warnings;
     }
 
