@@ -35,6 +35,9 @@ import org.slf4j.LoggerFactory;
  * before the node starts its work, so that a long recovery can be watched. {@link HealthGate} secures it.
  */
 public final class HealthServer implements AutoCloseable {
+    /** This header of a refusal of {@code /problems} says whether the page has a line: "true" or "false". */
+    public static final String HAS_PROBLEMS = "Tidemark-Has-Problems";
+
     private static final Logger LOG = LoggerFactory.getLogger(HealthServer.class);
     /** Each connection can have a thread, because a client that stalls in its request or handshake blocks one. */
     private static final int MOST_CONNECTIONS = 64;
@@ -237,7 +240,15 @@ public final class HealthServer implements AutoCloseable {
         }
         String path = exchange.getRequestURI().getPath();
         if (!gate.admits(exchange)) {
-            return PROBES.contains(path) ? Page.Answer.text(status(path), "") : gate.refuse(exchange);
+            if (PROBES.contains(path)) {
+                return Page.Answer.text(forStranger(path).status(), "");
+            }
+            Page.Answer refusal = gate.refuse(exchange);
+            return path.equals(HealthFindings.PROBLEMS) && refusal.status() == 401
+                    ? refusal.with(
+                            HAS_PROBLEMS,
+                            String.valueOf(!forStranger(path).body().isEmpty()))
+                    : refusal;
         }
         if (operatorPages.containsKey(path)) {
             Map<String, String> query = query(exchange.getRequestURI().getRawQuery());
@@ -259,12 +270,12 @@ public final class HealthServer implements AutoCloseable {
     }
 
     /** Ignores the caller's parameters, which could make the page wait, and hides the text of a failure. */
-    private int status(String probe) {
+    private Page.Answer forStranger(String probe) {
         try {
-            return pages.get(probe).answer(Map.of()).status();
+            return pages.get(probe).answer(Map.of());
         } catch (RuntimeException e) {
             LOG.warn("cannot answer {}", probe, e);
-            return 500;
+            return Page.Answer.text(500, "failed\n");
         }
     }
 

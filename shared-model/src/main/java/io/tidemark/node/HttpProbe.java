@@ -132,7 +132,7 @@ public final class HttpProbe {
             try (InputStream in = status < 400 ? connection.getInputStream() : connection.getErrorStream()) {
                 String body = in == null ? "" : new String(in.readAllBytes(), StandardCharsets.UTF_8);
                 return status == HttpURLConnection.HTTP_UNAUTHORIZED
-                        ? denied(node, address + " refuses: " + body.strip())
+                        ? new Reply(node, DENIED, "", headers(connection), address + " refuses: " + body.strip())
                         : new Reply(node, status, body, headers(connection), null);
             }
         } catch (ConnectException e) {

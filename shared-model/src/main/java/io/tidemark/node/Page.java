@@ -1,6 +1,7 @@
 package io.tidemark.node;
 
 import io.tidemark.model.codec.Json;
+import java.util.HashMap;
 import java.util.Map;
 
 /** Responds to GET requests for one path. */
@@ -19,7 +20,9 @@ public interface Page {
         }
 
         public Answer with(String header, String value) {
-            return new Answer(status, contentType, body, Map.of(header, value));
+            Map<String, String> all = new HashMap<>(headers);
+            all.put(header, value);
+            return new Answer(status, contentType, body, all);
         }
     }
 }

@@ -178,10 +178,7 @@ public final class NodeFileMain {
         System.err.println("cluster " + cluster.clusterId() + " (node file " + file + ")");
         List<Integer> unasked = new ArrayList<>(cluster.brokerIds());
         unasked.removeAll(cluster.healthOfBrokers().keySet());
-        if (healthIsClosed()) {
-            System.err.println("the nodes are not asked about themselves: beside an authorizer their health ports need "
-                    + HealthConfig.TOKEN_FILE + " or " + HealthConfig.SSL + "=true");
-        } else if (!unasked.isEmpty()) {
+        if (!unasked.isEmpty()) {
             System.err.println("not asked: the brokers " + unasked
                     + ", which have no health port for other machines, or started below metadata level "
                     + MetadataLevel.HEALTH_ENDPOINT);
@@ -205,7 +202,7 @@ public final class NodeFileMain {
                 "--rpc",
                 node.rpc().name(),
                 "--json=" + json));
-        if (!healthIsClosed() && !cluster.healthOfAll().isEmpty()) {
+        if (!cluster.healthOfAll().isEmpty()) {
             words.addAll(List.of("--nodes", list(cluster.healthOfAll().values())));
         }
         return StatusMain.run(TerminalStream.standardOut(), words.toArray(String[]::new));

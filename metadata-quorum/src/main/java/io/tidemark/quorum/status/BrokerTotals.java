@@ -27,6 +27,8 @@ final class BrokerTotals {
     /** Ids of nodes that may run a broker, and have not reported its partitions. */
     private final List<Integer> late = new ArrayList<>();
 
+    private final List<Integer> guarded = new ArrayList<>();
+
     private int brokers;
 
     private BrokerTotals() {}
@@ -39,6 +41,8 @@ final class BrokerTotals {
             if (reply.status() == 200 && reply.body().contains(BROKER)) {
                 totals.brokers++;
                 reply.body().lines().forEach(totals::add);
+            } else if (reply.denied()) {
+                totals.guarded.add(reply.node().id());
             } else if (reply.late() || (reply.answered() && !isAmong(reply.node(), controllers))) {
                 totals.late.add(reply.node().id());
             }
@@ -51,11 +55,17 @@ final class BrokerTotals {
     }
 
     private String line() {
-        if (late.isEmpty()) {
+        List<String> gaps = new ArrayList<>();
+        if (!late.isEmpty()) {
+            gaps.add("the nodes " + late + " have not reported in time, and may be starting, overloaded or cut off");
+        }
+        if (!guarded.isEmpty()) {
+            gaps.add("the nodes " + guarded + " do not show their metrics to this command");
+        }
+        if (gaps.isEmpty()) {
             return sums();
         }
-        return (brokers == 0 ? "the state of the partitions is unknown: " : sums() + "; ") + "the nodes " + late
-                + " have not reported in time, and may be starting, overloaded or cut off";
+        return (brokers == 0 ? "the state of the partitions is unknown: " : sums() + "; ") + String.join("; ", gaps);
     }
 
     private void add(String line) {

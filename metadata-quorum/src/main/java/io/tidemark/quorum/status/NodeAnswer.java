@@ -1,10 +1,13 @@
 package io.tidemark.quorum.status;
 
+import io.tidemark.config.HealthConfig;
 import io.tidemark.config.HostPort;
 import io.tidemark.config.QuorumVoter;
 import io.tidemark.node.HealthFindings;
+import io.tidemark.node.HealthServer;
 import io.tidemark.node.HttpProbe;
 import io.tidemark.node.NodeFacts;
+import io.tidemark.tls.Operator;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +22,7 @@ import java.util.TreeMap;
  * @param troubles further problems with its answers, each the end of a sentence that begins with the node
  * @param failing problems that the node knows of, a line each; that of a partition begins with its name and a colon
  * @param warnings what may become a problem, a sentence each
+ * @param guarded true if the node shows this process only whether it is ready, alive and free of problems
  */
 record NodeAnswer(
         int id,
@@ -28,7 +32,8 @@ record NodeAnswer(
         String facts,
         List<String> troubles,
         List<String> failing,
-        List<String> warnings) {
+        List<String> warnings,
+        boolean guarded) {
     /** Time that a node's event loops may take to respond, milliseconds. */
     private static final int LOOP_PATIENCE_MS = 2_000;
     /** The same for a live node that was late the first time: its machine may be busy. */
@@ -45,6 +50,32 @@ record NodeAnswer(
         troubles = List.copyOf(troubles);
         failing = List.copyOf(failing);
         warnings = List.copyOf(warnings);
+    }
+
+    /** The answer of a node that hides nothing. */
+    NodeAnswer(
+            int id,
+            String address,
+            boolean answered,
+            boolean ready,
+            String facts,
+            List<String> troubles,
+            List<String> failing,
+            List<String> warnings) {
+        this(id, address, answered, ready, facts, troubles, failing, warnings, false);
+    }
+
+    /** Says what is missing from a report on these nodes, if some are {@link #guarded}. */
+    static Optional<String> unread(List<NodeAnswer> nodes) {
+        List<Integer> ids =
+                nodes.stream().filter(NodeAnswer::guarded).map(NodeAnswer::id).toList();
+        return ids.isEmpty()
+                ? Optional.empty()
+                : Optional.of("this answer lacks what the nodes " + ids
+                        + " report about themselves, because their health ports ask"
+                        + " for a token or a certificate. Set " + HealthConfig.TOKEN_FILE
+                        + " on the nodes and in the file of "
+                        + Operator.VARIABLE + " (docs/operating/own-certificates.md)");
     }
 
     /** Returns what keeps the node from doing its work, as the end of a sentence; empty if nothing does. */
@@ -146,8 +177,14 @@ record NodeAnswer(
         if (ready.answered()) {
             missing("is not alive: ", alive, troubles);
         }
+        boolean guarded = ready.answered() && (problems.denied() || warnings.denied());
         // A node that is not alive is not expected to answer more.
-        if (alive.status() == 200) {
+        if (alive.status() == 200 && problems.denied()) {
+            // Nodes of 0.5 do not send this header.
+            if (Boolean.parseBoolean(problems.header(HealthServer.HAS_PROBLEMS))) {
+                troubles.add("has a problem that it names only to a caller with a token or a certificate; see its log");
+            }
+        } else if (alive.status() == 200) {
             // Nodes of earlier versions do not have this page.
             if (problems.status() != 404) {
                 missing("does not report its problems: ", problems, troubles);
@@ -159,16 +196,26 @@ record NodeAnswer(
                 new HostPort(ready.node().host(), ready.node().port()).toString(),
                 ready.answered(),
                 ready.status() == 200,
-                ready.answered() ? ready.body().strip() : ready.problem(),
+                words(ready),
                 troubles,
                 lines(problems),
-                lines(warnings));
+                lines(warnings),
+                guarded);
     }
 
     private static void missing(String what, HttpProbe.Reply reply, List<String> troubles) {
         if (reply.status() != 200) {
-            troubles.add(what + (reply.answered() ? reply.body().strip() : reply.problem()));
+            troubles.add(what + words(reply));
         }
+    }
+
+    private static String words(HttpProbe.Reply reply) {
+        if (!reply.answered()) {
+            return reply.problem();
+        }
+        return reply.body().isBlank()
+                ? "its health port does not tell why"
+                : reply.body().strip();
     }
 
     private static List<String> lines(HttpProbe.Reply reply) {

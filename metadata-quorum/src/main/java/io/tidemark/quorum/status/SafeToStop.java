@@ -95,6 +95,7 @@ record SafeToStop(List<String> reasons, List<Answer> partitions, List<String> no
                         answer(partition, holders(status, partition, brokers), serving(status, partition, there)))
                 .toList();
         List<String> notes = new ArrayList<>();
+        NodeAnswer.unread(status.nodes()).ifPresent(notes::add);
         for (int broker : brokers) {
             BrokerState state = status.image().broker(broker);
             if (state == null) {

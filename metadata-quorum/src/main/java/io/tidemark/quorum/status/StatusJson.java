@@ -20,6 +20,10 @@ final class StatusJson {
     private StatusJson() {}
 
     static String of(ClusterStatus status) {
+        return of(status, status.warnings());
+    }
+
+    static String of(ClusterStatus status, List<String> warnings) {
         Map<String, Object> root = new LinkedHashMap<>();
         List<String> problems = status.problems();
         root.put("healthy", problems.isEmpty());
@@ -52,7 +56,7 @@ final class StatusJson {
         root.put(
                 "possibleLosses",
                 status.losses().stream().map(PossibleLoss::json).toList());
-        root.put("warnings", status.warnings());
+        root.put("warnings", warnings);
         root.put("nodes", status.nodes().stream().map(StatusJson::of).toList());
         status.backups().json().ifPresent(last -> root.put("lastBackup", last));
         return Json.of(root);
@@ -83,6 +87,7 @@ final class StatusJson {
         row.put("answered", node.answered());
         row.put("ready", node.ready());
         row.put("problems", node.problems());
+        row.put("guarded", node.guarded());
         return row;
     }
 
