@@ -12,6 +12,7 @@ import io.tidemark.cli.common.Failure;
 import io.tidemark.cli.common.Terminal;
 import io.tidemark.cli.disk.DiskCommands;
 import io.tidemark.cli.group.GroupCommands;
+import io.tidemark.cli.hold.HoldCluster;
 import io.tidemark.cli.latency.ShowLatency;
 import io.tidemark.cli.loss.LossCommands;
 import io.tidemark.cli.mirror.MirrorCommands;
@@ -58,6 +59,7 @@ public final class CliMain implements Terminal.Owner {
             Map.entry("certificates", ControllerCertificates.class),
             Map.entry("store", StoreCommands.class),
             Map.entry("cluster", ClusterCommands.class),
+            Map.entry("hold", HoldCluster.class),
             Map.entry("mirror", MirrorCommands.class));
 
     @Option(

@@ -22,10 +22,12 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -46,7 +48,7 @@ import picocli.CommandLine.Spec;
         exitCodeList = {
             "0:answered; with --health: healthy; with --safe-to-stop or --racks: safe",
             "1:no controller answered; with --health: not healthy; with --safe-to-stop or --racks: not safe",
-            "2:usage"
+            "2:usage; with --diff: not everything could be compared"
         })
 public final class StatusMain implements Callable<Integer> {
     /** A live controller answers in a fraction of this time. */
@@ -56,6 +58,11 @@ public final class StatusMain implements Callable<Integer> {
     private static final long ASK_ABOUT_STOP_AGAIN_MS = 1_000;
     /** Limit for the search of the metadata log for how brokers left. */
     private static final long SEARCH_TIMEOUT_MS = 3_000;
+
+    /** A pending roll is only a warning, so {@code health} does not wait long for a machine. */
+    private static final Duration LAUNCHES_FOR_HEALTH = Duration.ofSeconds(3);
+
+    private static final Duration LAUNCHES = Duration.ofMinutes(1);
 
     @Option(names = "--controllers", required = true, description = "all controllers, as ID@HOST:PORT,...")
     private String controllers;
@@ -118,6 +125,20 @@ public final class StatusMain implements Callable<Integer> {
             description = "only the order in which to restart those nodes, one id a line")
     private List<Integer> toRoll;
 
+    @Option(
+            names = "--launches",
+            paramLabel = "ID,...=FILE",
+            description = "how these nodes of one machine were started, and would start now")
+    private Map<String, String> launches = new LinkedHashMap<>();
+
+    @Option(names = "--diff", description = "only show how the nodes of --launches differ from the inventory")
+    private boolean diff;
+
+    @Option(
+            names = "--keep-heaps",
+            description = "only fail if a restart would take its heap from a node of --launches")
+    private boolean keepHeaps;
+
     @Option(names = "--racks", description = "only show what the loss of each rack would cost")
     private boolean racks;
 
@@ -156,6 +177,12 @@ public final class StatusMain implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         if (health) {
             return health();
+        }
+        if (diff) {
+            return diff();
+        }
+        if (keepHeaps) {
+            return keepHeaps();
         }
         if (toStop != null) {
             return safeToStop();
@@ -224,7 +251,50 @@ public final class StatusMain implements Callable<Integer> {
         }
     }
 
+    private int diff() throws InterruptedException {
+        LaunchReports reports = new LaunchReports(launches);
+        Map<Integer, String> members = members();
+        ClusterDiff found = ClusterDiff.of(reports.await(LAUNCHES), members);
+        if (json) {
+            out.println(Json.of(found));
+        } else {
+            found.lines().forEach(out::println);
+        }
+        return found.exitStatus();
+    }
+
+    /** Returns the role of each node that the active controller knows; null without an active controller. */
+    private Map<Integer, String> members() throws InterruptedException {
+        ClusterStatus status = askTwiceIfLate();
+        if (status.leaderId() < 0) {
+            return null;
+        }
+        Map<Integer, String> members = new TreeMap<>();
+        status.brokers().forEach(broker -> members.put(broker.id(), "broker"));
+        try (QuorumAdmin quorum = quorum()) {
+            quorum.membersHeardFrom().voters().forEach(member -> members.put(member.id(), "controller"));
+            return members;
+        } catch (IOException e) {
+            return null;
+        }
+    }
+
+    private QuorumAdmin quorum() throws IOException {
+        return new QuorumAdmin(
+                voters(), clusterId, transport(), Operator.current().identity(), StatusProbe.TIMEOUT_MS);
+    }
+
+    private int keepHeaps() {
+        List<String> refusals = new LaunchReports(launches)
+                .await(LAUNCHES).stream()
+                        .flatMap(node -> NodeDiff.lostHeap(node).stream())
+                        .toList();
+        refusals.forEach(out::println);
+        return refusals.isEmpty() ? 0 : 1;
+    }
+
     private int health() throws InterruptedException {
+        LaunchReports reports = new LaunchReports(launches);
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(patience.toSeconds());
         ClusterStatus status = look(HEALTH_TIMEOUT_MS);
         while (!status.problems().isEmpty() && System.nanoTime() < deadline) {
@@ -233,10 +303,13 @@ public final class StatusMain implements Callable<Integer> {
         }
         status = withDepartures(status);
         List<String> problems = status.problems();
+        List<String> warnings = new ArrayList<>(status.warnings());
+        NodeAnswer.unread(status.nodes()).ifPresent(warnings::add);
+        ClusterDiff.pendingRoll(reports.await(LAUNCHES_FOR_HEALTH)).ifPresent(warnings::add);
         if (json) {
-            out.println(StatusJson.of(status));
+            out.println(StatusJson.of(status, warnings));
         } else {
-            print(status, problems);
+            print(status, problems, warnings);
         }
         return problems.isEmpty() ? 0 : 1;
     }
@@ -284,8 +357,7 @@ public final class StatusMain implements Callable<Integer> {
     }
 
     private SafeToStop controllersToStop(List<Integer> ids) {
-        try (QuorumAdmin quorum = new QuorumAdmin(
-                voters(), clusterId, transport(), Operator.current().identity(), StatusProbe.TIMEOUT_MS)) {
+        try (QuorumAdmin quorum = quorum()) {
             return SafeToStop.controllers(quorum.membersHeardFrom(), ids);
         } catch (IOException e) {
             return SafeToStop.unknown(e.getMessage());
@@ -323,9 +395,9 @@ public final class StatusMain implements Callable<Integer> {
                 .toList();
     }
 
-    private void print(ClusterStatus status, List<String> problems) throws InterruptedException {
+    private void print(ClusterStatus status, List<String> problems, List<String> warnings) throws InterruptedException {
         problems.forEach(out::println);
-        status.warnings().forEach(warning -> out.println("warning: " + warning));
+        warnings.forEach(warning -> out.println("warning: " + warning));
         status.backups().lines().forEach(out::println);
         if (status.image() == null) {
             if (nodes != null) {
@@ -333,7 +405,9 @@ public final class StatusMain implements Callable<Integer> {
             }
             return;
         }
-        out.println((problems.isEmpty() ? "healthy: " : "")
+        String healthy =
+                NodeAnswer.unread(status.nodes()).isPresent() ? "healthy as far as the nodes tell: " : "healthy: ";
+        out.println((problems.isEmpty() ? healthy : "")
                 + Quantities.count(status.controllers().size(), "controller") + ", "
                 + Quantities.count(status.brokers().size(), "broker") + ", "
                 + Quantities.count(status.partitions().size(), "partition"));
