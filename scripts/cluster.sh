@@ -436,6 +436,7 @@ launch() {
   ! command -v setsid >/dev/null || detach=(setsid)
   nohup "${detach[@]}" ${TIDEMARK_LAUNCHER:+"$TIDEMARK_LAUNCHER" "$id"} "${LAUNCH[@]}" </dev/null >>"$logs/stdout.log" 2>>"$logs/stderr.log" &
   echo $! >"$(pid_file_of "$id")"
+  record_launch "$id" $!
 }
 
 # Prints the transport of the quorum. The last setting in the inventory applies, as in a node's properties.
@@ -762,6 +763,7 @@ stop() {
 }
 
 restart() {
+  [[ -n ${GIVEN[--force]:-} ]] || keeps_heaps "$1" || die "node $1 was not stopped. To do it all the same: $(hint restart "$1" --force)"
   stop "$1" halt || exit 1
   start_where_they_are "$1"
 }
@@ -926,8 +928,14 @@ require_may_join() {
   [[ $answer == member ]] || die "controller $1 is not a member of the quorum; to add it: $(hint quorum add "$1")"
 }
 
-# Runs a Java tool that queries or changes the cluster; a dry run only prints the command.
-java_tool() { if [[ $dry_run == yes ]]; then quoted "$JAVA" "$@"; else "$JAVA" "$@"; fi; }
+# Runs a Java tool that queries or changes the cluster; a dry run only prints the command, without the JVM's tuning.
+java_tool() {
+  local word words=()
+  for word in "$@"; do
+    [[ $dry_run == yes && $word =~ ^-(X|D.*netty|Djdk\.nio|Dtidemark\.class) ]] || words+=("$word")
+  done
+  if [[ $dry_run == yes ]]; then quoted "$JAVA" "${words[@]}"; else "$JAVA" "$@"; fi
+}
 
 # Sets JVM_OPTIONS for a tool that only reads, and so writes no log file.
 reader_options() { jvm_options controller "$data/logs" "-Dlog4j2.configurationFile=$ROOT/config/log4j2-tools.xml"; }
@@ -1202,7 +1210,7 @@ case $command in
   up) up ;;
   down) on_nodes halt -- "${ids[@]}" ;;
   status) status "$@" ;;
-  health) health "$@" ;;
+  health) with_launches "${ids[*]}" health "$@" ;;
   wait-healthy) health --wait "${GIVEN[--timeout]:-60}" ${GIVEN[--json]:+--json} ;;
   why) why "$@" ;;
   racks) ask --racks "$@" ;;

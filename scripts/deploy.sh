@@ -258,5 +258,6 @@ run_here() {
   prepare_launch "$1"
   [[ ${role[$1]} != controller ]] || : >"$data/cluster.started"
   echo $$ >"$(pid_file_of "$1")"
+  record_launch "$1" $$
   exec "${LAUNCH[@]}" </dev/null >>"$(log_directory_of "$1")/stdout.log" 2>>"$(log_directory_of "$1")/stderr.log"
 }

@@ -163,10 +163,15 @@ over_ssh() {
 
 # Runs cluster.sh on the host $1 with the command "${@:2}".
 cluster_there() {
-  local name=$1 variable program environment=(env "TIDEMARK_COMMAND=$TIDEMARK_COMMAND") flags status input=$inventory
+  local name=$1 variable program environment=(env "TIDEMARK_COMMAND=$TIDEMARK_COMMAND") flags status heap input=$inventory
   shift
   for variable in "${PASSED_ON[@]}"; do
     [[ -z ${!variable:-} ]] || environment+=("$variable=${!variable}")
+  done
+  # A machine that has gone back to 0.5 reads the heaps only from these variables.
+  for variable in controller broker; do
+    heap=${of_cluster[heap $variable]:-${of_cluster[heap all]:-}}
+    [[ $1 != start || -z $heap ]] || environment+=("TIDEMARK_${variable^^}_HEAP_OPTS=-Xmx$heap")
   done
   [[ -z $(host_setting_of "$name" java_home) ]] || environment+=("JAVA_HOME=$(host_setting_of "$name" java_home)")
   program=$(install_of "$name")/current/bin/cluster.sh

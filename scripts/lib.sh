@@ -190,7 +190,7 @@ require_class_path() {
     CLASS_PATH=$ROOT/lib/'*'
     # An archive fits one order of the jars, and "*" has that of the file system, which differs between copies of an image.
     # No archive can hold picocli's classes, so its jar is the first to be searched.
-    [[ ! -d $ROOT/runtime ]] || CLASS_PATH=$(LC_ALL=C && jars=("$ROOT"/lib/{picocli,}*.jar) && IFS=: && echo "${jars[*]}")
+    [[ ! -d $ROOT/runtime || ${dry_run:-} == yes ]] || CLASS_PATH=$(LC_ALL=C && jars=("$ROOT"/lib/{picocli,}*.jar) && IFS=: && echo "${jars[*]}")
     CLASS_ARCHIVES=$ROOT/archives
     return
   fi

@@ -70,6 +70,10 @@ abstract class ClusterScriptCases {
                 "case \"$*\" in *-version*) echo 'openjdk version \"17.0.1\"' >&2; exit 0 ;; esac",
                 "while [ $# -gt 0 ]; do case \"$1\" in io.tidemark.*) break ;; esac; shift; done",
                 "main=${1##*.}; shift",
+                "case \"$*\" in",
+                "  hold*) while read -r _; do echo held; [ ! -f '" + folder + "/answers/hold' ] || exit; done; exit ;;",
+                "  *--keep-heaps*) exit ;;",
+                "esac",
                 "echo \"$main $*\" >>'" + folder + "/asked'",
                 "for word; do",
                 "  if [ -f '" + folder + "/answers/'\"$word\" ]; then cat '" + folder + "/answers/'\"$word\"; exit; fi",
@@ -667,6 +671,28 @@ abstract class ClusterScriptCases {
         assertThat(result.out()).contains("restarting, in this order: 102 101 1\n", "not restarted");
         assertThat(result.err()).contains("refused: node 102 is not safe to stop");
         assertThat(result.status()).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"roll 1", "stop 1", "restart 1"})
+    void commandThatHasLostItsHoldStopsNoNode(String command) throws Exception {
+        runs(1, true);
+        answer("--health", "healthy\n");
+        answer("--safe-to-stop", "safe\n");
+        answer("hold", "ends after its first answer");
+        Result result = cluster(command);
+        assertThat(result.err()).contains("has lost its hold on the cluster", "node 1 was not stopped");
+        assertThat(result.status()).isEqualTo(1);
+        assertThat(nodes).allMatch(Process::isAlive);
+    }
+
+    @Test
+    void dryRunsCanBeRead() throws Exception {
+        assertThat(cluster("--dry-run roll 1 102").out())
+                .containsSubsequence(
+                        "102    controller  127.0.0.1:2", "1      broker      127.0.0.1:5", "safe-to-stop N")
+                .doesNotContain("java");
+        assertThat(cluster("--dry-run restart 1").out()).contains("StatusMain").doesNotContain("-XX:");
     }
 
     @Test
