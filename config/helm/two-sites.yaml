@@ -1,5 +1,7 @@
 # Values for a cluster that survives the loss of either of two sites (docs/operating/sites.md). Put in your zones, and
-# install with: helm install prod target/tidemark-chart.tgz --set image=YOURS -f config/helm/two-sites.yaml
+# install with the secrets of docs/operating/kubernetes.md:
+#
+#     helm install prod target/tidemark-chart.tgz --set image=YOURS,tls.secret=tls,adminPassword.secret=admin -f config/helm/two-sites.yaml
 
 pools:
   - {rack: east, firstId: 1, brokers: 2, nodeSelector: {topology.kubernetes.io/zone: east}}

@@ -8,9 +8,10 @@ ln -s "${bin%/*}" /opt/tidemark
 ln -s "$bin/tidemark" /usr/local/bin/tidemark
 useradd --uid 1000 --user-group --create-home appuser
 # The group root is for platforms that run a container as any user of that group.
-install -d -o appuser -g root -m 775 /var/lib/kafka /var/lib/kafka/data /etc/kafka/secrets /mnt/shared/config
+install -d -o appuser -g root -m 775 /var/lib/kafka /etc/kafka/secrets /mnt/shared/config
 # A new volume gets the owner of its mount point, and compose files for Bitnami's image mount one of these.
-install -d -o appuser -g root -m 775 /bitnami /bitnami/kafka /bitnami/kafka/data
+install -d -o appuser -g root -m 775 /bitnami /bitnami/kafka
+install -d -o appuser -g root -m 770 /var/lib/kafka/data /bitnami/kafka/data
 mkdir -p /opt/kafka/bin /etc/kafka/docker
 
 # Writes the program $1, which runs tidemark with the words $2 and its own arguments.

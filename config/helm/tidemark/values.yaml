@@ -47,6 +47,8 @@ tls:
 adminPassword:
   # A secret with the key "password". It turns on logins and ACLs, and a new cluster gets the SCRAM user "admin".
   secret: ""
+# Allows a new installation without adminPassword, in which every pod may read, write and delete all topics.
+withoutLogin: false
 
 external:
   # The address of each broker for clients outside of Kubernetes, by its id: {1: "kafka-1.example.com:9094"}
@@ -78,7 +80,7 @@ monitoring:
   namespace: monitoring
   # Creates a PodMonitor for the Prometheus operator.
   podMonitor: false
-  # A secret with the key "token". With adminPassword, only callers with this token get the metrics.
+  # A secret with the key "token". With tls.secret, only callers with this token get the metrics.
   tokenSecret: ""
   # Creates a PrometheusRule: --set-file monitoring.alerts=config/prometheus-alerts.yml
   alerts: ""

@@ -21,6 +21,11 @@ values at an uninstall, and at an upgrade that sets one without --reuse-values.
 {{- end }}
 {{- end }}
 
+{{- /* An existing cluster stays as it is. */}}
+{{- if and .Release.IsInstall (not (or $hasVolumes .Values.adminPassword.secret .Values.withoutLogin .Values.external.withoutLogin)) }}
+{{- fail "every pod could read, write and delete all topics; set tls.secret and adminPassword.secret (docs/operating/kubernetes.md#tls-and-logins), or withoutLogin=true" }}
+{{- end }}
+
 {{- range $running := (lookup "apps/v1" "StatefulSet" .Release.Namespace "").items }}
 {{- with get $sets .metadata.name }}
 {{- $old := dict }}{{ $new := dict }}

@@ -11,8 +11,8 @@
 {{- fail "adminPassword.secret needs tls.secret, because the nodes know each other by their certificate" }}
 {{- else if and $values.external.hosts (not $values.adminPassword.secret) (not $values.external.withoutLogin) }}
 {{- fail "external.hosts would open the cluster to everyone; set adminPassword.secret, or external.withoutLogin=true" }}
-{{- else if and $values.monitoring.podMonitor $values.adminPassword.secret (not $values.monitoring.tokenSecret) }}
-{{- fail "with adminPassword.secret, monitoring.podMonitor needs monitoring.tokenSecret" }}
+{{- else if and $values.monitoring.podMonitor $values.tls.secret (not $values.monitoring.tokenSecret) }}
+{{- fail "with tls.secret, monitoring.podMonitor needs monitoring.tokenSecret" }}
 {{- else if lt (include "tidemark.pods" (list . "broker") | fromYaml | len) 3 }}
 {{- fail "the pools need at least three brokers with different ids, because topics have three replicas" }}
 {{- end }}

@@ -334,6 +334,8 @@ final class TidemarkCluster implements Nodes {
         properties.put("controller.quorum.voters", voters);
         // Hundreds of clusters one after the other, and nobody looks.
         properties.put("health.port", "-1");
+        // Kafka's tests restart brokers with other listeners, and without their authorizer.
+        properties.put("security.waive", "all");
         // A directory takes the place of the test's plug-ins.
         if (Boolean.parseBoolean(properties.get(TIERED))) {
             properties.put("remote.log.storage.url", store.toUri().toString());

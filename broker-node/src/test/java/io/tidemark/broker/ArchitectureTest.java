@@ -359,7 +359,7 @@ class ArchitectureTest {
         usesBelow(QUORUM, "ratis", "core", "files").check(controllerClasses);
         usesBelow(QUORUM, "status", "ratis", "core").check(controllerClasses);
         usesBelow(QUORUM, "inspect", "status", "ratis", "files", "core").check(controllerClasses);
-        usesBelow(QUORUM, "app", "status", "ratis", "core").check(controllerClasses);
+        usesBelow(QUORUM, "app", "inspect", "status", "ratis", "core").check(controllerClasses);
     }
 
     @Test

@@ -50,6 +50,7 @@ public record BrokerConfig(
         PolicyConfig policies,
         boolean audited,
         SecurityConfig security,
+        ProtectionConfig protections,
         ClusterValues forControllers,
         KeyValues shown) {
 
@@ -114,6 +115,7 @@ public record BrokerConfig(
                 PolicyConfig.read(reader),
                 audited(reader, listeners, security),
                 security,
+                ProtectionConfig.read(reader, security, listeners.bound()),
                 ClusterValues.inBrokersFile(reader.all()),
                 reader.shown(roles));
     }

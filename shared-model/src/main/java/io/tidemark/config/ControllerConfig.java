@@ -44,6 +44,7 @@ public record ControllerConfig(
         ClusterValues clusterValues,
         HealthConfig health,
         SecurityConfig security,
+        ProtectionConfig protections,
         Map<String, SecurityProtocol> listenerProtocols) {
 
     /** Reads a file and logs its warnings. Throws ConfigException with all problems. */
@@ -109,6 +110,7 @@ public record ControllerConfig(
                 ClusterValues.read(reader),
                 health(reader, voters, nodeId, security, roles),
                 security,
+                ProtectionConfig.read(reader, security, List.of()),
                 Listeners.protocols(reader));
     }
 

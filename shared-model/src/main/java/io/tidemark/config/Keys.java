@@ -85,7 +85,7 @@ public final class Keys {
                         .says("Transport between the controllers, and from the brokers to them."),
                 list("log.dirs", null).says("Data directories of this node, one on each disk."),
                 list("log.dir", null).says("Data directories of this node if log.dirs is not set."),
-                list("listeners", "PLAINTEXT://:9092")
+                list("listeners", "PLAINTEXT://127.0.0.1:9092")
                         .says("Addresses that this node listens on, NAME://host:port; an empty host is every"
                                 + " interface; a controller needs them only without controller.quorum.voters."),
                 list("advertised.listeners", null)
@@ -102,6 +102,9 @@ public final class Keys {
                         .says(
                                 "Whether this node refuses what Kafka allows: certificates of nodes that name no role, secrets"
                                         + " that others can read, and a plain controllers' port beside an authorizer."),
+                list(ProtectionConfig.WAIVE, null)
+                        .says("Protections that a secured node or cluster may start without: authorizer, controllers,"
+                                + " names of listeners, or all."),
                 integer("health.port", -1, 65_535)
                         .says(
                                 "HTTP port for health and metrics: 0 for any free port, -1 for none; by default 1000 above"
@@ -109,6 +112,8 @@ public final class Keys {
                 text("health.host", null)
                         .says("Address that the port for health and metrics listens on: empty for every interface; by"
                                 + " default the address that the node serves on."),
+                text("health.allowed.hosts", null)
+                        .says("Further host names of a health port that is open and plain, separated by commas."),
                 flag("health.ssl", false)
                         .says("Whether the port for health and metrics speaks HTTPS, with the node's certificate."),
                 text("health.token.file", null)

@@ -81,7 +81,11 @@ public record Listeners(List<Listener> bound, List<Listener> advertised, String 
     static Listeners read(ConfigReader reader) {
         Map<String, SecurityProtocol> protocols = protocols(reader);
         Set<String> controllers = controllers(reader);
-        List<Listener> fallback = parse(Keys.get("listeners").standard(), defaultProtocols(), Set.of());
+        // An invalid value must not look like loopback, or other keys would be refused for that.
+        String standard = reader.has("listeners")
+                ? "PLAINTEXT://:9092"
+                : Keys.get("listeners").standard();
+        List<Listener> fallback = parse(standard, defaultProtocols(), Set.of());
         List<Listener> bound =
                 reader.value("listeners", fallback, text -> uniquePorts(parse(text, protocols, controllers)));
         List<Listener> advertised =

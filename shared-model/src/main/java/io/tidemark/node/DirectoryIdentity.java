@@ -85,7 +85,12 @@ public record DirectoryIdentity(String clusterId, int nodeId, String directoryId
                 + "\nnode.id=" + nodeId
                 + "\ndirectory.id=" + directoryId
                 + "\ntidemark.format.version=" + format + "\n";
-        Path temporary = directory.resolve(FILE + ".tmp");
+        replace(directory, FILE, text);
+    }
+
+    /** Writes and syncs a file of the directory. After a crash it has either its old content or the new one. */
+    static void replace(Path directory, String name, String text) throws IOException {
+        Path temporary = directory.resolve(name + ".tmp");
         try (FileChannel channel = FileChannel.open(
                 temporary, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING)) {
             ByteBuffer bytes = StandardCharsets.UTF_8.encode(text);
@@ -94,7 +99,7 @@ public record DirectoryIdentity(String clusterId, int nodeId, String directoryId
             }
             channel.force(true);
         }
-        Files.move(temporary, directory.resolve(FILE), StandardCopyOption.ATOMIC_MOVE);
+        Files.move(temporary, directory.resolve(name), StandardCopyOption.ATOMIC_MOVE);
         try (FileChannel channel = FileChannel.open(directory)) {
             channel.force(true);
         }

@@ -7,8 +7,6 @@ import io.tidemark.tls.SecretFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFileAttributes;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
@@ -41,6 +39,8 @@ public final class NodeDirectory implements AutoCloseable {
             AWAITING_IMAGE,
             Founders.FILE,
             FirstUsers.FILE,
+            SecuredMark.SECURED,
+            SecuredMark.OPEN,
             ClockFile.OF_BROKER,
             ClockFile.OF_CONTROLLER,
             "lost+found",
@@ -92,6 +92,7 @@ public final class NodeDirectory implements AutoCloseable {
             Files.deleteIfExists(path.resolve(JOINING));
             Files.deleteIfExists(path.resolve(Founders.FILE));
             FirstUsers.forget(path);
+            Files.deleteIfExists(path.resolve(SecuredMark.OPEN));
             for (Map.Entry<String, String> mark : marks.entrySet()) {
                 SecretFile.write(path.resolve(mark.getKey()), mark.getValue());
             }
@@ -157,28 +158,17 @@ public final class NodeDirectory implements AutoCloseable {
     }
 
     /**
-     * Gives the directory the mode 700 if the node has any security, so that no other user reaches a file below it
-     * (U4.10). The group keeps its access to a directory of root, since that is how volumes are mounted.
+     * Closes the directory to other local users, so that they reach no file below it (U4.10).
      *
      * @throws DirectoryException if other users keep their access to a strict node
      */
     public void restrict(SecurityConfig security) {
-        if (security.equals(SecurityConfig.NONE)) {
-            return;
-        }
         try {
-            PosixFileAttributes now = Files.readAttributes(path, PosixFileAttributes.class);
-            boolean mounted = now.owner().getName().equals("root")
-                    && !System.getProperty("user.name").equals("root");
-            String mode = PosixFilePermissions.toString(now.permissions());
-            if (!mode.endsWith(mounted ? "---" : "------")) {
-                Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rwx------"));
-            }
+            PrivateFiles.closeData(path);
         } catch (IOException e) {
-            String problem =
-                    path + " holds the data of a secured node, and other users must not enter it, but its mode cannot"
-                            + " be changed (" + reason(e) + "); give it to the node's user, or run: chmod o= " + path;
-            if (SecurityConfig.isStrict(security.values())) {
+            String problem = "other users can enter the data directory " + path + ", and its mode cannot be changed ("
+                    + reason(e) + "); give it to the node's user, or run: chmod o= " + path;
+            if (!security.equals(SecurityConfig.NONE) && SecurityConfig.isStrict(security.values())) {
                 throw new DirectoryException(problem, e);
             }
             LoggerFactory.getLogger(NodeDirectory.class).warn(problem);

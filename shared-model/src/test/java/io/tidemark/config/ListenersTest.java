@@ -24,6 +24,11 @@ class ListenersTest {
     }
 
     @Test
+    void brokerWithoutListenersListensOnLoopback() {
+        assertThat(read(Map.of()).bound()).map(Listener::toString).containsExactly("PLAINTEXT://127.0.0.1:9092");
+    }
+
+    @Test
     void emptyHostIsAdvertisedAsTheMachinesName() {
         Listeners listeners = read(Map.of("listeners", "PLAINTEXT://:9092"));
         assertThat(listeners.bound().get(0).host()).isEmpty();

@@ -101,7 +101,6 @@ public final class Broker {
                 new BrokerContext(config, node, clock, () -> brokerEpoch, this::image, () -> stopping, fatal);
         AccessWiring access = new AccessWiring(broker);
         PolicyWiring policies = new PolicyWiring(broker);
-        node.restrict(config.security());
         Optional<NodeIdentity> identity = NodeIdentity.ofNode(config.security(), config.nodeId(), config.roles());
         identity.ifPresent(health::callsControllersAs);
         SecuredListeners secured = new SecuredListeners(

@@ -6,6 +6,7 @@ import io.tidemark.node.ClassArchive;
 import io.tidemark.node.DirectoryException;
 import io.tidemark.node.FileWarnings;
 import io.tidemark.node.NodeDirectory;
+import io.tidemark.node.PrivateFiles;
 import io.tidemark.node.ProcessStart;
 import io.tidemark.node.Rehearsal;
 import java.io.IOException;
@@ -31,6 +32,7 @@ public final class BrokerMain {
             Path file = Path.of(arguments[0]);
             BrokerConfig config = BrokerConfig.load(file);
             FileWarnings.check(file, config.security());
+            PrivateFiles.closeLogs();
             ClassArchive.check();
             NodeDirectory node = NodeDirectory.openAny(config);
             DataPathClasses.load();

@@ -151,6 +151,10 @@ record ContainerSettings(
             defaults.remove("log.dirs");
             defaults.forEach(values::putIfAbsent);
         }
+        // Nobody outside a container reaches its loopback address.
+        if (!values.getOrDefault("process.roles", "").equalsIgnoreCase("controller")) {
+            values.putIfAbsent("listeners", "PLAINTEXT://:9092");
+        }
     }
 
     /** Chooses the data directory unless a setting names it, and refuses a start that would hide data. */

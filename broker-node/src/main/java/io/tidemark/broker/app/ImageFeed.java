@@ -17,6 +17,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,14 +42,12 @@ final class ImageFeed implements MetadataListener {
     private final HistoryCheck history;
     private final QuorumLink link;
     private final LongSupplier brokerEpoch;
+    private final Function<ClusterImage, Optional<String>> firstRefusal;
     private final Consumer<List<IndexedEntry>> received;
     private final BiConsumer<ClusterImage, Removal> publish;
     private final Consumer<String> fatal;
     private final CountDownLatch caughtUp = new CountDownLatch(1);
-    /**
-     * The reason if the first image belongs to another history, so that this broker must not follow it; otherwise
-     * null.
-     */
+    /** The reason if this broker must not start with its first image; otherwise null. */
     private volatile String refusal;
 
     private boolean ended;
@@ -57,13 +56,17 @@ final class ImageFeed implements MetadataListener {
     /** True from the replacement of a wrong image until the next image is published. */
     private boolean replaced;
 
-    /** @param publish receives each image, and the kind of removal for logs whose topics it does not contain */
+    /**
+     * @param firstRefusal returns why the broker must not start with its first image
+     * @param publish receives each image, and the kind of removal for logs whose topics it does not contain
+     */
     ImageFeed(
             int brokerId,
             KnownMetadata known,
             HistoryCheck history,
             QuorumLink link,
             LongSupplier brokerEpoch,
+            Function<ClusterImage, Optional<String>> firstRefusal,
             Consumer<List<IndexedEntry>> received,
             BiConsumer<ClusterImage, Removal> publish,
             Consumer<String> fatal) {
@@ -72,12 +75,13 @@ final class ImageFeed implements MetadataListener {
         this.history = history;
         this.link = link;
         this.brokerEpoch = brokerEpoch;
+        this.firstRefusal = firstRefusal;
         this.received = received;
         this.publish = publish;
         this.fatal = fatal;
     }
 
-    /** Waits until the first image is published. Throws IOException if that image belongs to another history. */
+    /** Waits until the first image is published. Throws IOException if that image is refused. */
     void awaitFirst() throws IOException, InterruptedException {
         caughtUp.await();
         if (refusal != null) {
@@ -92,7 +96,7 @@ final class ImageFeed implements MetadataListener {
     @Override
     public synchronized void onImage(ClusterImage before, ClusterImage after, List<IndexedEntry> entries) {
         received.accept(entries);
-        if (ended || after.index() < brokerEpoch.getAsLong() || !isOurHistory(after)) {
+        if (ended || after.index() < brokerEpoch.getAsLong() || !isAccepted(after)) {
             return;
         }
         boolean whole = entries == null || notCompared;
@@ -197,8 +201,11 @@ final class ImageFeed implements MetadataListener {
      * Checks the history before anything in the image is applied: topics that this history does not contain would
      * be removed.
      */
-    private boolean isOurHistory(ClusterImage image) {
+    private boolean isAccepted(ClusterImage image) {
         String problem = problem(() -> known.problemWithHistory(image.historyId()));
+        if (problem == null && caughtUp.getCount() > 0) {
+            problem = firstRefusal.apply(image).orElse(null);
+        }
         if (problem == null) {
             return true;
         }

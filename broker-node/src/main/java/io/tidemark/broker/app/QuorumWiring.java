@@ -20,6 +20,7 @@ import io.tidemark.model.metadata.NodeHeap;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumCommand.NoteDifference;
 import io.tidemark.model.metadata.SafestValue;
+import io.tidemark.node.ClusterProtections;
 import io.tidemark.node.FindingKind;
 import io.tidemark.node.MetricName;
 import io.tidemark.node.MonoClock;
@@ -79,6 +80,7 @@ final class QuorumWiring implements Part {
                 history,
                 link,
                 broker.epoch(),
+                image -> ClusterProtections.ofAcls(image, broker.config().protections()),
                 member::received,
                 member::publish,
                 broker.fatal());
@@ -120,6 +122,7 @@ final class QuorumWiring implements Part {
     @Override
     public void start() throws IOException, InterruptedException {
         int level = level();
+        Admission.require(broker, storage, link);
         member.reachedControllers();
         String incarnationId = Uuids.random();
         storage.drives().registering(incarnationId);
@@ -164,6 +167,9 @@ final class QuorumWiring implements Part {
         });
         Maps.filterKeys(broker.config().forControllers().byKey(), SafestValue.keys()::contains)
                 .forEach((key, value) -> values.put(FileDefaults.FOR_CONTROLLERS + key, value));
+        values.put(
+                ClusterProtections.KEY,
+                ClusterProtections.registered(broker.config().protections().has()));
         return NodeHeap.withOwn(values);
     }
 

@@ -13,7 +13,9 @@ import io.tidemark.node.FileWarnings;
 import io.tidemark.node.FindingKind;
 import io.tidemark.node.HealthServer;
 import io.tidemark.node.NodeDirectory;
+import io.tidemark.node.PrivateFiles;
 import io.tidemark.node.ProcessStart;
+import io.tidemark.node.SecuredMark;
 import io.tidemark.quorum.app.ControllerNode;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -42,6 +44,7 @@ public final class StandaloneMain {
             // The same file has the same warnings.
             BrokerConfig brokerConfig = BrokerConfig.from(ConfigReader.load(file));
             FileWarnings.check(file, brokerConfig.security());
+            PrivateFiles.closeLogs();
             ClassArchive.check();
             NodeDirectory node = brokerConfig.disks().directories().contains(controllerConfig.directory())
                     ? NodeDirectory.open(controllerConfig.directory(), brokerConfig.nodeId())
@@ -63,6 +66,9 @@ public final class StandaloneMain {
                     metadata,
                     (what, cause) -> BrokerMain.halt("the controller failed: " + what),
                     health);
+            if (metadata != node) {
+                SecuredMark.keep(metadata.path(), controllerConfig.protections().has());
+            }
             Broker broker = new Broker(
                     brokerConfig,
                     node,

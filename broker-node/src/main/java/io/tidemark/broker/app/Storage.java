@@ -90,6 +90,7 @@ final class Storage implements Part {
                 BrokerSettings.topicDefaults(config).log(),
                 config.log().reserveBytes(),
                 config.security(),
+                config.protections(),
                 broker.node(),
                 broker.sharesNode(),
                 () -> new RealDisk(machine::wrote, synced, descriptors.forDirectory(), broker.clock()::wallMs),

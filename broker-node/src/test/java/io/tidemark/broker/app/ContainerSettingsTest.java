@@ -193,6 +193,12 @@ class ContainerSettingsTest {
     }
 
     @Test
+    void brokerWithoutListenersIsReachedFromOutsideItsContainer() {
+        assertThat(read(Map.of("KAFKA_PROCESS_ROLES", "broker"))).containsEntry("listeners", "PLAINTEXT://:9092");
+        assertThat(read(Map.of("KAFKA_PROCESS_ROLES", "controller"))).doesNotContainKey("listeners");
+    }
+
+    @Test
     void onlyANodeOfNoClusterIsStandalone() {
         assertThat(read(Map.of()))
                 .containsEntry("process.roles", "broker,controller")

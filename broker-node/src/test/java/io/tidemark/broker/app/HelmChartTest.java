@@ -187,6 +187,19 @@ class HelmChartTest {
                 .containsExactly(false, true);
     }
 
+    @Test
+    void onlyANewClusterWithoutALoginMustSaySo() throws Exception {
+        assertThat(objects("StatefulSet", "withoutLogin=false," + SECURED)).hasSize(2);
+        pretendInstalled("brokers=3");
+        assertThat(objects("StatefulSet", "withoutLogin=null", "--is-upgrade")).hasSize(2);
+        writeItems("StatefulSet", List.of());
+        assertThat(objects("StatefulSet", "withoutLogin=false"))
+                .as("on kept volumes")
+                .hasSize(2);
+        writeItems("PersistentVolumeClaim", List.of());
+        assertRefused(helm("template", "withoutLogin=false"), "or withoutLogin=true");
+    }
+
     /** With --reuse-values, Helm takes the defaults of the installed chart, which lack later values. */
     @Test
     void upgradeNeedsNoValueThatIsNewerThanTheInstalledChart() throws Exception {
@@ -227,6 +240,9 @@ class HelmChartTest {
                 "tls.secrets=tls|secrets",
                 "combined=true,brokers=4|exactly three",
                 "adminPassword.secret=admin|needs tls.secret",
+                "withoutLogin=false|or withoutLogin=true",
+                "withoutLogin=false,tls.secret=tls|or withoutLogin=true",
+                "tls.secret=tls,monitoring.podMonitor=true|needs monitoring.tokenSecret",
                 HOSTS + "|open the cluster to everyone",
                 SECURED + ",brokers=4," + HOSTS + "|address of broker 4",
                 "config.log\\.dirs=/tmp/kafka-logs|KAFKA_LOG_DIRS",
@@ -411,7 +427,10 @@ class HelmChartTest {
     private Run helm(String command, String values, String... more) throws Exception {
         TestSoftware.require(TestSoftware.HELM);
         List<String> words = new ArrayList<>(List.of(
-                TestSoftware.CACHE + "/helm/bin/helm", command, chart.toString(), "--set=image=tidemark," + values));
+                TestSoftware.CACHE + "/helm/bin/helm",
+                command,
+                chart.toString(),
+                "--set=image=tidemark,withoutLogin=true," + values));
         words.addAll(List.of(more));
         return ProcessCluster.run(words, Map.of("KUBECONFIG", folder + "/none"), folder, 60);
     }

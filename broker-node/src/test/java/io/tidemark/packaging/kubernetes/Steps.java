@@ -116,7 +116,8 @@ final class Steps {
                 Awaitility.await("no pods")
                         .until(() -> cluster.get(PODS).path("items").isEmpty());
                 assertThat(cluster.attempt(
-                                        "helm install prod --set image=" + cluster.image + ",combined=" + !combined,
+                                        "helm install prod --set withoutLogin=true,image=" + cluster.image
+                                                + ",combined=" + !combined,
                                         chart)
                                 .output())
                         .contains("without its volumes");

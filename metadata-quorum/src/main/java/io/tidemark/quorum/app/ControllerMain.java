@@ -10,6 +10,7 @@ import io.tidemark.node.EarlyClasses;
 import io.tidemark.node.FileWarnings;
 import io.tidemark.node.NodeDirectory;
 import io.tidemark.node.OtherClusterException;
+import io.tidemark.node.PrivateFiles;
 import io.tidemark.node.ProcessStart;
 import io.tidemark.node.Rehearsal;
 import io.tidemark.node.Threads;
@@ -58,6 +59,7 @@ public final class ControllerMain {
     private static void run(Path file) throws IOException, InterruptedException {
         ControllerConfig config = ControllerConfig.load(file);
         FileWarnings.check(file, config.security());
+        PrivateFiles.closeLogs();
         ClassArchive.check();
         NodeDirectory directory = NodeDirectory.open(config.directory(), config.nodeId());
         // Producers wait for the first leader change, which would load these classes.

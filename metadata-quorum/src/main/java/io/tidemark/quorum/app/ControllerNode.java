@@ -5,9 +5,11 @@ import io.tidemark.config.LeadershipConfig;
 import io.tidemark.config.NodeConfig;
 import io.tidemark.config.NodeRole;
 import io.tidemark.config.OpenPorts;
+import io.tidemark.config.ProtectionConfig;
 import io.tidemark.config.QuorumVoter;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.NodeHeap;
+import io.tidemark.node.ClusterProtections;
 import io.tidemark.node.DirectoryException;
 import io.tidemark.node.DiskSpace;
 import io.tidemark.node.FindingKind;
@@ -17,9 +19,11 @@ import io.tidemark.node.NodeDirectory;
 import io.tidemark.node.NodeFacts;
 import io.tidemark.node.OtherClusterException;
 import io.tidemark.node.PortClaim;
+import io.tidemark.node.SecuredMark;
 import io.tidemark.node.check.CheckPages;
 import io.tidemark.quorum.core.BalanceSchedule;
 import io.tidemark.quorum.core.ControllerSettings;
+import io.tidemark.quorum.inspect.StoredState;
 import io.tidemark.quorum.ratis.CoreDecisions;
 import io.tidemark.quorum.ratis.DecisionMaker;
 import io.tidemark.quorum.ratis.FatalHandler;
@@ -101,9 +105,14 @@ public final class ControllerNode implements AutoCloseable {
             throws IOException {
         warn(OpenPorts.warning(config, owned), health);
         directory.restrict(config.security());
+        requireProtections(config.protections(), directory.path());
         Optional<NodeIdentity> identity = NodeIdentity.ofNode(config.security(), config.nodeId(), config.roles());
         try {
             PortClaim.make(config.bindHost(), config.self().port());
+            if (!config.roles().contains(NodeRole.BROKER)) {
+                // The note of a node with both roles has the broker's listeners too.
+                SecuredMark.keep(directory.path(), config.protections().has());
+            }
             RepairingServer server = serve(config, directory, identity, fatal);
             if (health != null) {
                 RepairHealth told = new RepairHealth(server, directory.path());
@@ -121,6 +130,17 @@ public final class ControllerNode implements AutoCloseable {
         } catch (IOException | RuntimeException e) {
             identity.ifPresent(NodeIdentity::close);
             throw e;
+        }
+    }
+
+    /** Throws DirectoryException if the controller would be more open than it was (U4.14). */
+    private static void requireProtections(ProtectionConfig node, Path directory) throws IOException {
+        if (!SecuredMark.require(directory, node) && !node.has().controllers()) {
+            Optional<String> refusal =
+                    StoredState.in(directory).flatMap(image -> ClusterProtections.ofController(image, node));
+            if (refusal.isPresent()) {
+                throw new DirectoryException(directory + ": " + refusal.get());
+            }
         }
     }
 

@@ -2,9 +2,11 @@ package io.tidemark.broker.controllers.link;
 
 import com.google.common.base.Throwables;
 import io.tidemark.config.QuorumVoter;
+import io.tidemark.model.codec.AnswerParts;
 import io.tidemark.model.codec.ClockCodec;
 import io.tidemark.model.codec.QueryCodec;
 import io.tidemark.model.codec.UnreadableException;
+import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.QuorumQuery;
 import io.tidemark.model.metadata.QuorumQuery.Members;
@@ -160,6 +162,26 @@ final class MembersReader implements AutoCloseable {
                         ? CompletableFuture.failedFuture(reply.getException())
                         : CompletableFuture.completedFuture(
                                 reply.getMessage().getContent().toByteArray()));
+    }
+
+    /** See {@link QuorumLink#image}. */
+    CompletableFuture<ClusterImage> image() {
+        return askActive(new QuorumQuery.Status())
+                .thenCompose(answer -> {
+                    AnswerParts parts = AnswerParts.of(answer);
+                    return parts == null ? CompletableFuture.completedFuture(answer) : rest(parts);
+                })
+                .thenApply(answer -> QueryCodec.decodeStatus(answer).image());
+    }
+
+    private CompletableFuture<byte[]> rest(AnswerParts parts) {
+        if (parts.complete()) {
+            return CompletableFuture.completedFuture(parts.answer());
+        }
+        return askActive(parts.next()).thenCompose(part -> {
+            parts.add(part);
+            return rest(parts);
+        });
     }
 
     /** A follower must not be asked: its log may end before the entry. */

@@ -6,6 +6,7 @@ import io.tidemark.config.QuorumVoter;
 import io.tidemark.model.MonoTime;
 import io.tidemark.model.codec.BalanceCodec;
 import io.tidemark.model.metadata.BalanceReport;
+import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumQuery;
@@ -86,6 +87,11 @@ public final class QuorumLink implements QuorumPort, QuorumMembership, AutoClose
      */
     public CompletionStage<Boolean> compareClocks(int broker, ClusterClock clock) {
         return asking(reader -> reader.compareClocks(broker, clock)).exceptionally(closed -> false);
+    }
+
+    /** Reads the whole image of the active controller. Does not block. Fails if none answers in time. */
+    public CompletionStage<ClusterImage> image() {
+        return asking(MembersReader::image);
     }
 
     /** Returns the answer that {@link QuorumQuery.Load} describes. */

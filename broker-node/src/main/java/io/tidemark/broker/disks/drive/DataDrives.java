@@ -64,6 +64,11 @@ public abstract sealed class DataDrives permits OneDrive, SeveralDrives {
         });
     }
 
+    /** True if {@link #open} has compared the broker's protections with those that some directory had noted. */
+    public boolean haveNotedProtections() {
+        return usable().stream().anyMatch(drive -> drive.open().hasNotedProtections);
+    }
+
     /** Blocking: stores the id of this process in each directory, before the broker asks to register. */
     public void registering(String incarnationId) throws IOException {
         onEach(drive -> use -> use.registering(incarnationId));

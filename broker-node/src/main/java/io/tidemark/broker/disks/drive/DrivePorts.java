@@ -3,6 +3,7 @@ package io.tidemark.broker.disks.drive;
 import io.tidemark.broker.storage.io.Disk;
 import io.tidemark.broker.storage.log.LogSettings;
 import io.tidemark.config.DiskConfig;
+import io.tidemark.config.ProtectionConfig;
 import io.tidemark.config.SecurityConfig;
 import io.tidemark.node.NodeDirectory;
 import java.util.function.BooleanSupplier;
@@ -28,6 +29,7 @@ public record DrivePorts(
         LogSettings logs,
         long reserveBytes,
         SecurityConfig security,
+        ProtectionConfig protections,
         NodeDirectory node,
         boolean sharesNode,
         Supplier<Disk> timedDisk,

@@ -19,6 +19,7 @@ import io.tidemark.broker.storage.io.OpenFiles;
 import io.tidemark.config.ProcessorCount;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.node.NodeDirectory;
+import io.tidemark.node.SecuredMark;
 import io.tidemark.node.Threads;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -67,6 +68,8 @@ public class OpenDirectory implements Opening {
     NodeDirectory node;
     /** Null until {@link #attach} has succeeded. */
     Disk disk;
+    /** True if {@link #attach} has found a {@link SecuredMark}. */
+    volatile boolean hasNotedProtections;
 
     private volatile OpenFiles openFiles = OpenFiles.UNLIMITED;
     private Boot boot;
@@ -111,9 +114,8 @@ public class OpenDirectory implements Opening {
     List<SpareFolder> attach(Gate.Query<NodeDirectory> lock) throws IOException {
         gate.run(() -> {
             node = lock.get();
-            if (node != ports.node()) {
-                node.restrict(ports.security());
-            }
+            node.restrict(ports.security());
+            hasNotedProtections = SecuredMark.require(root, ports.protections());
             boot = BootEvidence.of(root);
             // The tiny writes of the notes must not count as the speed of the disk.
             notes = new SyncNotes(new RealDisk(), root, boot);
@@ -213,8 +215,9 @@ public class OpenDirectory implements Opening {
         directory.files().registering(incarnationId);
     }
 
-    /** Blocking: stores the broker epoch in the directory; see {@link DataDirectory#judged}. */
+    /** Blocking: stores the protections and the broker epoch in the directory; see {@link DataDirectory#judged}. */
     void judged(long brokerEpoch) throws IOException {
+        gate.run(() -> SecuredMark.keep(root, ports.protections().has()));
         directory.files().judged(brokerEpoch, ports.logs().disk().synced());
     }
 

@@ -52,7 +52,18 @@ class DataDriveTest {
     private DataDrive drive() {
         DiskConfig config = new DiskConfig(List.of(root), root, LOOKS * DriveLifecycle.WATCH_MS, -1, false, "", 0);
         DrivePorts ports = new DrivePorts(
-                1, config, LogSettings.DEFAULTS, 0, null, null, false, RealDisk::new, () -> 1, () -> false, why -> {});
+                1,
+                config,
+                LogSettings.DEFAULTS,
+                0,
+                null,
+                null,
+                null,
+                false,
+                RealDisk::new,
+                () -> 1,
+                () -> false,
+                why -> {});
         LogDirectory.Workers workers =
                 new LogDirectory.Workers(Runnable::run, Runnable::run, Runnable::run, Runnable::run);
         return new SeveralDrives(ports, path -> new DataDrive.Pools(workers, mayHang -> {}))
