@@ -106,7 +106,8 @@ public final class CliMain implements Terminal.Owner {
     static CommandLine parser(Terminal terminal, String first) {
         CommandLine parser = new CommandLine(new CliMain(terminal));
         new TreeMap<>(COMMANDS).forEach((name, type) -> {
-            if (name.equals(first) || !COMMANDS.containsKey(first)) {
+            // Only a script calls hold, so it is neither listed nor completed.
+            if (name.equals(first) || (!COMMANDS.containsKey(first) && type != HoldCluster.class)) {
                 parser.addSubcommand(name, type);
             }
         });

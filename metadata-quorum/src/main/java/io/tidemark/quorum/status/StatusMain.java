@@ -11,6 +11,7 @@ import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.QuorumQuery;
 import io.tidemark.node.ClusterCommand;
 import io.tidemark.node.Durations;
+import io.tidemark.node.FindingKind;
 import io.tidemark.node.NodeFacts;
 import io.tidemark.node.ProcessStart;
 import io.tidemark.node.TerminalStream;
@@ -32,6 +33,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -303,9 +305,12 @@ public final class StatusMain implements Callable<Integer> {
         }
         status = withDepartures(status);
         List<String> problems = status.problems();
-        List<String> warnings = new ArrayList<>(status.warnings());
-        NodeAnswer.unread(status.nodes()).ifPresent(warnings::add);
-        ClusterDiff.pendingRoll(reports.await(LAUNCHES_FOR_HEALTH)).ifPresent(warnings::add);
+        List<String> warnings = status.warnings(Stream.concat(
+                        NodeAnswer.unread(status.nodes()).map(FindingKind.NODE_UNREAD::of).stream(),
+                        ClusterDiff.pendingRoll(reports.await(LAUNCHES_FOR_HEALTH))
+                                .map(FindingKind.ROLL_PENDING::of)
+                                .stream())
+                .toList());
         if (json) {
             out.println(StatusJson.of(status, warnings));
         } else {
