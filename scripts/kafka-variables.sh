@@ -76,7 +76,8 @@ drop_unknown_options() {
   done
 }
 
-# Opens JMX_PORT. As in Kafka it has neither a login nor TLS, unless the options ask for them.
+# Opens JMX_PORT. As in Kafka it has neither a login nor TLS, unless the options ask for them. Whoever reaches it can run
+# code, so it listens on 127.0.0.1 unless the options name its host or say something about the login.
 add_jmx_options() {
   local port=${JMX_PORT:-${KAFKA_JMX_PORT:-}} given="${KAFKA_OPTIONS[*]} ${TIDEMARK_JVM_OPTS:-}" jmx=-Dcom.sun.management.jmxremote
   port=${port%$'\r'}
@@ -96,6 +97,12 @@ add_jmx_options() {
   [[ -z ${KAFKA_JMX_OPTS:-} || ! -e ${JAVA_RELEASE%/*}/conf/management/jmxremote.password ]] || return 0
   KAFKA_OPTIONS+=("$jmx.authenticate=false")
   [[ $given =~ jmxremote\.(registry\.)?ssl ]] || KAFKA_OPTIONS+=("$jmx.ssl=false")
-  [[ $given =~ jmxremote\.host=(127\.|localhost)|jmxremote\.authenticate= ]] \
-    || warn "JMX_PORT: everyone who reaches port $port can control this node; KAFKA_JMX_OPTS can ask for a login"
+  if [[ $given =~ jmxremote\.(host=[^ ]|authenticate=|ssl\.need\.client\.auth=true) ]]; then
+    [[ $given =~ jmxremote\.(host=(127\.|localhost)|authenticate=|ssl\.need\.client\.auth=true) ]] \
+      || warn "JMX_PORT: everyone who reaches port $port can control this node; KAFKA_JMX_OPTS can ask for a login"
+  else
+    KAFKA_OPTIONS+=("$jmx.host=127.0.0.1" -Djava.rmi.server.hostname=127.0.0.1)
+    [[ -z ${KAFKA_JMX_HOSTNAME:-} && $given != *-Djava.rmi.server.hostname=* ]] \
+      || warn "JMX_PORT: port $port has no login, so it listens only on 127.0.0.1; KAFKA_JMX_OPTS can ask for a login, or set $jmx.host"
+  fi
 }

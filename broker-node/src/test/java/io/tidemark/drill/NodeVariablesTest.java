@@ -29,8 +29,11 @@ class NodeVariablesTest {
             KAFKA_JVM_PERFORMANCE_OPTS=-XX:+UseG1GC | -XX:+UseG1GC | -XX:+UseSerialGC |
             KAFKA_OPTS=-XX:+UseG1GC -Da=*;TIDEMARK_JVM_OPTS=-XX:+UseZGC | -XX:+UseZGC -Da=* | -XX:+UseG1GC | UseG1GC has no effect
             KAFKA_OPTS=-XX:+UseConcMarkSweepGC -XX:PermSize=1m -XX:MaxInlineLevel=15 | -XX:MaxInlineLevel=15 | -XX:PermSize=1m | UseConcMarkSweepGC has no
-            JMX_PORT=9999 | -Dcom.sun.management.jmxremote.port=9999 | -Xmx256m | everyone who reaches port 9999
-            JMX_PORT=1;KAFKA_JMX_OPTS=-Dcom.sun.management.jmxremote.password.file=f | -Xmx512m | -Dcom.sun.management.jmxremote.authenticate=false |
+            JMX_PORT=9999 | -Dcom.sun.management.jmxremote.rmi.port=9999 -Dcom.sun.management.jmxremote.host=127.0.0.1 -Djava.rmi.server.hostname=127.0.0.1 | -Xmx256m |
+            JMX_PORT=1;KAFKA_JMX_HOSTNAME=kafka-1 | -Dcom.sun.management.jmxremote.host=127.0.0.1 | -Xmx256m | listens only on 127.0.0.1
+            JMX_PORT=1;KAFKA_JMX_OPTS=-Dcom.sun.management.jmxremote.host=0.0.0.0 | -Dcom.sun.management.jmxremote.port=1 | -Dcom.sun.management.jmxremote.host=127.0.0.1 | everyone who reaches port 1
+            JMX_PORT=1;KAFKA_JMX_OPTS=-Dcom.sun.management.jmxremote.authenticate=false | -Dcom.sun.management.jmxremote.port=1 | -Dcom.sun.management.jmxremote.host=127.0.0.1 |
+            JMX_PORT=1;KAFKA_JMX_OPTS=-Dcom.sun.management.jmxremote.password.file=f | -Xmx512m | -Dcom.sun.management.jmxremote.authenticate=false -Dcom.sun.management.jmxremote.host=127.0.0.1 |
             KAFKA_LOG4J_OPTS=-Dlog4j.configuration=file:/none | -Xmx512m | -Dlog4j.configuration=file:/none | cannot read the log configuration /none
             """)
     void variableHasItsEffectOrAWarning(

@@ -131,8 +131,6 @@ class SecuredFilesTest {
                         "-Xmx6g",
                         "JMX_PORT",
                         "" + scripts.port(2),
-                        "KAFKA_JMX_OPTS",
-                        "-Dcom.sun.management.jmxremote.host=127.0.0.1",
                         "KAFKA_LOG4J_OPTS",
                         "-Dlog4j.configuration=file:" + log4j,
                         "KAFKA_LOG4J_LOGGERS",
