@@ -163,7 +163,7 @@ public final class ControllerCertificates implements Callable<Integer> {
         CANCELLED.stream()
                 .filter(other -> reader.has(other) || reader.has(prefix + other))
                 .forEach(other -> lines.put(prefix + other, ""));
-        if (node.security().authorizer().isPresent() && !reader.has(HealthConfig.TOKEN_FILE)) {
+        if (!reader.has(HealthConfig.TOKEN_FILE)) {
             lines.put(HealthConfig.SSL, "true");
         }
         return lines;

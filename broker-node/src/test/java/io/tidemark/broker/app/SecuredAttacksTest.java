@@ -8,8 +8,6 @@ import io.tidemark.broker.net.LogLines;
 import io.tidemark.broker.net.RawClient;
 import io.tidemark.config.SecurityProtocol;
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -99,6 +97,7 @@ class SecuredAttacksTest {
         keys.put("advertised.listeners", "OUTER://127.0.0.1:0");
         keys.put("listener.security.protocol.map", "OUTER:SASL_SSL");
         keys.put("inter.broker.listener.name", "OUTER");
+        keys.putAll(Scrape.token(root));
         return new BrokerCluster(root, 1, 1, keys);
     }
 
@@ -243,10 +242,7 @@ class SecuredAttacksTest {
                 output.add(admin.call(new DescribeConfigsRequest(configs, (short) 4))
                         .toString());
                 for (String page : List.of("metrics", "warnings", "readyz")) {
-                    URI address = URI.create("http://127.0.0.1:" + cluster.healthPort(1) + "/" + page);
-                    try (InputStream in = address.toURL().openStream()) {
-                        output.add(new String(in.readAllBytes(), StandardCharsets.UTF_8));
-                    }
+                    output.add(Scrape.withToken(cluster.healthPort(1), "/" + page));
                 }
             }
             output.addAll(log.all());

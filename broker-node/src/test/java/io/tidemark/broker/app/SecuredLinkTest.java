@@ -52,6 +52,7 @@ class SecuredLinkTest {
 
     private BrokerConfig config(Map<String, String> tls) {
         Map<String, String> file = new HashMap<>(tls);
+        file.putAll(Scrape.token(data));
         file.putAll(Map.of(
                 "process.roles",
                 "broker",
@@ -90,9 +91,9 @@ class SecuredLinkTest {
             Broker broker = new Broker(config, directory, config.rpc(), why -> {}, health);
             try {
                 broker.start();
-                assertThat(Scrape.get(health.port(), "/warnings").body())
+                assertThat(Scrape.withToken(health.port(), "/warnings"))
                         .containsOnlyOnce("the certificate of CONTROLLER expires within 30 days");
-                assertThat(Scrape.get(health.port(), "/metrics").body())
+                assertThat(Scrape.withToken(health.port(), "/metrics"))
                         .containsOnlyOnce("certificate_expires_seconds{listener=\"CONTROLLER\"} 17");
                 assertThat(Files.getPosixFilePermissions(data)).isEqualTo(PosixFilePermissions.fromString("rwx------"));
             } finally {

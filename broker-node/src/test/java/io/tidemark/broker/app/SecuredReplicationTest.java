@@ -8,10 +8,7 @@ import io.tidemark.quorum.FreePorts;
 import io.tidemark.tls.KeyKind;
 import io.tidemark.tls.TestIssuer;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -66,6 +63,7 @@ class SecuredReplicationTest {
         keys.put("advertised.listeners", "INNER://localhost:0");
         keys.put("listener.security.protocol.map", "INNER:" + protocol);
         keys.put("inter.broker.listener.name", "INNER");
+        keys.putAll(Scrape.token(root));
         return new BrokerCluster(root, 1, 2, keys, own);
     }
 
@@ -171,15 +169,11 @@ class SecuredReplicationTest {
     }
 
     private static double renewals(BrokerCluster cluster) throws IOException {
-        try (InputStream page = URI.create("http://127.0.0.1:" + cluster.healthPort(1) + "/metrics")
-                .toURL()
-                .openStream()) {
-            return new String(page.readAllBytes(), StandardCharsets.UTF_8)
-                    .lines()
-                    .filter(line -> line.startsWith("kafka_server_socket_server_metrics_successful_reauthentication"))
-                    .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
-                    .sum();
-        }
+        return Scrape.withToken(cluster.healthPort(1), "/metrics")
+                .lines()
+                .filter(line -> line.startsWith("kafka_server_socket_server_metrics_successful_reauthentication"))
+                .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
+                .sum();
     }
 
     /** U2.1. */
