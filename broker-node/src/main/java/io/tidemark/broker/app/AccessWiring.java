@@ -1,7 +1,9 @@
 package io.tidemark.broker.app;
 
+import io.tidemark.broker.net.Caller;
 import io.tidemark.broker.security.access.AuditLog;
 import io.tidemark.broker.security.access.Authorization;
+import io.tidemark.broker.security.access.Decisions;
 import io.tidemark.broker.storage.directory.Removal;
 import io.tidemark.config.BrokerConfig;
 import io.tidemark.config.Listener;
@@ -12,6 +14,8 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.ClusterResource;
 import org.apache.kafka.common.Endpoint;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.metadata.authorizer.StandardAuthorizer;
@@ -63,6 +67,13 @@ final class AccessWiring implements Part {
     public void close() {
         authorization.ifPresent(Authorization::close);
         audit.close();
+    }
+
+    boolean mayReplicate(Caller caller) {
+        return authorization
+                .map(rights -> rights.rightsOf(caller.asking(ApiKeys.FETCH), false, new Decisions())
+                        .hasOnCluster(AclOperation.CLUSTER_ACTION))
+                .orElse(true);
     }
 
     AuditLog audit() {

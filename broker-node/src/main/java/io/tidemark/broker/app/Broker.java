@@ -122,7 +122,7 @@ public final class Broker {
         parts.add(Part.onClose(secured::close));
         parts.add(access);
         parts.add(policies);
-        this.network = parts.add(new NetworkWiring(broker, secured, storage.descriptors()));
+        this.network = parts.add(new NetworkWiring(broker, secured, access, storage.descriptors()));
         QuotaWiring quotas = parts.add(new QuotaWiring(broker, network, access));
         this.loops = parts.add(new LoopWiring(broker, storage, threads, quorum));
         Partitions partitions = loops.partitions();

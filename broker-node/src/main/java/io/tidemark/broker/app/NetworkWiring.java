@@ -13,6 +13,8 @@ import io.tidemark.broker.net.relay.Reception;
 import io.tidemark.broker.net.relay.Relay;
 import io.tidemark.broker.partition.loop.PartitionLoop;
 import io.tidemark.broker.partition.loop.Partitions;
+import io.tidemark.broker.storage.directory.Removal;
+import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.Endpoint;
 import java.io.IOException;
 import java.util.List;
@@ -31,11 +33,13 @@ final class NetworkWiring implements Part {
 
     private final BrokerContext broker;
     private final SecuredListeners secured;
+    private final AccessWiring access;
     private final Descriptors descriptors;
     private final NetServer server;
     private final Reception reception;
 
-    NetworkWiring(BrokerContext broker, SecuredListeners secured, Descriptors descriptors) {
+    NetworkWiring(BrokerContext broker, SecuredListeners secured, AccessWiring access, Descriptors descriptors) {
+        this.access = access;
         this.descriptors = descriptors;
         this.broker = broker;
         this.secured = secured;
@@ -62,6 +66,11 @@ final class NetworkWiring implements Part {
         if (threads.adapts()) {
             registry.jobs().every(LoopThreads.ADAPT_EVERY_MS, "adapt the threads of the event loops", threads::adapt);
         }
+    }
+
+    @Override
+    public void onImage(ClusterImage image, Removal unknownTopics) {
+        secured.follow(image.access(), access::mayReplicate);
     }
 
     /** Opens the listeners; see {@link BoundListeners#bind}. */

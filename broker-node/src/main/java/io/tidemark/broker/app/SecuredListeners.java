@@ -1,6 +1,8 @@
 package io.tidemark.broker.app;
 
+import io.tidemark.broker.net.Caller;
 import io.tidemark.broker.net.ListenerSecurity;
+import io.tidemark.broker.net.PasswordWatch;
 import io.tidemark.broker.net.TlsEngines;
 import io.tidemark.broker.net.peer.PeerSecurity;
 import io.tidemark.broker.security.access.AuditLog;
@@ -11,6 +13,7 @@ import io.tidemark.config.ConfigException;
 import io.tidemark.config.Listener;
 import io.tidemark.config.Listeners;
 import io.tidemark.config.SecurityConfig;
+import io.tidemark.model.metadata.AccessState;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.node.CertificateMetrics;
 import io.tidemark.node.HealthFinding;
@@ -183,6 +186,11 @@ final class SecuredListeners implements MetricSource {
     /** Returns the security of connections to other brokers. */
     PeerSecurity peers() {
         return peers;
+    }
+
+    /** See {@link PasswordWatch#follow}. */
+    void follow(AccessState access, Predicate<Caller> mayReplicate) {
+        listeners.values().forEach(listener -> listener.passwords().follow(access, mayReplicate));
     }
 
     List<HealthFinding> warnings() {

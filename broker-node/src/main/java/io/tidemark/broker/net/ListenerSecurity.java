@@ -42,6 +42,7 @@ public final class ListenerSecurity {
     final BooleanSupplier knowsUsers;
     final Deadlines deadlines;
     final LoginCounts counts;
+    final PasswordWatch passwords = new PasswordWatch();
     private final AuditLog audit;
 
     /**
@@ -83,6 +84,10 @@ public final class ListenerSecurity {
 
     public MetricSource metrics() {
         return counts;
+    }
+
+    public PasswordWatch passwords() {
+        return passwords;
     }
 
     public Principals principals() {

@@ -1,11 +1,13 @@
 package io.tidemark.broker.net;
 
+import com.google.common.base.Strings;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.tidemark.broker.security.login.Login;
 import io.tidemark.broker.security.login.Logins;
+import io.tidemark.broker.security.login.UsedPassword;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -35,6 +37,9 @@ final class LoginSteps {
     /** Kerberos needs the most steps, four. A refused token would let a client try others without end. */
     private static final int MAX_STEPS = 10;
 
+    /** Longest time in which a connection whose password has ended gets the answers to its earlier requests. */
+    private static final long LAST_ANSWERS_MS = 2_000;
+
     private enum State {
         NEW,
         RUNNING,
@@ -52,6 +57,9 @@ final class LoginSteps {
     private String mechanism;
     private String client;
     private int steps;
+
+    /** True if the client uses the brokers' listener, and names itself as they do: with no client id, unless their files have one. */
+    private boolean likeABroker;
 
     /** As of {@link System#nanoTime}; null if the session never ends. */
     private Long sessionEnd;
@@ -122,6 +130,9 @@ final class LoginSteps {
         RequestParser.Parsed parsed = RequestParser.parse(ByteBuffer.wrap(bytes));
         SaslHandshakeRequest request = (SaslHandshakeRequest) parsed.body();
         client = Login.printable(String.valueOf(parsed.header().clientId()));
+        likeABroker = listener.interBroker
+                && Strings.nullToEmpty(parsed.header().clientId())
+                        .equals(Strings.nullToEmpty(listener.values.text("client.id")));
         mechanism = Login.printable(request.data().mechanism());
         if (state == State.IN) {
             renewalStart = System.nanoTime();
@@ -176,6 +187,29 @@ final class LoginSteps {
             }
         }
         connection.resumeRequests();
+        if (step instanceof Login.Succeeded succeeded
+                && succeeded.password() != null
+                && context.channel().isActive()) {
+            watch(succeeded.password(), succeeded.principal());
+        }
+    }
+
+    private void watch(UsedPassword password, KafkaPrincipal principal) {
+        Caller asBroker = likeABroker
+                ? new Caller(principal, address, listener.values.name(), listener.values.kafkaProtocol())
+                : null;
+        listener.passwords.watch(
+                this,
+                new PasswordWatch.Session(
+                        password, asBroker, () -> context.executor().execute(() -> expel(password))));
+    }
+
+    /** Takes no further request, but answers the earlier ones: one of them may have changed the password. */
+    private void expel(UsedPassword password) {
+        String reason = Login.printable("the password of " + password.user() + " was replaced or deleted");
+        connection.holdRequests(
+                () -> connection.refuse(reason, listener.values.integer("connection.failed.authentication.delay.ms")));
+        context.executor().schedule(() -> connection.close(reason), LAST_ANSWERS_MS, TimeUnit.MILLISECONDS);
     }
 
     /** Nothing more is read, and the connection closes after a delay (U1.9). */
@@ -193,6 +227,7 @@ final class LoginSteps {
 
     /** Called when the connection has ended. */
     void end() {
+        listener.passwords.forget(this);
         if (renewalDeadline != null) {
             renewalDeadline.cancel(false);
         }

@@ -6,7 +6,7 @@ import com.google.common.base.Throwables;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.function.BiFunction;
-import java.util.function.Consumer;
+import javax.security.sasl.SaslServer;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.network.Authenticator;
 import org.apache.kafka.common.network.NetworkReceive;
@@ -36,8 +36,10 @@ public final class Login {
      * @param principal at a server the client's, at a client null
      * @param renewNanos as of {@link System#nanoTime}: at a server the end of the session, at a client the time to log in
      *     again; null if the session never ends
+     * @param password null unless a client has proved a SCRAM credential of the metadata
      */
-    public record Succeeded(byte[] send, KafkaPrincipal principal, Long renewNanos) implements Step {}
+    public record Succeeded(byte[] send, KafkaPrincipal principal, Long renewNanos, UsedPassword password)
+            implements Step {}
 
     /**
      * The login has failed, and the connection must end.
@@ -51,14 +53,15 @@ public final class Login {
     }
 
     private final Remote remote;
-    private final BiFunction<MemoryTransport, Consumer<String>, Authenticator> authenticators;
+    private final BiFunction<MemoryTransport, Login, Authenticator> authenticators;
 
     private MemoryTransport transport;
     private Authenticator authenticator;
     private boolean server;
     private String user;
+    private UsedPassword password;
 
-    Login(Remote remote, BiFunction<MemoryTransport, Consumer<String>, Authenticator> authenticators) {
+    Login(Remote remote, BiFunction<MemoryTransport, Login, Authenticator> authenticators) {
         this.remote = remote;
         this.authenticators = authenticators;
     }
@@ -73,7 +76,7 @@ public final class Login {
         return step(() -> {
             Authenticator previous = authenticator;
             transport = new MemoryTransport(remote);
-            authenticator = authenticators.apply(transport, name -> user = name);
+            authenticator = authenticators.apply(transport, this);
             if (previous != null) {
                 NetworkReceive received = handshake == null ? null : new NetworkReceive("", ByteBuffer.wrap(handshake));
                 authenticator.reauthenticate(new ReauthenticationContext(previous, received, System.nanoTime()));
@@ -94,6 +97,16 @@ public final class Login {
         });
     }
 
+    /** Called during a step, with the name that the client has given. */
+    void named(String name) {
+        user = name;
+    }
+
+    /** Called during the last step at a server. */
+    void proved(SaslServer exchange) {
+        password = exchange instanceof ScramServer scram ? scram.password() : null;
+    }
+
     private Step step(Work work) {
         try {
             work.run();
@@ -105,7 +118,8 @@ public final class Login {
             return new Succeeded(
                     transport.takeWritten(),
                     principal,
-                    end != null ? end : authenticator.clientSessionReauthenticationTimeNanos());
+                    end != null ? end : authenticator.clientSessionReauthenticationTimeNanos(),
+                    password);
         } catch (AuthenticationException e) {
             return new Failed(refusal(), reason(e));
         } catch (IOException | RuntimeException | LinkageError | StackOverflowError e) {

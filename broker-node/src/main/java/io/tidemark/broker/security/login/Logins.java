@@ -12,7 +12,6 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import javax.security.auth.Subject;
 import org.apache.kafka.common.memory.MemoryPool;
@@ -137,7 +136,7 @@ public final class Logins implements AutoCloseable {
 
     /** Returns a login that has not begun. */
     public Login login(Remote remote) {
-        return new Login(remote, (transport, named) -> create(new Order(remote, transport, named)));
+        return new Login(remote, (transport, login) -> create(new Order(remote, transport, login)));
     }
 
     private Authenticator create(Order order) {
@@ -161,13 +160,13 @@ public final class Logins implements AutoCloseable {
     private static final class Order {
         private final Remote remote;
         private final MemoryTransport transport;
-        private final Consumer<String> named;
+        private final Login login;
         private Authenticator made;
 
-        Order(Remote remote, MemoryTransport transport, Consumer<String> named) {
+        Order(Remote remote, MemoryTransport transport, Login login) {
             this.remote = remote;
             this.transport = transport;
-            this.named = named;
+            this.login = login;
         }
     }
 
@@ -208,14 +207,17 @@ public final class Logins implements AutoCloseable {
             Map<String, Object> own = new HashMap<>(values);
             own.put(LoginProvider.KEY, users);
             own.put("principal.builder.class", SaslPrincipal.class);
-            own.put(SaslPrincipal.KEY, (SaslPrincipal.Naming) server -> principals.of(new SaslAuthenticationContext(
-                    server,
-                    listener.kafkaProtocol(),
-                    order.remote.address(),
-                    listener.name(),
-                    order.remote.session())));
+            own.put(SaslPrincipal.KEY, (SaslPrincipal.Naming) server -> {
+                order.login.proved(server);
+                return principals.of(new SaslAuthenticationContext(
+                        server,
+                        listener.kafkaProtocol(),
+                        order.remote.address(),
+                        listener.name(),
+                        order.remote.session()));
+            });
             Map<String, AuthenticateCallbackHandler> noting = new HashMap<>(handlers);
-            noting.replaceAll((mechanism, handler) -> new NamedUser(handler, order.named));
+            noting.replaceAll((mechanism, handler) -> new NamedUser(handler, order.login::named));
             SaslServerAuthenticator made =
                     super.buildServerAuthenticator(own, noting, id, transport, subjects, sessionMs, registry);
             order.made = made;

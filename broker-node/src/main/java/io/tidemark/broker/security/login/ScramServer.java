@@ -108,6 +108,11 @@ final class ScramServer implements SaslServer {
                 || binding.equals(hello.gs2Header());
     }
 
+    /** Returns the password of a complete exchange; null if it is not one of the metadata. */
+    UsedPassword password() {
+        return credential instanceof ScramUsers.Stored stored ? stored.password : null;
+    }
+
     private static final class Refusal extends Exception {
         private static final long serialVersionUID = 1L;
 

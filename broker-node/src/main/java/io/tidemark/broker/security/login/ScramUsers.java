@@ -19,6 +19,16 @@ final class ScramUsers extends CredentialCache {
 
     private final Supplier<AccessState> access;
 
+    /** A credential of the metadata, unlike those that an operator's own callback handler returns. */
+    static final class Stored extends ScramCredential {
+        final UsedPassword password;
+
+        Stored(ScramUser user, ScramKeys keys) {
+            super(keys.salt(), keys.storedKey(), keys.serverKey(), keys.iterations());
+            this.password = new UsedPassword(user, keys);
+        }
+    }
+
     ScramUsers(Supplier<AccessState> access) {
         this.access = access;
     }
@@ -29,11 +39,9 @@ final class ScramUsers extends CredentialCache {
         return new Cache<>(type) {
             @Override
             public C get(String user) {
-                ScramKeys keys = access.get().credentials().get(new ScramUser(user, code));
-                return keys == null
-                        ? null
-                        : type.cast(new ScramCredential(
-                                keys.salt(), keys.storedKey(), keys.serverKey(), keys.iterations()));
+                ScramUser name = new ScramUser(user, code);
+                ScramKeys keys = access.get().credentials().get(name);
+                return keys == null ? null : type.cast(new Stored(name, keys));
             }
         };
     }
