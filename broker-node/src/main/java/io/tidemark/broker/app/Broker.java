@@ -154,7 +154,7 @@ public final class Broker {
         parts.add(new CutWiring(broker, quorum.link(), loops, coordinators, network));
         MirrorWiring mirrors = parts.add(new MirrorWiring(broker, partitions, network));
         parts.add(new DriverWiring(
-                broker, new AuditedCommands(policed, access.audit()), loops, coordinators.groups(), network, mirrors));
+                broker, new AuditedCommands(policed, access.audit()), loops, coordinators, network, mirrors));
         Optional<TierWiring> tier =
                 config.tier().url().map(url -> parts.add(new TierWiring(broker, url, partitions, quorum.link())));
         parts.add(new TierReports(broker, partitions, network, tier));

@@ -16,6 +16,7 @@ import io.tidemark.broker.coordinator.group.SavedOffsets;
 import io.tidemark.broker.coordinator.share.GroupPersister;
 import io.tidemark.broker.coordinator.share.LogEnds;
 import io.tidemark.broker.coordinator.transaction.TransactionContext;
+import io.tidemark.broker.coordinator.transaction.TransactionList;
 import io.tidemark.broker.coordinator.transaction.Transactions;
 import io.tidemark.broker.health.CoordinatorWatch;
 import io.tidemark.broker.net.Caller;
@@ -131,6 +132,10 @@ final class CoordinatorWiring implements Part {
 
     GroupConfigs groupConfigs() {
         return groups.configs();
+    }
+
+    TransactionList transactionList() {
+        return new TransactionList(context, transactions);
     }
 
     CoordinatorWatch watch() {

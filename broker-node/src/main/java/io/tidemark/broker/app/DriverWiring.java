@@ -9,6 +9,7 @@ import io.tidemark.broker.health.mirror.MirrorStatusHandler;
 import io.tidemark.broker.health.mirror.MirrorWatch;
 import io.tidemark.broker.mirror.driver.Drivers;
 import io.tidemark.broker.mirror.driver.OwnCluster;
+import io.tidemark.broker.mirror.driver.UsedIds;
 import io.tidemark.broker.net.Caller;
 import io.tidemark.broker.storage.directory.Removal;
 import io.tidemark.config.BrokerConfig;
@@ -24,16 +25,19 @@ final class DriverWiring implements Part {
 
     private final Drivers drivers;
     private final CommitReceiver commits;
+    private final UsedIds ids;
     private final MirrorStatusHandler status;
 
     DriverWiring(
             BrokerContext broker,
             QuorumPort link,
             LoopWiring loops,
-            Groups groups,
+            CoordinatorWiring coordinators,
             NetworkWiring network,
             MirrorWiring mirrors) {
         BrokerConfig config = broker.config();
+        Groups groups = coordinators.groups();
+        this.ids = new UsedIds(groups, coordinators.transactionList());
         TopicConfigs topics = new TopicConfigs(broker.id(), config.shown().given());
         OwnCluster local = new OwnCluster(
                 broker.image(),
@@ -63,6 +67,7 @@ final class DriverWiring implements Part {
         registry.questions()
                 .answer(Drivers.QUESTION, wanted -> CompletableFuture.completedFuture(drivers.tell(wanted)));
         registry.questions().answer(OwnCluster.COMMIT, commits::receive);
+        registry.questions().answer(UsedIds.QUESTION, ids::beginningWith);
         registry.resources().register(MirrorStatus.RESOURCE, status);
         MirrorWatch watch = new MirrorWatch(drivers::statuses);
         registry.health().add(watch);

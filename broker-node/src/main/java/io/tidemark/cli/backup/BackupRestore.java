@@ -28,6 +28,7 @@ import io.tidemark.client.Meter;
 import io.tidemark.client.NetworkBrokers;
 import io.tidemark.model.Quantities;
 import io.tidemark.model.codec.Json;
+import io.tidemark.model.metadata.Acl;
 import io.tidemark.model.metadata.BackupOrder;
 import io.tidemark.model.metadata.BackupOrder.Target;
 import io.tidemark.model.metadata.Tiering;
@@ -92,7 +93,7 @@ final class BackupRestore extends ClientCommand {
             names = {"-t", "--topic"},
             paramLabel = "TOPIC",
             split = ",",
-            description = "only these topics and their offsets; no users, ACLs, quotas or cluster settings")
+            description = "only these topics, with their offsets and denials; no users, quotas or cluster settings")
     private Set<String> chosen = new TreeSet<>();
 
     @Mixin
@@ -306,7 +307,12 @@ final class BackupRestore extends ClientCommand {
                 && topics.stream().anyMatch(topic -> Tiering.isIn(topic.copy.configs()))) {
             TierOverlap.check(backups.store(), backup.clusterId(), calls.tier(), warnings::add);
         }
-        RestoredAccess access = new RestoredAccess(cluster, contents, !noAcls, differing::add);
+        List<Acl> acls = noAcls
+                ? List.of()
+                : chosen.isEmpty()
+                        ? RestoredAccess.aclsOf(contents)
+                        : RestoredAccess.aclsOf(cluster, catalog.contents(), sources);
+        RestoredAccess access = new RestoredAccess(cluster, contents, acls, differing::add);
         access.check();
         // The room of a topic that is begun was checked then, and is partly used now.
         Set<String> checked = unfinished.stream().map(Target::name).collect(Collectors.toSet());

@@ -4,13 +4,17 @@ import com.google.common.base.Joiner;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import io.tidemark.backup.format.Contents;
+import io.tidemark.backup.restore.TopicBackup;
 import io.tidemark.cli.common.Cluster;
 import io.tidemark.cli.common.Failure;
 import io.tidemark.cli.common.OwnCalls;
 import io.tidemark.cli.common.Text;
+import io.tidemark.model.metadata.Acl;
 import io.tidemark.model.metadata.BackupOrder;
 import io.tidemark.model.metadata.OwnResource.Standing;
 import io.tidemark.model.metadata.ScramUser;
+import io.tidemark.model.metadata.TopicAcls;
+import io.tidemark.node.KafkaAcls;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -37,10 +41,53 @@ import org.apache.kafka.common.resource.ResourceType;
  * Adds the users, ACLs and quotas of a backup to the cluster, and overwrites none (W10). A restore does so just before
  * it names the topics: they are never visible without their ACLs, and no restored quota slows the copy.
  *
+ * @param acls those that the cluster is to have
  * @param differing receives a line for each user or quota that keeps another value
  */
-record RestoredAccess(Cluster cluster, Contents contents, boolean withAcls, Consumer<String> differing) {
+record RestoredAccess(Cluster cluster, Contents contents, List<Acl> acls, Consumer<String> differing) {
     private static final int ROWS_PER_REQUEST = 1_000;
+
+    /** Returns the ACLs of a backup. */
+    static List<Acl> aclsOf(Contents contents) {
+        return contents.acls().stream()
+                .map(acl -> new Acl(
+                        acl.resourceType(),
+                        acl.name(),
+                        acl.patternType(),
+                        acl.principal(),
+                        acl.host(),
+                        acl.operation(),
+                        acl.permission()))
+                .toList();
+    }
+
+    /**
+     * Returns the ACLs that keep single topics as closed as their former names were, in the backup and in this cluster (U3.9).
+     *
+     * @param topics by their new names
+     */
+    static List<Acl> aclsOf(Cluster cluster, Contents backup, Map<String, TopicBackup> topics) throws IOException {
+        Standing user = new OwnCalls(cluster).standing();
+        if (user.equals(Standing.NO_AUTHORIZER)) {
+            // The check refuses these.
+            return aclsOf(backup);
+        }
+        TopicAcls saved = new TopicAcls(aclsOf(backup));
+        TopicAcls present =
+                new TopicAcls(present(cluster).stream().map(KafkaAcls::of).toList());
+        List<Acl> kept = new ArrayList<>();
+        topics.forEach((name, source) -> {
+            List<Acl> former = new ArrayList<>(saved.of(source.topic().name()));
+            former.addAll(present.of(source.topic().name()));
+            kept.addAll(present.keptBy(name, former, user.openWithoutAcls()));
+        });
+        return kept;
+    }
+
+    private static Set<AclBinding> present(Cluster cluster) {
+        return new HashSet<>(
+                cluster.await(cluster.admin.describeAcls(AclBindingFilter.ANY).values()));
+    }
 
     /**
      * Changes nothing. Fails if the ACLs would have no effect, or could take away a right that the restore still needs.
@@ -82,17 +129,12 @@ record RestoredAccess(Cluster cluster, Contents contents, boolean withAcls, Cons
         }
     }
 
-    List<Contents.AclEntry> acls() {
-        return withAcls ? contents.acls() : List.of();
-    }
-
     /** Returns DENY before ALLOW, so that nobody gets more rights in between than the backup gives. */
     private List<AclBinding> missingAcls() {
         if (acls().isEmpty()) {
             return List.of();
         }
-        Set<AclBinding> present = new HashSet<>(
-                cluster.await(cluster.admin.describeAcls(AclBindingFilter.ANY).values()));
+        Set<AclBinding> present = present(cluster);
         return acls().stream()
                 .map(acl -> new AclBinding(
                         new ResourcePattern(

@@ -2,7 +2,6 @@ package io.tidemark.cli.mirror;
 
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
-import com.google.common.collect.Sets;
 import io.tidemark.cli.common.Cluster;
 import io.tidemark.cli.common.Failure;
 import io.tidemark.cli.common.OwnCalls;
@@ -35,6 +34,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ListTransactionsOptions;
@@ -186,16 +188,27 @@ final class LiveMirrorCluster implements MirrorCluster, AutoCloseable {
         }
     }
 
-    /** Returns the ACLs of this source that the mirror follows, and that its cluster lacks. */
-    List<String> aclsMissingAt(LiveMirrorCluster copy, MirrorHandle mirror) throws MirrorException {
+    /** Returns the ACLs that the mirror derives from those of this source, and that its cluster lacks. */
+    List<Acl> aclsMissingAt(LiveMirrorCluster copy, MirrorHandle mirror) throws MirrorException {
+        MirrorScope scope = new MirrorScope(mirror.view(), mirror.mirror());
+        return aclsMissingAt(copy, mirror, acl -> scope.copiesOf(acl).stream());
+    }
+
+    /** @param wanted gives the ACLs that the copy should have for one of this source, unless it has that one */
+    List<Acl> aclsMissingAt(LiveMirrorCluster copy, MirrorHandle mirror, Function<Acl, Stream<Acl>> wanted)
+            throws MirrorException {
         if (!mirror.mirror().settings().acls()) {
             return List.of();
         }
-        return Sets.difference(acls().orElse(Set.of()), copy.acls().orElse(Set.of())).stream()
+        Set<Acl> present =
+                copy.acls().orElse(Set.of()).stream().map(KafkaAcls::of).collect(Collectors.toSet());
+        return acls().orElse(Set.of()).stream()
                 .map(KafkaAcls::of)
-                .filter(new MirrorScope(mirror.view(), mirror.mirror())::includes)
-                .map(Acl::toString)
-                .sorted()
+                .filter(acl -> !present.contains(acl))
+                .flatMap(wanted)
+                .filter(acl -> !present.contains(acl))
+                .distinct()
+                .sorted(Comparator.comparing(Acl::toString))
                 .toList();
     }
 

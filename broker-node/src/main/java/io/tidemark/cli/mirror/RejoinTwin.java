@@ -6,14 +6,17 @@ import io.tidemark.cli.common.Failure;
 import io.tidemark.mirror.MirrorHandle;
 import io.tidemark.mirror.Rejoin;
 import io.tidemark.mirror.Rewind;
+import io.tidemark.model.metadata.Acl;
 import io.tidemark.model.metadata.CopyState;
 import io.tidemark.model.metadata.Mirror;
+import io.tidemark.model.metadata.MirrorScope;
 import io.tidemark.model.metadata.MirrorStatus;
 import io.tidemark.model.metadata.MirrorView;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -44,8 +47,14 @@ final class RejoinTwin extends MirrorCommand {
                 local.requireSource(twin);
             }
             MirrorHandle other = new MirrorHandle(twin, switchedMirror(twin), patience);
-            site.aclsMissingAt(twin, other)
-                    .forEach(acl -> terminal.note("The twin lacks this ACL, so it is removed here: " + acl));
+            MirrorScope scope = new MirrorScope(other.view(), other.mirror());
+            for (Acl acl : site.aclsMissingAt(twin, other, one -> Stream.of(one).filter(scope::includes))) {
+                terminal.note(
+                        acl.isWide() && !acl.denies()
+                                ? "The twin lacks this ACL, so it stays here only if it reaches beyond the mirror: "
+                                        + acl
+                                : "The twin lacks this ACL, so it is removed here: " + acl);
+            }
             confirmation.require(
                     terminal,
                     List.of("These topics stop taking writes here, and follow the twin: "

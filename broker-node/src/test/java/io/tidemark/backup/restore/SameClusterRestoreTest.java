@@ -249,6 +249,9 @@ class SameClusterRestoreTest {
         assertThat(shell.run(1, "backup restore --replace", ReleasedBackupTest.backup())
                         .err())
                 .contains("no authorizer", "--no-acls");
+        assertThat(shell.run(1, "backup restore -t orders --as open", ReleasedBackupTest.backup())
+                        .err())
+                .contains("no authorizer", "--no-acls");
         create("plain", 1);
         backUp();
         for (String usage :

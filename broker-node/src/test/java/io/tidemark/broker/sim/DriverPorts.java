@@ -197,4 +197,9 @@ record DriverPorts(
     public boolean hasAuthorizer() {
         return false;
     }
+
+    @Override
+    public Ids ids(Set<String> prefixes) {
+        return new Ids(Set.of(), Set.of());
+    }
 }

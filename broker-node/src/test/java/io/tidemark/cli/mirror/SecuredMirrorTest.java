@@ -11,11 +11,14 @@ import io.tidemark.model.metadata.OwnResource;
 import io.tidemark.node.OwnAdmin;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -125,6 +128,43 @@ class SecuredMirrorTest {
         assertThat(west.resourcesOf("guest")).containsExactlyInAnyOrder("scope", "scope-app-");
         assertThat(west.resourcesOf("*")).doesNotContain("scope-moved");
         assertThat(west.shell.run(1, "mirror verify scope").out()).doesNotContain("ACL");
+    }
+
+    @Test
+    void grantsForPrefixesOpenNoOwnGroupOrTransactionalId() throws Exception {
+        west.shell.run(0, "topic create own-topic");
+        commit(west, "own-topic", 0);
+        Map<String, Object> settings = new HashMap<>(west.shell.client());
+        settings.put("transactional.id", "own-1");
+        try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+            producer.initTransactions();
+        }
+        for (String type : List.of("GROUP", "TRANSACTIONAL_ID")) {
+            east.add("wide ALLOW ALL " + type + " own-");
+            east.add("wide ALLOW ALL " + type + " free-");
+        }
+        mirror("narrow");
+        assertThat(west.resourcesOf("wide")).containsExactly("free-", "free-");
+        assertThat(west.shell.run(0, "mirror status narrow").out()).contains("could open this cluster's own");
+        west.shell.run(0, "mirror verify narrow");
+    }
+
+    @Test
+    void restoredTopicKeepsTheDenialsOfItsBackupAndOfItsCluster() throws Exception {
+        String backup = " " + root.resolve("backup");
+        east.shell.run(0, "topic create --partitions 1 hr-salaries");
+        east.shell.run(0, "produce hr-salaries", "a");
+        east.user("former", "READ TOPIC *");
+        east.add("former DENY READ TOPIC hr-salaries");
+        east.shell.run(0, "backup create" + backup);
+        east.revoke("former DENY READ TOPIC hr-salaries");
+        east.add("recent DENY READ TOPIC hr-");
+        east.shell.run(0, "backup restore -t hr-salaries --as saved" + backup);
+        assertThat(east.resourcesOf("recent")).containsExactlyInAnyOrder("hr-", "saved");
+        assertThat(east.as("former").run(1, "consume saved --from start -n 1").err())
+                .containsIgnoringCase("saved");
+        east.shell.run(0, "backup restore -t hr-salaries --as opened --no-acls" + backup);
+        assertThat(east.as("former").values("opened")).containsExactly("a");
     }
 
     @Test

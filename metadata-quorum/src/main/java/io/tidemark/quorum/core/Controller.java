@@ -49,6 +49,7 @@ public final class Controller {
         if (command instanceof QuorumCommand.AccessChange || command instanceof QuorumCommand.OfBackup) {
             decision = HeapRoom.checked(pending, decision);
         }
+        decision = MirrorGrants.narrowed(pending, command, decision, context);
         Map<PartitionId, UncleanElectionFacts> unclean = UncleanElectionFacts.in(pending, command, decision);
         decision = LossRules.noted(pending, unclean, UncleanRecovery.told(pending, unclean.values(), decision));
         return DiskPlacement.placed(pending, command, decision, context);

@@ -17,6 +17,7 @@ import io.tidemark.model.metadata.Mirror;
 import io.tidemark.model.metadata.Mirror.Phase;
 import io.tidemark.model.metadata.MirrorOrder;
 import io.tidemark.model.metadata.MirrorOrder.SourceTopic;
+import io.tidemark.model.metadata.MirrorScope;
 import io.tidemark.model.metadata.MirroredTopic;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.Placing;
@@ -233,7 +234,10 @@ final class MirrorFollowing {
                 order.create().stream().noneMatch(acl -> acl.resourceType() == Acl.CLUSTER),
                 "a mirror copies no ACL of the cluster resource");
         Seeded ids = new Seeded(change.context.random());
+        // The cluster may have got a topic of its own since the driver has looked.
+        MirrorScope scope = new MirrorScope(change.image, mirror, List.of());
         List<MetadataRecord.AclCreated> wanted = order.create().stream()
+                .filter(acl -> !scope.opensOwnTopic(acl))
                 .map(acl -> mirror.creationOf(acl, ids.next()))
                 .toList();
         Decision created = AclChanges.create(access, new QuorumCommand.CreateAcls(wanted, change.client));
@@ -245,7 +249,7 @@ final class MirrorFollowing {
             require(
                     rows.get(i).error() == ErrorCode.NONE,
                     "%s: %s",
-                    order.create().get(i),
+                    wanted.get(i).acl(),
                     rows.get(i).message());
         }
         change.records.addAll(created.records());

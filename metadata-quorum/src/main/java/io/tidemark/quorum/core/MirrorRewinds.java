@@ -3,7 +3,6 @@ package io.tidemark.quorum.core;
 import static io.tidemark.quorum.core.MirrorChange.require;
 
 import io.tidemark.model.WallTime;
-import io.tidemark.model.metadata.Acl;
 import io.tidemark.model.metadata.BackupOrder;
 import io.tidemark.model.metadata.CopyState;
 import io.tidemark.model.metadata.CopyState.Mode;
@@ -12,8 +11,10 @@ import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.Mirror;
 import io.tidemark.model.metadata.Mirror.Phase;
 import io.tidemark.model.metadata.MirrorOrder;
+import io.tidemark.model.metadata.MirrorScope;
 import io.tidemark.model.metadata.MirroredTopic;
 import io.tidemark.model.metadata.PartitionState;
+import io.tidemark.model.metadata.TopicAcls;
 import io.tidemark.model.metadata.TopicState;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -22,15 +23,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /**
  * Decides the orders by which a user takes records out of a copy, which no leader does by itself (M17): truncates
  * partitions, renames topics so that they are copied anew (M18), and drops topics. Lives for one command.
  */
 final class MirrorRewinds {
-    private static final String SUFFIX = ".before-rewind";
+    private static final String SUFFIX = MirrorScope.BEFORE_REWIND;
 
     private final MirrorChange change;
     private final TopicNameRules names = new TopicNameRules();
@@ -42,16 +41,13 @@ final class MirrorRewinds {
 
     private final Seeded aclIds;
 
-    /** The ACLs of topics, by the name or prefix in them. */
-    private final Map<String, List<Acl>> acls;
+    private final TopicAcls acls;
 
     MirrorRewinds(MirrorChange change) {
         this.change = change;
         // A rejoin draws the id of its mirror from the same number, and that id would mark an ACL as copied.
         this.aclIds = new Seeded(~change.context.random());
-        this.acls = change.image.access().acls().values().stream()
-                .filter(acl -> acl.resourceType() == Acl.TOPIC)
-                .collect(Collectors.groupingBy(Acl::name));
+        this.acls = new TopicAcls(change.image.access().acls().values());
     }
 
     void rewind(MirrorOrder.Rewind order) {
@@ -104,15 +100,7 @@ final class MirrorRewinds {
 
     /** Repeats the ACLs that the new name would escape. Else an ACL for a prefix could open the records to a denied user. */
     private void keepAcls(String before, String after) {
-        IntStream.rangeClosed(1, before.length())
-                .mapToObj(length -> acls.getOrDefault(before.substring(0, length), List.of()))
-                .flatMap(List::stream)
-                .filter(acl ->
-                        acl.patternType() == Acl.LITERAL ? before.equals(acl.name()) : !after.startsWith(acl.name()))
-                .map(acl -> new Acl(
-                        Acl.TOPIC, after, Acl.LITERAL, acl.principal(), acl.host(), acl.operation(), acl.permission()))
-                .distinct()
-                .filter(acl -> !change.image.access().contains(acl))
+        acls.missingAt(after, acls.of(before))
                 .forEach(acl -> change.records.add(MetadataRecord.AclCreated.of(aclIds.next(), aclIds.next(), acl)));
     }
 

@@ -127,14 +127,14 @@ final class TwinDecisions {
     /** Gives the ACLs new ids, which authorizers do not notice. Those of other running mirrors stay theirs. */
     static QuorumReply adoptAcls(MirrorChange change) {
         change.requirePhase(Phase.COPYING);
-        MirrorScope scope = new MirrorScope(change.image, change.mirror);
+        MirrorScope scope = new MirrorScope(change.image, change.mirror, List.of());
         Set<Acl> owned = change.image.mirrors().all().stream()
                 .filter(one -> !one.phase().switched())
                 .flatMap(one -> one.aclsIn(change.image.access()).stream())
                 .collect(Collectors.toSet());
         Seeded ids = new Seeded(change.context.random());
         for (Acl acl : change.image.access().acls().values()) {
-            if (!owned.contains(acl) && scope.includes(acl)) {
+            if (!owned.contains(acl) && scope.adopts(acl)) {
                 if (change.records.size() >= ADOPTION_RECORDS) {
                     return new QuorumReply.Refused(ErrorCode.UNFINISHED, "the ACLs need a further entry");
                 }

@@ -12,6 +12,7 @@ import io.tidemark.model.metadata.Protection;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumReply;
 import io.tidemark.model.metadata.SavedOffset;
+import io.tidemark.model.metadata.TopicAcls;
 import io.tidemark.model.metadata.TopicState;
 import java.util.ArrayList;
 import java.util.List;
@@ -69,6 +70,11 @@ final class Undo {
             records.add(
                     replace(image, newcomer, deletion.untilMs() - deletion.timeMs(), command.client(), context.now()));
         }
+        TopicAcls acls = new TopicAcls(image.access().acls().values());
+        Seeded ids = new Seeded(context.random());
+        // The controllers cannot know allow.everyone.if.no.acl.found of the brokers.
+        acls.keptBy(command.name(), acls.of(deletion.name()), true)
+                .forEach(acl -> records.add(MetadataRecord.AclCreated.of(ids.next(), ids.next(), acl)));
         records.add(new MetadataRecord.TopicRestored(
                 deletion.topicId(), command.name(), after(context.now(), command.offsetsMs())));
         return Decision.of(records, new QuorumReply.Done(), cause);

@@ -29,8 +29,12 @@ public record Acl(
     /** The resource type of a topic. */
     public static final byte TOPIC = 2;
 
+    public static final byte GROUP = 3;
+
     /** The resource type of the cluster. */
     public static final byte CLUSTER = 4;
+
+    public static final byte TRANSACTIONAL_ID = 5;
     /** The literal name that applies to every resource of a type. */
     public static final String WILDCARD = "*";
 
@@ -74,6 +78,30 @@ public record Acl(
             }
             return code == ANY ? "ANY" : "UNKNOWN";
         }
+    }
+
+    public boolean denies() {
+        return permission == DENY;
+    }
+
+    /** True if the ACL is for a prefix, or for every resource of its type. */
+    public boolean isWide() {
+        return patternType == PREFIXED || name.equals(WILDCARD);
+    }
+
+    /** Returns the text with which the names under a wide ACL begin. */
+    public String prefix() {
+        return patternType == PREFIXED ? name : "";
+    }
+
+    /** True if the ACL applies to the resource of its type with this name. */
+    public boolean appliesTo(String resource) {
+        return isWide() ? resource.startsWith(prefix()) : name.equals(resource);
+    }
+
+    /** Returns the same entry for another resource pattern. */
+    public Acl on(byte otherPatternType, String otherName) {
+        return new Acl(resourceType, otherName, otherPatternType, principal, host, operation, permission);
     }
 
     /** Returns the resource pattern, such as "TOPIC PREFIXED orders". */

@@ -4,24 +4,18 @@ import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
 import io.tidemark.broker.api.ApiHandler;
 import io.tidemark.broker.api.ClientPatterns;
-import io.tidemark.broker.coordinator.transaction.CoordinatorHost;
 import io.tidemark.broker.coordinator.transaction.TransactionContext;
+import io.tidemark.broker.coordinator.transaction.TransactionList;
 import io.tidemark.broker.coordinator.transaction.Transactions;
 import io.tidemark.broker.core.transaction.StateRecord;
 import io.tidemark.broker.core.transaction.Transaction;
 import io.tidemark.broker.core.transaction.TransactionState;
 import io.tidemark.broker.net.Call;
-import io.tidemark.broker.partition.loop.OnLoops;
-import io.tidemark.broker.partition.loop.PartitionLoop;
-import io.tidemark.model.metadata.ErrorCode;
-import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
@@ -44,18 +38,13 @@ final class ListTransactionsHandler implements ApiHandler {
             .collect(Collectors.toUnmodifiableSet());
 
     private static final int LONGEST_PATTERN = 1_000;
-    private static final int IDS_AT_A_TIME = 500;
-    private static final long PATIENCE_MS = 30_000;
-
-    /** @param next the position of the next slice; negative after the last */
-    private record Slice(ErrorCode error, List<StateRecord> records, int next) {}
 
     private final TransactionContext context;
-    private final Transactions transactions;
+    private final TransactionList list;
 
     ListTransactionsHandler(TransactionContext context, Transactions transactions) {
         this.context = context;
-        this.transactions = transactions;
+        this.list = new TransactionList(context, transactions);
     }
 
     @Override
@@ -88,53 +77,10 @@ final class ListTransactionsHandler implements ApiHandler {
     }
 
     private Errors list(Predicate<StateRecord> wanted, ListTransactionsResponseData response) {
-        for (PartitionLoop loop : context.partitions().loops()) {
-            for (CoordinatorHost host : ask(loop, () -> List.copyOf(transactions.on(loop)))) {
-                if (list(loop, host, wanted, response) == ErrorCode.COORDINATOR_LOAD_IN_PROGRESS) {
-                    return Errors.COORDINATOR_LOAD_IN_PROGRESS;
-                }
-            }
-        }
-        return Errors.NONE;
-    }
-
-    /** Adds the ids of one coordinator, or returns the reason why it cannot be asked. */
-    private static ErrorCode list(
-            PartitionLoop loop,
-            CoordinatorHost host,
-            Predicate<StateRecord> wanted,
-            ListTransactionsResponseData response) {
-        Map<String, ListTransactionsResponseData.TransactionState> rows = new LinkedHashMap<>();
-        for (int next = 0; next >= 0; ) {
-            int from = next;
-            Slice slice = ask(loop, () -> slice(host, from));
-            if (slice.error() != ErrorCode.NONE) {
-                return slice.error();
-            }
-            for (StateRecord record : slice.records()) {
-                rows.compute(record.id(), (id, older) -> wanted.test(record) ? rowOf(record) : null);
-            }
-            next = slice.next();
-        }
-        response.transactionStates().addAll(rows.values());
-        return ErrorCode.NONE;
-    }
-
-    /** Runs on the loop. The last slice also has the ids in use, whose records replace those of earlier slices. */
-    private static Slice slice(CoordinatorHost host, int from) {
-        List<StateRecord> records = new ArrayList<>();
-        if (host.unavailable() != ErrorCode.NONE) {
-            return new Slice(host.unavailable(), records, -1);
-        }
-        int next = host.coordinator().restingIds(from, IDS_AT_A_TIME, records);
-        if (next < 0) {
-            records.addAll(host.coordinator().usedIds());
-        }
-        return new Slice(ErrorCode.NONE, records, next);
-    }
-
-    private static <T> T ask(PartitionLoop loop, Supplier<T> question) {
-        return OnLoops.ask(List.of(loop), same -> question.get(), PATIENCE_MS).get(0);
+        Optional<List<StateRecord>> found = list.matching(wanted);
+        found.ifPresent(records ->
+                records.forEach(record -> response.transactionStates().add(rowOf(record))));
+        return found.isPresent() ? Errors.NONE : Errors.COORDINATOR_LOAD_IN_PROGRESS;
     }
 
     private static ListTransactionsResponseData.TransactionState rowOf(StateRecord record) {

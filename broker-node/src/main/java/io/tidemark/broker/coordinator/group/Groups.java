@@ -25,16 +25,20 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.internals.Plugin;
 import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.ListGroupsRequestData;
+import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
@@ -379,5 +383,18 @@ public final class Groups implements AutoCloseable {
         public void stop(GroupCoordinator coordinator) {
             coordinator.shutdown();
         }
+    }
+
+    /** Returns the ids of the groups that this broker coordinates. Fails while a coordinator loads. */
+    public CompletableFuture<Set<String>> ids(AuthorizableRequestContext self) {
+        return coordinator()
+                .map(running -> running.listGroups(self, new ListGroupsRequestData())
+                        .thenApply(list -> {
+                            Errors.forCode(list.errorCode()).maybeThrow();
+                            return list.groups().stream()
+                                    .map(ListedGroup::groupId)
+                                    .collect(Collectors.toSet());
+                        }))
+                .orElse(CompletableFuture.completedFuture(Set.of()));
     }
 }

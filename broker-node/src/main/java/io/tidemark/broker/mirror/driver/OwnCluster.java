@@ -35,6 +35,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -194,6 +195,21 @@ public record OwnCluster(
         return type == ConfigResource.Type.GROUP
                 ? groups.configs().problem(settings).isEmpty()
                 : topics.legal().test(settings);
+    }
+
+    @Override
+    public Ids ids(Set<String> prefixes) {
+        Ids all = new Ids(new HashSet<>(), new HashSet<>());
+        await(
+                        relay.survey(UsedIds.QUESTION, prefixes.toArray(String[]::new), COORDINATOR_MS, Runnable::run),
+                        "coordinators")
+                .forEach((broker, answer) -> {
+                    Ids some = answer.orElseThrow(() -> new CallFailed("no ACL is copied until broker " + broker
+                            + " tells its groups and transactional ids; upgrade it if it runs an older version"));
+                    all.groups().addAll(some.groups());
+                    all.transactional().addAll(some.transactional());
+                });
+        return all;
     }
 
     private static <T> T await(CompletionStage<T> answer, String asked) {

@@ -20,6 +20,7 @@ public enum QuestionId {
     CHART_COPIES(-20),
     MIRROR_DRIVER(-21),
     MIRROR_COMMITS(-22),
+    MIRROR_IDS(-23),
     QUEUE_REPORT(-30),
     HOLDS(-86);
 

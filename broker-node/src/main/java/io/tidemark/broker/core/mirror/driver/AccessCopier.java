@@ -37,25 +37,31 @@ final class AccessCopier {
     private Map<String, Map<String, String>> groupSettings = Map.of();
     /** The source's ACLs for a range of addresses, which this cluster does not accept. */
     private List<String> ranges = List.of();
+    /** The source's grants that this cluster has only in part. */
+    private List<String> narrowed = List.of();
+
+    private final IdGrants idGrants = new IdGrants();
 
     AccessCopier(SourceCluster source) {
         this.source = source;
     }
 
-    void copyAcls(SyncRound round) {
+    void copyAcls(SyncRound round, SourceSnapshot snapshot) {
         Mirror mirror = round.mirror();
         if (!mirror.settings().acls()) {
+            narrowed = List.of();
             return;
         }
-        Set<Acl> wanted = source.acls().stream()
-                .filter(new MirrorScope(round.local().image(), mirror)::includes)
-                .collect(Collectors.toCollection(HashSet::new));
-        if (!wanted.isEmpty() && !round.local().hasAuthorizer()) {
+        MirrorScope scope =
+                new MirrorScope(round.local().image(), mirror, snapshot.topics().keySet());
+        List<Acl> followed =
+                source.acls().stream().filter(scope::includes).collect(Collectors.toCollection(ArrayList::new));
+        if (!followed.isEmpty() && !round.local().hasAuthorizer()) {
             throw new CallFailed(
                     "the source has ACLs, and this cluster has no authorizer; secure it, or repeat 'tidemark mirror start "
                             + mirror.name() + "' with --no-acls");
         }
-        ranges = wanted.stream()
+        ranges = followed.stream()
                 .filter(acl -> acl.host().contains("/"))
                 .map(Acl::toString)
                 .sorted()
@@ -65,7 +71,16 @@ final class AccessCopier {
                     "the source denies a range of addresses, and an ACL here names one address; replace these ACLs, or repeat 'tidemark mirror start "
                             + mirror.name() + "' with --no-acls: " + MirrorStatus.some(ranges));
         }
-        wanted.removeIf(acl -> acl.host().contains("/"));
+        followed.removeIf(acl -> acl.host().contains("/"));
+        Set<Acl> wanted = new HashSet<>(
+                idGrants.copiesOf(followed.stream().filter(scope::dependsOnIds).toList(), round, snapshot, scope));
+        followed.forEach(acl -> wanted.addAll(scope.copiesOf(acl)));
+        narrowed = followed.stream()
+                .filter(acl ->
+                        !wanted.contains(acl) && !round.local().image().access().contains(acl))
+                .map(Acl::toString)
+                .sorted()
+                .toList();
         AccessState access = round.local().image().access();
         // A DENY is created first and deleted last, so that nobody gains a right between two commands.
         Comparator<Acl> denyFirst = Comparator.comparingInt(Acl::permission).thenComparing(Acl::toString);
@@ -174,8 +189,16 @@ final class AccessCopier {
     }
 
     List<String> notes() {
-        return ranges.isEmpty()
-                ? List.of()
-                : List.of("ACLs for a range of addresses are not copied: " + MirrorStatus.some(ranges));
+        List<String> notes = new ArrayList<>();
+        if (!ranges.isEmpty()) {
+            notes.add("ACLs for a range of addresses are not copied: " + MirrorStatus.some(ranges));
+        }
+        if (!narrowed.isEmpty()) {
+            notes.add(
+                    "these grants could open this cluster's own resources, so they apply only to the mirror's topics and groups;"
+                            + " add ACLs for the other names and the transactional ids that applications need here: "
+                            + MirrorStatus.some(narrowed));
+        }
+        return notes;
     }
 }

@@ -187,7 +187,7 @@ public final class Driver {
                 && (thoroughAt == null
                         || now.since(thoroughAt) >= times.settingsMs()
                         || topics.seesNew(round, snapshot));
-        boolean aclsCopied = thorough && attempt(failures, () -> access.copyAcls(round));
+        boolean aclsCopied = thorough && attempt(failures, () -> access.copyAcls(round, snapshot));
         topics.follow(round, snapshot, thorough, aclsCopied);
         if (aclsCopied) {
             accessNotes.clear();

@@ -12,6 +12,9 @@ import java.util.Set;
 
 /** The cluster that holds a mirror, as the {@link Driver} reads and changes it. Calls may block, and throw {@link CallFailed}. */
 public interface LocalCluster {
+    /** @param transactional not all, but one for each of the asked prefixes that has any */
+    record Ids(Set<String> groups, Set<String> transactional) {}
+
     MonoTime now();
 
     long wallMs();
@@ -37,4 +40,7 @@ public interface LocalCluster {
     boolean accepts(ConfigResource.Type type, Map<String, String> settings);
 
     boolean hasAuthorizer();
+
+    /** Asks all coordinators for their groups, and for transactional ids with these prefixes. */
+    Ids ids(Set<String> prefixes);
 }

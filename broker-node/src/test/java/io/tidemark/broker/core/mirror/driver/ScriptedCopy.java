@@ -39,6 +39,7 @@ final class ScriptedCopy implements LocalCluster {
     final Map<String, Long> offsets = new HashMap<>();
     final Set<String> withMembers = new HashSet<>();
     final List<GroupCommit.Row> committed = new ArrayList<>();
+    final Ids ids = new Ids(new HashSet<>(), new HashSet<>());
     long nowMs;
     long lost;
     long silentMs;
@@ -172,5 +173,10 @@ final class ScriptedCopy implements LocalCluster {
     @Override
     public boolean hasAuthorizer() {
         return authorizer;
+    }
+
+    @Override
+    public Ids ids(Set<String> prefixes) {
+        return ids;
     }
 }
