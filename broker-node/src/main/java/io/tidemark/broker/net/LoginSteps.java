@@ -1,6 +1,5 @@
 package io.tidemark.broker.net;
 
-import com.google.common.base.Strings;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -40,6 +39,9 @@ final class LoginSteps {
     /** Longest time in which a connection whose password has ended gets the answers to its earlier requests. */
     private static final long LAST_ANSWERS_MS = 2_000;
 
+    /** The position of the client id's length in a request. A parsed header does not tell null from an empty id. */
+    private static final int CLIENT_ID_AT = 8;
+
     private enum State {
         NEW,
         RUNNING,
@@ -58,7 +60,7 @@ final class LoginSteps {
     private String client;
     private int steps;
 
-    /** True if the client uses the brokers' listener, and names itself as they do: with no client id, unless their files have one. */
+    /** True if the client uses the brokers' listener, and sends the client id null, as brokers do. */
     private boolean likeABroker;
 
     /** As of {@link System#nanoTime}; null if the session never ends. */
@@ -130,9 +132,7 @@ final class LoginSteps {
         RequestParser.Parsed parsed = RequestParser.parse(ByteBuffer.wrap(bytes));
         SaslHandshakeRequest request = (SaslHandshakeRequest) parsed.body();
         client = Login.printable(String.valueOf(parsed.header().clientId()));
-        likeABroker = listener.interBroker
-                && Strings.nullToEmpty(parsed.header().clientId())
-                        .equals(Strings.nullToEmpty(listener.values.text("client.id")));
+        likeABroker = listener.interBroker && ByteBuffer.wrap(bytes).getShort(CLIENT_ID_AT) < 0;
         mechanism = Login.printable(request.data().mechanism());
         if (state == State.IN) {
             renewalStart = System.nanoTime();

@@ -37,23 +37,7 @@ class ReplacedPasswordTest {
 
     @BeforeAll
     static void start() throws Exception {
-        cluster = new BrokerCluster(
-                root,
-                1,
-                2,
-                Map.of(),
-                id -> Map.of(
-                        "listeners",
-                        "PLAINTEXT://127.0.0.1:%d,SASL_PLAINTEXT://127.0.0.1:%d"
-                                .formatted(FreePorts.next(), FreePorts.next()),
-                        "inter.broker.listener.name",
-                        "SASL_PLAINTEXT",
-                        "sasl.enabled.mechanisms",
-                        "SCRAM-SHA-256",
-                        "sasl.mechanism.inter.broker.protocol",
-                        "SCRAM-SHA-256",
-                        "listener.name.sasl_plaintext.scram-sha-256.sasl.jaas.config",
-                        jaas("broker")));
+        cluster = new BrokerCluster(root, 1, 2, Map.of(), id -> keys());
         plain = Admin.create(Map.of("bootstrap.servers", address("PLAINTEXT")));
         for (String user : List.of("broker", "replaced", "deleted", "self", "writer")) {
             alter(plain, password(user, user));
@@ -62,6 +46,24 @@ class ReplacedPasswordTest {
                         new NewTopic("t", Map.of(0, List.of(1, 2))).configs(Map.of("min.insync.replicas", "2"))))
                 .all()
                 .get();
+    }
+
+    private static Map<String, String> keys() {
+        String listeners =
+                "PLAINTEXT://127.0.0.1:%d,SASL_PLAINTEXT://127.0.0.1:%d".formatted(FreePorts.next(), FreePorts.next());
+        return Map.of(
+                "listeners",
+                listeners,
+                "advertised.listeners",
+                listeners,
+                "inter.broker.listener.name",
+                "SASL_PLAINTEXT",
+                "sasl.enabled.mechanisms",
+                "SCRAM-SHA-256",
+                "sasl.mechanism.inter.broker.protocol",
+                "SCRAM-SHA-256",
+                "listener.name.sasl_plaintext.scram-sha-256.sasl.jaas.config",
+                jaas("broker"));
     }
 
     @AfterAll

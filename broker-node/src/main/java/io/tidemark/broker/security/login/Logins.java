@@ -59,6 +59,8 @@ public final class Logins implements AutoCloseable {
         this.principals = principals;
         this.users = users;
         Map<String, Object> values = LoginRules.values(listener, ownMechanism == null);
+        // Brokers know each other's logins by the client id null (U2.13).
+        values.remove("client.id");
         ListenerName name = ListenerName.normalised(listener.name());
         Map<String, JaasContext> contexts = new HashMap<>();
         for (String mechanism : ownMechanism == null ? listener.mechanisms() : List.of(ownMechanism)) {
