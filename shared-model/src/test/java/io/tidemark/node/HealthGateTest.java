@@ -207,12 +207,17 @@ class HealthGateTest {
     @Test
     void openPortServesOnlyTheNamesOfItsNode() throws IOException {
         withoutCertificatesOfNodes();
-        start(Map.of("advertised.listeners", "PLAINTEXT://kafka-1.corp.example:9092"));
+        start(Map.of(
+                "advertised.listeners",
+                "PLAINTEXT://kafka-1.corp.example:9092",
+                "health.allowed.hosts",
+                "Metrics.Example"));
         for (String host : List.of(
                 "10.1.2.3:10092",
                 "[::1]:10092",
                 "localhost",
                 "kafka-1:10092",
+                "metrics.example",
                 "Kafka-1.corp.example:10092",
                 InetAddress.getLocalHost().getHostName())) {
             assertThat(send(PLAIN, "GET /topics", "Host: " + host)).as(host).endsWith("payments");
