@@ -6,6 +6,7 @@ import io.tidemark.model.codec.Json;
 import io.tidemark.node.ClusterCommand;
 import io.tidemark.quorum.status.NodeDiff.Difference;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,32 +20,38 @@ import java.util.TreeMap;
  * @param unknown why the cluster's members could not be compared; null if they were
  */
 record ClusterDiff(boolean equal, List<Integer> restart, List<NodeDiff> nodes, String unknown) implements Json.Output {
-    static final int NOT_COMPARED = 2;
+    private static final int NOT_COMPARED = 2;
 
-    /** @param members the role of each node that the active controller knows; null without an active controller */
+    /** @param members the role of each node that the active controller knows */
     static ClusterDiff of(List<Launch> launches, Map<Integer, String> members) {
         Map<Integer, NodeDiff> nodes = new TreeMap<>();
+        members.forEach((id, role) -> nodes.put(
+                id,
+                new NodeDiff(id, role, Launch.UNKNOWN, false, List.of(Difference.of("member", "yes", "no")), null)));
         for (Launch launch : launches) {
             NodeDiff node = NodeDiff.of(launch);
-            boolean missing = members != null && !members.containsKey(node.id());
-            nodes.put(node.id(), missing ? node.with(Difference.of("member", "no", "yes")) : node);
+            nodes.put(
+                    node.id(), members.containsKey(node.id()) ? node : node.with(Difference.of("member", "no", "yes")));
         }
-        if (members != null) {
-            members.forEach((id, role) -> nodes.putIfAbsent(
-                    id,
-                    new NodeDiff(
-                            id, role, Launch.UNKNOWN, false, List.of(Difference.of("member", "yes", "no")), null)));
-        }
-        return new ClusterDiff(
-                members != null
-                        && nodes.values().stream()
-                                .allMatch(node -> node.differences().isEmpty() && node.unknown() == null),
-                nodes.values().stream()
-                        .filter(NodeDiff::restart)
-                        .map(NodeDiff::id)
+        return ofNodes(List.copyOf(nodes.values()), null);
+    }
+
+    static ClusterDiff withoutMembers(List<Launch> launches, String reason) {
+        return ofNodes(
+                launches.stream()
+                        .map(NodeDiff::of)
+                        .sorted(Comparator.comparingInt(NodeDiff::id))
                         .toList(),
-                List.copyOf(nodes.values()),
-                members == null ? "no active controller answers, so it is unknown which nodes the cluster has" : null);
+                "it is unknown which nodes the cluster has: " + reason);
+    }
+
+    private static ClusterDiff ofNodes(List<NodeDiff> nodes, String unknown) {
+        return new ClusterDiff(
+                unknown == null
+                        && nodes.stream().allMatch(node -> node.differences().isEmpty() && node.unknown() == null),
+                nodes.stream().filter(NodeDiff::restart).map(NodeDiff::id).toList(),
+                nodes,
+                unknown);
     }
 
     /** Returns the warning of {@code health}, if a roll would change a node. */

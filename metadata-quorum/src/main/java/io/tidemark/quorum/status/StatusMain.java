@@ -255,8 +255,12 @@ public final class StatusMain implements Callable<Integer> {
 
     private int diff() throws InterruptedException {
         LaunchReports reports = new LaunchReports(launches);
-        Map<Integer, String> members = members();
-        ClusterDiff found = ClusterDiff.of(reports.await(LAUNCHES), members);
+        ClusterDiff found;
+        try {
+            found = ClusterDiff.of(reports.await(LAUNCHES), members());
+        } catch (IOException e) {
+            found = ClusterDiff.withoutMembers(reports.await(LAUNCHES), e.getMessage());
+        }
         if (json) {
             out.println(Json.of(found));
         } else {
@@ -265,20 +269,19 @@ public final class StatusMain implements Callable<Integer> {
         return found.exitStatus();
     }
 
-    /** Returns the role of each node that the active controller knows; null without an active controller. */
-    private Map<Integer, String> members() throws InterruptedException {
+    /** Returns the role of each node that the active controller knows. */
+    private Map<Integer, String> members() throws IOException, InterruptedException {
+        Map<Integer, String> members = new TreeMap<>();
+        // This call waits for an election.
+        try (QuorumAdmin quorum = quorum()) {
+            quorum.members().voters().forEach(member -> members.put(member.id(), "controller"));
+        }
         ClusterStatus status = askTwiceIfLate();
         if (status.leaderId() < 0) {
-            return null;
+            throw new IOException("the active controller has not answered");
         }
-        Map<Integer, String> members = new TreeMap<>();
-        status.brokers().forEach(broker -> members.put(broker.id(), "broker"));
-        try (QuorumAdmin quorum = quorum()) {
-            quorum.membersHeardFrom().voters().forEach(member -> members.put(member.id(), "controller"));
-            return members;
-        } catch (IOException e) {
-            return null;
-        }
+        status.brokers().forEach(broker -> members.putIfAbsent(broker.id(), "broker"));
+        return members;
     }
 
     private QuorumAdmin quorum() throws IOException {

@@ -142,7 +142,8 @@ class ClusterDiffTest {
 
     @Test
     void withoutAControllerTheMembersAreUnknown() {
-        ClusterDiff diff = ClusterDiff.of(launches(report("", "", "")), null);
+        ClusterDiff diff = ClusterDiff.withoutMembers(launches(report("", "", "")), "no answer");
+        assertThat(diff.lines()).contains("it is unknown which nodes the cluster has: no answer");
         assertThat(diff.equal()).isFalse();
         assertThat(diff.exitStatus()).isEqualTo(2);
     }
