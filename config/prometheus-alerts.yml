@@ -763,13 +763,13 @@ groups:
           description: >-
             tidemark cluster health names the key and the nodes. Give them one value, and restart those that change.
 
-      # No node knows the inventory. A job of yours must report this series: docs/reference/alerts.md#a-pending-roll
+      # A node sees only changes of its own file. A job of yours can report the others.
       - alert: TidemarkRollPending
-        expr: tidemark_health_findings{kind="roll-pending"} > 0
+        expr: max by (job) (tidemark_health_findings{kind="roll-pending"}) > 0
         for: 60m
         labels: {severity: info}
         annotations:
-          summary: "The running nodes differ from their inventory. See docs/reference/alerts.md#a-pending-roll"
+          summary: "Nodes of {{ $labels.job }} await a restart. See docs/reference/alerts.md#a-pending-roll"
           description: "tidemark cluster diff shows how. Apply the change with tidemark cluster roll."
 
       - alert: TidemarkSettingWithoutEffect

@@ -92,7 +92,7 @@ public enum FindingKind {
     MIN_ISR_TOO_HIGH,
     RACKS_AT_RISK,
     FILES_DISAGREE,
-    /** No node knows the inventory, so the series of this kind comes from a job that runs {@code cluster diff}. */
+    /** No node knows the inventory, so a node counts this kind only if its own file has changed. */
     ROLL_PENDING,
     SETTING_WITHOUT_EFFECT;
 

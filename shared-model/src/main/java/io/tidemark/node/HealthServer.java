@@ -91,6 +91,7 @@ public final class HealthServer implements AutoCloseable {
         findings.warnings(FindingKind.SECURITY_GAP, FileWarnings::current);
         findings.unlisted(
                 () -> readiness.get().ready() ? List.of() : List.of(FindingKind.NODE_NOT_READY.of("is not ready")));
+        FileWarnings.fileOfProcess().map(StartedFile::new).ifPresent(file -> findings.unlisted(file::findings));
         add(new FindingMetrics(findings, threads, MonoClock.SYSTEM));
         for (Spelling spelling : Spelling.values()) {
             add(

@@ -103,6 +103,7 @@ class AlertsOfRealNodesTest {
 
                 aTransactionStaysOpen(cluster);
                 theControllerFindsAWeakSetting(admin);
+                theFileOfANodeChanges();
                 theDiskFills(cluster, admin, disk);
             }
         } finally {
@@ -128,6 +129,15 @@ class AlertsOfRealNodesTest {
         set(admin, "orders", "min.insync.replicas", "2");
         expect("TidemarkMinIsrTooHigh");
         set(admin, "orders", "min.insync.replicas", "1");
+        expectNone();
+    }
+
+    private void theFileOfANodeChanges() throws IOException {
+        Path file = root.resolve("cluster/config/node-1.properties");
+        String started = Files.readString(file);
+        Files.writeString(file, started + "\nlog.retention.hours=1\n");
+        expect("TidemarkRollPending");
+        Files.writeString(file, started);
         expectNone();
     }
 
