@@ -15,12 +15,14 @@
 #
 # Without --bootstrap-server, a tool talks to TIDEMARK_BOOTSTRAP, or else to the cluster that tidemark cluster operates: that of
 # the inventory TIDEMARK_INVENTORY, and if that is not set of config/local-3x3.conf. If that cluster is secured, the tool
-# logs in as admin, unless --command-config names the properties of another user.
+# logs in as admin or with the operator's identity, unless --command-config names the properties of another user.
 set -euo pipefail
 # shellcheck source-path=SCRIPTDIR source=lib.sh
 source "$(dirname "$0")/lib.sh"
 # shellcheck source-path=SCRIPTDIR source=commands.sh
 source "$(dirname "$0")/commands.sh"
+# shellcheck source-path=SCRIPTDIR source=secure.sh
+source "$(dirname "$0")/secure.sh"
 
 TOOLS=$BIN/kafka-tools
 tool=${1:-}
@@ -75,9 +77,10 @@ if [[ -n $main && $tool != dump-log && $tool != replica-verification && $# -gt 0
   server=(--bootstrap-server "${TIDEMARK_BOOTSTRAP:-$("$BIN/cluster.sh" bootstrap)}")
   admin=${TIDEMARK_COMMAND_CONFIG:-}
   [[ -z ${TIDEMARK_BOOTSTRAP:-} || -n ${TIDEMARK_NAMED:-} ]] || echo "cluster $TIDEMARK_BOOTSTRAP" >&2
-  [[ -n $admin${TIDEMARK_BOOTSTRAP:-} ]] || admin=$(admin_config_of "$(data_named_by)")
+  [[ -n $admin${TIDEMARK_BOOTSTRAP:-} ]] || admin=$(login_of "$(data_named_by)")
   if [[ -e $admin && $tool != client-compatibility ]] \
     && ! grep -qxE -- '--(command-config|(producer|consumer|admin)\.config)(=.*)?' <<<"$(printf '%s\n' "$@")"; then
+    [[ -n ${TIDEMARK_COMMAND_CONFIG:-} ]] || server[1]=$(brokers_of_login "$(data_named_by)" "${server[1]}")
     server+=(--command-config "$admin")
   fi
   if [[ $server_first == *" $tool "* ]]; then set -- "${server[@]}" "$@"; else set -- "$@" "${server[@]}"; fi

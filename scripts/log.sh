@@ -29,6 +29,8 @@
 set -euo pipefail
 # shellcheck source-path=SCRIPTDIR source=lib.sh
 source "$(dirname "$0")/lib.sh"
+# shellcheck source-path=SCRIPTDIR source=secure.sh
+source "$(dirname "$0")/secure.sh"
 # shellcheck source-path=SCRIPTDIR source=commands.sh
 source "$(dirname "$0")/commands.sh"
 # shellcheck source-path=SCRIPTDIR source=hosts.sh
@@ -108,15 +110,15 @@ find_directories() {
 # Adds the addresses of the running brokers to the options.
 find_brokers() {
   local brokers entry data health=
+  brokers=$(of_cluster brokers)
   data=$(data_named_by "${cluster[@]}")
   use_operator_of "$data"
-  [[ ! -e $(admin_config_of "$data") ]] || login=("-Dtidemark.client.config=$(admin_config_of "$data")")
-  brokers=$(of_cluster brokers)
+  [[ ! -e $(login_of "$data") ]] || login=("-Dtidemark.client.config=$(login_of "$data")")
   export TIDEMARK_NAMED=yes
   for entry in ${brokers//,/ }; do
     health+=,${entry%%@*}@$(of_cluster health-address "${entry%%@*}")
   done
-  sources=(--bootstrap "$(of_cluster bootstrap)" --brokers "${health#,}")
+  sources=(--bootstrap "$(brokers_of_login "$data" "$(of_cluster bootstrap)")" --brokers "${health#,}")
 }
 
 login=()

@@ -1,18 +1,58 @@
 # Secures a cluster, and manages its certificates and users; to be sourced by cluster.sh.
 #
-# The program io.tidemark.broker.secure.SecureMain keeps issuers, certificates and passwords in DIR/security. This file
-# writes the nodes' properties, and sends each node its own folder, DIR/security/nodes/ID. Nothing else leaves this
-# machine.
+# The program io.tidemark.broker.secure.SecureMain decides everything, from the cluster's secret and the nodes' folders.
+# This file writes the nodes' properties, asks the machines for those folders, and sends them the files that have changed.
 # shellcheck shell=bash disable=SC2154
 
 # The distances of a secured broker's other listeners from its own port. The health port is 1000 above it.
 NODES_DISTANCE=2000
 CERTIFICATES_DISTANCE=3000
 
-use_identity() { use_operator_of "$data"; }
+secret_file() {
+  local file=${TIDEMARK_SECRET:-${of_cluster[secret]:-$USER_STATE/secrets/$cluster_name-$(cluster_id).secret}} base=${inventory%/*}
+  [[ -z ${TIDEMARK_SECRET:-} ]] || base=$PWD
+  file=$(at_home "$file")
+  if [[ $file == /* ]]; then echo "$file"; else echo "$base/$file"; fi
+}
+
+# Prints the properties with which Kafka's clients log in to the cluster with the data directory $1.
+login_of() { if [[ -e $1/security/tools.properties ]]; then echo "$1/security/tools.properties"; else admin_config_of "$1"; fi; }
+
+# Prints the brokers' addresses for that login: those of the operators' listener, or else $2.
+brokers_of_login() { sed -n 's/^bootstrap\.servers=//p' "$1/security/tools.properties" 2>/dev/null || echo "$2"; }
+
+# Prints a digest of all that the operator's folder is made from, and of its files' names. It changes daily.
+folder_digest() {
+  { date +%F && cat "$inventory" "$(secret_file)" "$data/security/operator.pem" || true; find "$data/security" -type f | sort; } \
+    2>/dev/null | cksum
+}
+
+# Gives the tools of this command the operator's identity. Java makes the operator's folder, unless that is up to date.
+use_identity() {
+  local needed=yes adopt=
+  case $command in
+    secure | user | operator | format | up | down | start | kill | pause | resume | logs | copy-log | run | unit | stand-in \
+      | console | nodes | rpc | cluster-id | directory | directories | health-address) needed=no ;;
+    deploy | bootstrap | controllers | brokers) needed=maybe ;;
+  esac
+  [[ -z ${GIVEN[--force]:-} || $command == quorum ]] || needed=no
+  [[ $command != deploy || ! -d $data/security/issuers || -e $(secret_file) ]] || adopt=--adopt
+  if [[ $needed != no && $dry_run == no ]] && is_secured && [[ -n $(known_id) ]] \
+    && [[ -e $(secret_file) || -n $adopt || ($needed == yes && -z ${TIDEMARK_OPERATOR:-}) ]] \
+    && [[ -n $adopt || $(folder_digest) != "$(cat "$data/security.digest" 2>/dev/null)" ]]; then
+    with_machines $adopt open || exit 1
+    folder_digest >"$data/security.digest"
+  fi
+  [[ $command != bootstrap || -e $(login_of "$data") || -z ${of_cluster[secret]:-} || -e $(secret_file) ]] \
+    || echo "the cluster's secret $(secret_file) is missing; copy it from your vault, or give clients --command-config" >&2
+  use_operator_of "$data"
+}
 
 require_secured() {
-  is_secured || [[ $dry_run == yes ]] || die "the cluster in $data is not secured; first run: $(hint secure)"
+  [[ $dry_run == no ]] || return 0
+  is_secured || ask_nodes || true
+  is_secured || die "the cluster in $data is not secured; first run: $(hint secure)"
+  require_formatted
 }
 
 keys_of() { echo "$data/security/nodes/$1"; }
@@ -79,9 +119,12 @@ described() {
 }
 
 secure_main() {
-  local id options=(--directory "$data/security")
+  local id options=(--directory "$data/security" --secret "$(secret_file)" "--cluster-id=$(cluster_id)" --package "$ROOT"
+    --reload-ms "$(property_of "${ids[0]}" ssl.reload.interval.ms 10000)")
+  [[ -z ${TIDEMARK_SECRET:-}${of_cluster[secret]:-} ]] || options+=(--secret-named)
   for id in "${ids[@]}"; do
     options+=(--node "$(described "$id")")
+    is_here "$id" || options+=(--far "$id")
   done
   require_java
   require_class_path
@@ -92,49 +135,66 @@ secure_main() {
     io.tidemark.broker.secure.SecureMain "${options[@]}" "$@"
 }
 
-# Sends the folders of the nodes "${@:2}" to their host $1, and marks the cluster there as secured. Each file is
-# replaced by a rename, because a running node may read it at any time.
+# Prints the nodes' folders on the host $1, without their private keys.
+keys_on() {
+  over_ssh "$1" "if test -d $(far "$(data_of "$1")/security/nodes"); then cd $(far "$(data_of "$1")/security/nodes") || exit 1; \
+grep -as '' /dev/null */* | sed '/BEGIN PRIVATE KEY/,/END PRIVATE KEY/d'; fi; echo end"
+}
+
+# Sends the folders "${@:3}" in $2 to the host $1, and marks the cluster there as secured. Each file is replaced by a
+# rename, because a running node may read it at any time.
 send_keys_to() {
-  local name=$1 archive=$data/security/nodes/$1.$$.tar status=0
-  shift
-  [[ $dry_run == yes ]] || (umask 077 && tar -cf "$archive" -C "$data/security/nodes" "$@") || return
+  local name=$1 archive=$2/$1.tar
+  tar -cf "$archive" -C "${@:2}" || return
+  shift 2
   over_ssh "$name" "test -e $(far "$(install_of "$name")/current/bin/secure.sh") \
 || { echo $(quoted "this version of Tidemark is not installed; first run: $(hint deploy)") >&2; exit 1; }; \
 mkdir -p $(far "$(data_of "$name")") && cd $(far "$(data_of "$name")") && umask 077 && new=security/new-\$\$ \
 && mkdir -p \$new && tar -xof - -C \$new && for id in $*; do mkdir -p security/nodes/\$id \
 && for file in \$new/\$id/*; do mv -f \$file security/nodes/\$id/ || exit 1; done || exit 1; done \
-&& rm -r \$new && : >cluster.secured" "$archive" || status=$?
-  [[ $dry_run == yes ]] || rm -f "$archive"
-  return "$status"
+&& rm -r \$new && : >cluster.secured" "$archive"
 }
 
-# Sends the nodes "$@" of other machines their folders, to all machines in parallel.
-send_keys() {
-  local id name failed=()
+# Runs SecureMain with the arguments "$@" and with what the machines have now, and sends them the files that it has changed.
+with_machines() {
+  still_holds || exit 1
+  exchange_keys "$@"
+}
+
+# A subshell, so that the new keys are deleted here however it ends.
+exchange_keys() (
+  local id name exchange secret had=yes failed=()
   local -A there=() jobs=()
-  for id in "$@"; do
-    is_here "$id" || there[${host[$id]}]+=" $id"
+  [[ $dry_run == no ]] || { secure_main "$@"; exit; }
+  mkdir -p "$data" && exchange=$(mktemp -d "$data/exchange.XXXXXX") || exit 1
+  trap 'rm -rf "$exchange"' EXIT
+  for name in $(hosts_of "${ids[@]}"); do
+    # A command that only needs an identity does not depend on the machines.
+    if [[ $* == *open ]]; then keys_on "$name" 2>/dev/null; else told_of "$name" keys_on "$name"; fi >"$exchange/$name.answer" &
+  done
+  wait
+  secret=$(secret_file)
+  [[ -e $secret ]] || had=no
+  secure_main --exchange "$exchange" "$@" || failed=(Java)
+  [[ ! -e $secret || ($had == yes && $1 != create) ]] \
+    || { add_to_inventory security tls && add_to_inventory secret "${secret/#"${HOME:-~}"\//\~/}"; } >&2
+  [[ ${#failed[@]} -eq 0 ]] || exit 1
+  for id in "${ids[@]}"; do
+    [[ ! -d $exchange/$id ]] || there[${host[$id]}]+=" $id"
   done
   for name in "${!there[@]}"; do
     # shellcheck disable=SC2086
-    told_of "$name" send_keys_to "$name" ${there[$name]} &
+    told_of "$name" send_keys_to "$name" "$exchange" ${there[$name]} &
     jobs[$name]=$!
   done
   for name in "${!jobs[@]}"; do
     wait "${jobs[$name]}" || failed+=("$name")
   done
   [[ ${#failed[@]} -eq 0 ]] || die "cannot send the certificates to: ${failed[*]}; repeat the command when that is mended"
-}
+)
 
-# Gives the nodes "$@" of a secured cluster their keys before they start: a node or its machine may be new.
-provide_keys() {
-  local id
-  is_secured && [[ -d $data/security/issuers ]] || return 0
-  for id in "$@"; do
-    [[ -e $(keys_of "$id")/node.pem ]] || { secure_main keys || exit 1; break; }
-  done
-  send_keys "$@"
-}
+# Brings the files of the nodes "$@" up to date before they start: a node may be new, or its machine may have been away.
+provide_keys() { ! is_secured || [[ $dry_run == yes ]] || with_machines keys "$@" || exit 1; }
 
 # Ends the script if a setting of the inventory would leave a port open, or keep a secured node from starting.
 require_securable() {
@@ -154,11 +214,12 @@ require_securable() {
 }
 
 secure() {
-  local id tool=kafka-topics.sh
+  local id used='' tool=kafka-topics.sh
   require_securable
   [[ $dry_run == yes ]] || mkdir -p "$data"
   ask_nodes || die "nothing was changed: not all machines answered"
-  if [[ $dry_run == no ]] && ! is_secured; then
+  ! was_secured || [[ ! -e $data/cluster.started ]] || used=--used
+  if [[ $dry_run == no ]] && ! was_secured; then
     for id in "${ids[@]}"; do
       [[ ${state[$id]} == stopped ]] \
         || die "node $id is ${state[$id]}, and the controllers' port cannot change to TLS while it runs; first run:" \
@@ -167,16 +228,19 @@ secure() {
     # From here on no node starts with an open port, wherever this is interrupted.
     : >"$data/cluster.secured"
   fi
-  secure_main keys || exit 1
-  [[ -r $data/cluster.id && ! -s $data/cluster.formatting ]] || { send_keys "${ids[@]}"; format; }
+  add_to_inventory security tls
+  # The secret names its cluster, so the id comes first.
+  [[ -r $data/cluster.id && ! -s $data/cluster.formatting ]] || format
+  with_machines create $used || exit 1
+  use_operator_of "$data"
   up
-  secure_main set-up || die "the nodes run with closed ports, but the set-up is not complete; to repeat it: $(hint secure)"
+  with_machines set-up || die "the nodes run with closed ports, but the set-up is not complete; to repeat it: $(hint secure)"
   [[ $dry_run == no ]] || return 0
   [[ ! -x $(dirname "$0")/kafka.sh ]] || tool="$(command_for kafka.sh) topics"
   cat <<TEXT
-the cluster is secured. Keep a copy of $data/security in a safe place: it has the issuers' keys. Try:
+the cluster is secured. Store its secret in your vault: $(secret_file). Try:
 
-  $tool $(quoted --bootstrap-server "$(bootstrap)" --command-config "$(admin_config_of "$data")" --list)
+  $tool $(quoted --bootstrap-server "$(brokers_of_login "$data" "$(bootstrap)")" --command-config "$(login_of "$data")" --list)
   $(hint user add shop --produce orders --consume orders --group shop)
 TEXT
 }
@@ -185,32 +249,36 @@ TEXT
 rotate_steps() {
   local step
   for step in "$@"; do
-    secure_main rotate "$step" "${WORDS[@]}" ${GIVEN[--valid]:+--valid "${GIVEN[--valid]}"} \
-      --reload-ms "$(property_of "${ids[0]}" ssl.reload.interval.ms 10000)" || exit 1
-    [[ $step == "${*: -1}" ]] || send_keys "${ROTATED[@]}"
+    with_machines --adopt rotate "$step" "${WORDS[@]}" ${GIVEN[--valid]:+--valid "${GIVEN[--valid]}"} || exit 1
   done
 }
 
 secure_rotate() {
-  require_secured
-  [[ -z ${GIVEN[--issuers]:-} || ${#WORDS[@]} -eq 0 ]] || die "--issuers is for all nodes: leave out ${WORDS[*]}"
-  ROTATED=("${WORDS[@]}")
-  [[ ${#ROTATED[@]} -gt 0 ]] || ROTATED=("${ids[@]}")
-  case ${GIVEN[--issuers]:-} in
+  [[ -z ${GIVEN[--issuers]:-} || -z ${WORDS[*]}${GIVEN[--due]:-} ]] \
+    || die "--issuers is for all nodes: leave out ${WORDS[*]:---due}"
+  case ${GIVEN[--issuers]:-${GIVEN[--due]:-}} in
     begin) rotate_steps ADD TRUST ;;
     finish) rotate_steps SWITCH RETIRE DELETE ;;
+    yes) rotate_steps DUE CONFIRM ;;
     *) rotate_steps RENEW CONFIRM ;;
   esac
 }
 
-# Runs the command $1 of "secure" or "user", such as "user add", with its arguments.
+# Runs the command $1 of "secure", "operator" or "user", such as "user add", with its arguments.
 secure_command() {
   local name=$1
   shift
+  [[ $name =~ ^secure(\ status|\ check)?$ ]] || require_secured
   case $name in
     secure) secure ;;
     "secure rotate") secure_rotate ;;
-    "secure status" | "secure check") secure_main "${name#* }" "$@" ;;
-    *) require_secured; secure_main "${name/ /-}" "$@" ;;
+    "secure check") secure_main check "$@" ;;
+    "secure status")
+      [[ $dry_run == yes || -r $data/cluster.id ]] || ask_nodes || true
+      if is_secured; then with_machines --adopt status --secured "$@"; else secure_main --exchange "$data" status "$@"; fi
+      ;;
+    "secure timer") with_machines --adopt timer -- "$cluster_name" "$BIN/tidemark" cluster --inventory "$inventory" --data "$data" ;;
+    "operator add" | "operator remove") with_machines --adopt "${name/ /-}" "$@" && with_machines "${name/ /-}" --sent "$@" ;;
+    *) with_machines --adopt "${name/ /-}" "$@" ;;
   esac
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.broker.app.NodeClasses;
+import io.tidemark.config.SavedText;
 import io.tidemark.drill.ScriptsTest.Result;
 import io.tidemark.node.ClientSettings;
 import io.tidemark.tls.Issued;
@@ -71,6 +72,8 @@ class SecureScriptTest {
                 "-Djdk.net.hosts.file=" + folder.resolve("hosts"),
                 "TIDEMARK_INVENTORY",
                 folder.resolve("two.conf").toString(),
+                "TIDEMARK_SECRET",
+                folder.resolve("secret").toString(),
                 "TIDEMARK_SSH_CONTROL_DIR",
                 folder.resolve("connections").toString()));
     }
@@ -97,6 +100,7 @@ class SecureScriptTest {
         usersHaveOnlyTheirRights();
         checkNamesTheWrongKey();
         issuersAreReplacedWithoutRestart();
+        oldPasswordIsNotPutBack();
 
         assertThat(succeeds("secure", "status"))
                 .contains("User:CN=ann (certificate): write topic orders", "HTTPS", "nothing is open");
@@ -112,7 +116,11 @@ class SecureScriptTest {
         succeeds("user", "add", "ann", "--cert", "--produce", "orders");
         assertThat(send(settings("ann"), "orders")).isEqualTo(3);
 
-        Issuer ofClients = new Issuer(Issued.read(folder.resolve("data/security/issuers/1/clients.pem")));
+        Map<String, String> secret = SavedText.properties(folder.resolve("secret"));
+        Issuer ofClients = new Issuer(Issued.read(Files.writeString(
+                folder.resolve("clients.pem"),
+                pem("PRIVATE KEY", secret.get("1.clients.key"))
+                        + pem("CERTIFICATE", secret.get("1.clients.certificate")))));
         for (String name : List.of("admin", "operator-admin")) {
             Map<String, String> impostor = settings("ann");
             impostor.put(
@@ -123,6 +131,22 @@ class SecureScriptTest {
                             .toString());
             assertThatThrownBy(() -> send(impostor, "orders")).hasCauseInstanceOf(TopicAuthorizationException.class);
         }
+    }
+
+    private static String pem(String kind, String base64) {
+        return "-----BEGIN " + kind + "-----\n" + base64 + "\n-----END " + kind + "-----\n";
+    }
+
+    /** Another operator has replaced the password that the folder has. */
+    private void oldPasswordIsNotPutBack() throws Exception {
+        Path password = file("shop").resolveSibling("password");
+        String old = Files.readString(password);
+        succeeds("user", "add", "shop", "--renew");
+        Map<String, String> current = settings("shop");
+        current.put("ssl.truststore.location", settings("admin").get("ssl.truststore.location"));
+        Files.writeString(password, old);
+        assertThat(succeeds("user", "add", "shop", "--produce", "orders")).contains("keeps a password");
+        assertThat(send(current, "orders")).isPositive();
     }
 
     private void checkNamesTheWrongKey() throws Exception {

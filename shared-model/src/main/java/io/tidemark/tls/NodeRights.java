@@ -21,6 +21,11 @@ public final class NodeRights {
          * @param host the caller's address; null to ask whether some address has the right
          */
         Optional<Boolean> allow(String principal, String host);
+
+        /** True if an ACL with this very name denies everything on the cluster, from every address. */
+        default boolean locksOut(String principal) {
+            return false;
+        }
     }
 
     private final SecurityConfig security;
@@ -37,6 +42,15 @@ public final class NodeRights {
     /** Makes CLUSTER_ACTION count from now on. Without an authorizer everyone has it. */
     public void follow(Acls current) {
         acls = current;
+    }
+
+    /** True if the metadata says that this is an operator who has been removed (U7.7). */
+    boolean isWithdrawn(NodeName name) {
+        Acls current = acls;
+        return name.role() == NodeName.Role.OPERATOR
+                && current != null
+                && !superUsers.contains("User:" + name)
+                && current.locksOut("User:" + name);
     }
 
     boolean strict() {

@@ -62,6 +62,9 @@ public final class Peer {
 
     /** Explains the refusal of a certificate that has neither a role nor rights. */
     public static String withoutRights(NodeName principal) {
+        if (principal.role() == NodeName.Role.OPERATOR) {
+            return principal + " has been removed: an ACL denies it everything on the cluster";
+        }
         return principal
                 + " is no node: add it to super.users on the controllers, or allow it CLUSTER_ACTION on the cluster";
     }

@@ -77,10 +77,11 @@ public final class PeerTrust extends X509ExtendedTrustManager {
         Optional<NodeName> role = rolesCount && !name.equals(anyNode) ? Optional.of(name) : Optional.empty();
         // Only this node has its key. Its broker and its tools call with it.
         boolean itself = !rights.strict() && chain[0].equals(before.own());
-        Function<String, Optional<NodeName>> acting =
-                host -> itself || rights.grants(anyNode.name(), host) ? Optional.of(anyNode) : role;
+        Function<String, Optional<NodeName>> acting = host -> itself || rights.grants(anyNode.name(), host)
+                ? Optional.of(anyNode)
+                : role.filter(own -> !rights.isWithdrawn(own));
         if (acting.apply(null).isEmpty()) {
-            throw new CertificateException(Peer.withoutRights(anyNode));
+            throw new CertificateException(Peer.withoutRights(role.orElse(anyNode)));
         }
         peers.add(new Peer(name, acting, chain, certificates, before, engine));
     }

@@ -119,8 +119,18 @@ public abstract class ClientCommand implements Callable<Integer> {
             servers = terminal.variable("TIDEMARK_FOUND_BOOTSTRAP");
             source = "inventory " + terminal.variable("TIDEMARK_FOUND_INVENTORY");
             // The administrator's password goes to no other cluster than its own.
-            read(login == null ? terminal.variable("TIDEMARK_FOUND_LOGIN") : null)
-                    .forEach(settings::putIfAbsent);
+            Map<String, String> found =
+                    new HashMap<>(read(login == null ? terminal.variable("TIDEMARK_FOUND_LOGIN") : null));
+            if (found.containsKey("ssl.keystore.location")) {
+                if (settings.keySet().stream().anyMatch(key -> key.matches("sasl\\..*|security\\.protocol"))) {
+                    // The user names a login of its own, which the operator's certificate must not replace.
+                    found.keySet().removeIf(key -> key.startsWith("ssl.keystore."));
+                    found.putAll(Map.of("security.protocol", "SASL_SSL", "sasl.mechanism", "SCRAM-SHA-512"));
+                } else {
+                    servers = found.get(Cluster.SERVERS);
+                }
+            }
+            found.forEach(settings::putIfAbsent);
         }
         if (terminal.variable("TIDEMARK_NAMED") == null) {
             terminal.note("cluster " + servers + " (" + source + ")");

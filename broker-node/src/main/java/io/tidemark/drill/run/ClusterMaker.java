@@ -164,6 +164,10 @@ final class ClusterMaker {
         if (surroundings.launches()) {
             before.addAll(List.of("env", "TIDEMARK_LAUNCHER=" + surroundings.launcher(work)));
         }
+        // The secret goes with the drill's files, unless those are inside the package.
+        boolean inPackage =
+                work.toAbsolutePath().startsWith(scripts.toAbsolutePath().getParent());
+        before.addAll(List.of("env", "TIDEMARK_SECRET=" + (inPackage ? "" : work.resolve("cluster.secret"))));
         String reload = drill.changesCertificates() ? "set all ssl.reload.interval.ms=1000\n" : "";
         write(inventory, inventory(plan, surroundings) + reload);
         return new DrillCluster(

@@ -1,6 +1,8 @@
 package io.tidemark.tools.secure;
 
 import com.google.common.base.Splitter;
+import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
 import io.tidemark.model.codec.Json;
 import io.tidemark.tls.SecretFile;
 import java.io.IOException;
@@ -43,15 +45,38 @@ record ClientFiles(String name, Path folder, List<ClusterNode> nodes) {
 
     /** Writes the settings for the password or the certificate in the folder. */
     void write(String trusted) throws IOException {
-        SecretFile.write(trust(), trusted);
+        KeyFolder.update(trust(), trusted);
+        for (Map.Entry<Path, String> file : settings().entrySet()) {
+            SecretFile.write(file.getKey(), file.getValue());
+        }
+    }
+
+    /** Like {@link #write}, but keeps the settings that are there, which the operator may have adjusted. */
+    void complete(String trusted) throws IOException {
+        KeyFolder.update(trust(), trusted);
+        for (Map.Entry<Path, String> file : settings().entrySet()) {
+            if (!Files.exists(file.getKey())) {
+                SecretFile.write(file.getKey(), file.getValue());
+            }
+        }
+    }
+
+    private Map<Path, String> settings() throws IOException {
         Map<String, String> java = java();
-        SecretFile.write(folder.resolve(name + ".properties"), properties(java));
-        SecretFile.write(folder.resolve("librdkafka.conf"), lines(librdkafka(), "=", value -> value));
-        SecretFile.write(folder.resolve("kafka-python.json"), Json.of(python()) + "\n");
         Map<String, String> spring = new LinkedHashMap<>();
         spring.put("spring.kafka.bootstrap-servers", java.remove("bootstrap.servers"));
         java.forEach((key, value) -> spring.put("spring.kafka.properties." + key, value));
-        SecretFile.write(folder.resolve("application.yml"), lines(spring, ": ", Json::of));
+        return Map.of(
+                folder.resolve(name + ".properties"), properties(java()),
+                folder.resolve("librdkafka.conf"), lines(librdkafka(), "=", value -> value),
+                folder.resolve("kafka-python.json"), Json.of(python()) + "\n",
+                folder.resolve("application.yml"), lines(spring, ": ", Json::of));
+    }
+
+    void delete() throws IOException {
+        if (Files.exists(folder)) {
+            MoreFiles.deleteRecursively(folder, RecursiveDeleteOption.ALLOW_INSECURE);
+        }
     }
 
     /** Returns the settings of Kafka's Java clients. */
@@ -116,8 +141,18 @@ record ClientFiles(String name, Path folder, List<ClusterNode> nodes) {
         return settings;
     }
 
+    private String listener() {
+        return hasCertificate() ? ClusterNode.CERTIFICATES : ClusterNode.CLIENTS;
+    }
+
+    /** True if the folder has a password or a certificate, and a broker has the listener for it. */
+    boolean canLogIn() {
+        return (hasCertificate() || hasPassword())
+                && nodes.stream().anyMatch(node -> node.ports().containsKey(listener()));
+    }
+
     String bootstrap() {
-        return ClusterNode.bootstrap(nodes, hasCertificate() ? ClusterNode.CERTIFICATES : ClusterNode.CLIENTS);
+        return ClusterNode.bootstrap(nodes, listener());
     }
 
     /** Returns the text of a properties file. It has only ASCII, because Kafka's tools read it as ISO 8859-1. */

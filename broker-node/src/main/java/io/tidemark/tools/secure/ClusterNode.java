@@ -28,6 +28,7 @@ record ClusterNode(NodeName name, String host, Map<String, HostPort> ports) {
     static final String NODES = "NODES";
 
     static final String CONTROLLER = "CONTROLLER";
+    static final String HEALTH = "HEALTH";
 
     private static final Pattern FORM = Pattern.compile("([^@]+)@([^,]+),(.+)");
 

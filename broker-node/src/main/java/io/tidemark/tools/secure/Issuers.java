@@ -1,33 +1,32 @@
 package io.tidemark.tools.secure;
 
-import com.google.common.io.MoreFiles;
-import com.google.common.io.RecursiveDeleteOption;
-import io.tidemark.node.ClusterCommand;
-import io.tidemark.tls.Issued;
 import io.tidemark.tls.Issuer;
-import io.tidemark.tls.SecretFile;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
- * Keeps the issuers of a cluster: one for nodes and operators, and one for clients (U4.1). Each generation of the two
- * has a numbered folder. There are two generations only while the issuers are being replaced (U7.2).
+ * The issuers of a cluster: one for nodes and operators, and one for clients (U4.1). There are two generations of them
+ * only while they are being replaced (U7.2).
+ *
+ * @param all the newest first
  */
-final class Issuers {
+record Issuers(List<Generation> all) {
+    static final Issuers NONE = new Issuers(List.of());
+
     private static final Duration LIFE = Duration.ofDays(3_650);
-    private static final String STAGE = "stage";
+    private static final Pattern OF_NODES = Pattern.compile("CN=Tidemark nodes (\\d{1,9}) \\d+");
 
-    private final Path directory;
-
-    Issuers(Path directory) {
-        this.directory = directory;
+    Issuers {
+        all = all.stream()
+                .sorted(Comparator.comparingInt(Generation::number).reversed())
+                .toList();
     }
 
     /** The holders that an issuer certifies. */
@@ -53,70 +52,75 @@ final class Issuers {
     }
 
     /** The issuers of nodes and of clients that were created together. */
-    record Generation(int number, Stage stage, Path folder) {
-        Issuer issuer(Kind kind) throws IOException {
-            return new Issuer(Issued.read(folder.resolve(kind.word() + ".pem")));
+    record Generation(int number, Stage stage, Issuer nodes, Issuer clients) {
+        static Generation create(int number, Stage stage) {
+            // The time tells the issuers of different clusters apart, in a trust store and in messages.
+            Instant now = Instant.now();
+            String end = " " + number + " " + now.getEpochSecond();
+            return new Generation(
+                    number,
+                    stage,
+                    Issuer.create("Tidemark nodes" + end, now.plus(LIFE)),
+                    Issuer.create("Tidemark clients" + end, now.plus(LIFE)));
         }
 
-        void enter(Stage next) throws IOException {
-            SecretFile.write(folder.resolve(STAGE), next + "\n");
+        Issuer issuer(Kind kind) {
+            return kind == Kind.NODES ? nodes : clients;
         }
 
-        void delete() throws IOException {
-            Files.delete(folder.resolve(STAGE));
-            MoreFiles.deleteRecursively(folder, RecursiveDeleteOption.ALLOW_INSECURE);
+        X509Certificate certificate(Kind kind) {
+            return issuer(kind).own().certificate();
+        }
+
+        private Generation in(Stage next) {
+            return new Generation(number, next, nodes, clients);
         }
     }
 
-    /** Returns the generations, the newest first. A folder without a stage is left from an interruption. */
-    List<Generation> all() throws IOException {
-        List<Generation> all = new ArrayList<>();
-        for (Path folder : KeyFolder.children(directory)) {
-            if (Files.exists(folder.resolve(STAGE))) {
-                all.add(new Generation(
-                        Integer.parseInt(folder.getFileName().toString()),
-                        Stage.valueOf(Files.readString(folder.resolve(STAGE)).strip()),
-                        folder));
-            }
-        }
-        all.sort(Comparator.comparingInt(Generation::number).reversed());
-        return all;
+    /** Returns the generation of an issuer of nodes; 0 for any other certificate. */
+    static int numberOf(X509Certificate certificate) {
+        Matcher name = OF_NODES.matcher(certificate.getSubjectX500Principal().getName());
+        return name.matches() ? Integer.parseInt(name.group(1)) : 0;
     }
 
-    /** Creates the next generation. The first one signs at once, since no node trusts another. */
-    void add() throws IOException {
-        List<Generation> before = all();
-        int number = before.isEmpty() ? 1 : before.get(0).number() + 1;
-        Generation next = new Generation(
-                number, before.isEmpty() ? Stage.SIGNING : Stage.ADDED, directory.resolve(Integer.toString(number)));
-        // The time tells the issuers of different clusters apart, in a trust store and in messages.
-        Instant now = Instant.now();
-        for (Kind kind : Kind.values()) {
-            Issuer.create("Tidemark " + kind.word() + " " + number + " " + now.getEpochSecond(), now.plus(LIFE))
-                    .own()
-                    .writePem(next.folder().resolve(kind.word() + ".pem"));
-        }
-        next.enter(next.stage());
+    static boolean signed(X509Certificate issuer, X509Certificate certificate) {
+        return issuer.getSubjectX500Principal().equals(certificate.getIssuerX500Principal());
     }
 
-    Issuer signer(Kind kind) throws IOException {
-        for (Generation generation : all()) {
-            if (generation.stage() == Stage.SIGNING || (kind == Kind.CLIENTS && generation.stage() == Stage.TRUSTED)) {
-                return generation.issuer(kind);
-            }
-        }
-        throw new SecureException("there is no issuer in " + directory + "; run this command on the machine where "
-                + ClusterCommand.of("secure") + " ran");
+    Generation newest() {
+        return all.get(0);
     }
 
-    /** Returns a trust store in PEM. */
-    String trust(Kind kind) throws IOException {
-        StringBuilder pem = new StringBuilder();
-        for (Generation generation : all()) {
-            if (generation.stage() != Stage.RETIRED) {
-                pem.append(Issued.pem(generation.issuer(kind).own().certificate()));
-            }
-        }
-        return pem.toString();
+    Issuers withNext() {
+        return new Issuers(Stream.concat(all.stream(), Stream.of(Generation.create(newest().number() + 1, Stage.ADDED)))
+                .toList());
+    }
+
+    Issuers withNewestIn(Stage stage) {
+        return new Issuers(
+                Stream.concat(Stream.of(newest().in(stage)), all.stream().skip(1))
+                        .toList());
+    }
+
+    Issuers withOlderRetired() {
+        return new Issuers(Stream.concat(
+                        Stream.of(newest()), all.stream().skip(1).map(old -> old.in(Stage.RETIRED)))
+                .toList());
+    }
+
+    Issuer signer(Kind kind) {
+        return all.stream()
+                .filter(one -> one.stage() == Stage.SIGNING || (kind == Kind.CLIENTS && one.stage() == Stage.TRUSTED))
+                .findFirst()
+                .orElseThrow()
+                .issuer(kind);
+    }
+
+    /** Returns the issuers that belong into a trust store. */
+    List<X509Certificate> trusted(Kind kind) {
+        return all.stream()
+                .filter(generation -> generation.stage() != Stage.RETIRED)
+                .map(generation -> generation.certificate(kind))
+                .toList();
     }
 }

@@ -1,190 +1,175 @@
 package io.tidemark.tools.secure;
 
-import io.tidemark.node.ClusterCommand;
+import io.tidemark.tls.Issued;
 import io.tidemark.tls.NodeName;
 import io.tidemark.tls.SecretFile;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
-import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 
 /**
- * The folder with the secrets of a cluster, on the operator's machine (U7.1). Each file is replaced in one step and has
- * the mode 600.
+ * The operator's folder of a secured cluster (U7.6). It is a cache, except for the passwords and keys of users, which
+ * can be renewed. Each file is replaced in one step and has the mode 600.
  *
  * <pre>
- * issuers/N/            the issuers' keys, which never leave this machine
- * nodes/ID/             all that one node needs; the script sends it to the node's machine
- * users/NAME/           all that the clients of one user need
  * operator.properties   the identity of the operator's tools, with operator.pem, nodes-ca.pem and health.token
+ * tools.properties      the same identity for Kafka's clients, if they do not log in with admin's password
+ * users/NAME/           all that the clients of one user need
+ * nodes/ID/             the folder of a node that runs on this machine
+ * issuers/N/            the issuers' keys, if Tidemark 0.5 has secured the cluster
  * </pre>
  */
 final class KeyFolder {
     /** The life of a certificate, unless the operator chooses another. */
     static final Duration YEAR = Duration.ofDays(365);
 
-    private static final String OPERATOR = "operator-admin";
-    private static final String NODES_TRUST = "nodes-ca.pem";
-    private static final String TOKEN = "health.token";
-    private static final int SECRET_BYTES = 24;
+    /** A certificate is renewed this long before its end: a month before the nodes warn. */
+    static final Duration DUE = Duration.ofDays(60);
+
+    private static final int PASSWORD_BYTES = 24;
     private static final SecureRandom RANDOM = new SecureRandom();
 
     private final Path directory;
     private final List<ClusterNode> nodes;
-    private final Issuers issuers;
 
     KeyFolder(Path directory, List<ClusterNode> nodes) {
         this.directory = directory.toAbsolutePath();
         this.nodes = List.copyOf(nodes);
-        this.issuers = new Issuers(this.directory.resolve("issuers"));
     }
 
     List<ClusterNode> nodes() {
         return nodes;
     }
 
-    Issuers issuers() {
-        return issuers;
-    }
-
-    /** Creates whatever is missing, and keeps everything else. */
-    void complete() throws IOException {
+    /** Writes the files that are missing or outdated. */
+    void refresh(Secret secret, Optional<String> token) throws IOException {
         Files.createDirectories(directory);
         Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
-        if (issuers.all().isEmpty()) {
-            issuers.add();
+        String trust = Pem.of(secret.trusted());
+        update(file(NodeFolder.TRUST), trust);
+        if (!secret.issues()) {
+            update(
+                    operatorKey(),
+                    secret.identity().keyPem() + Issued.pem(secret.identity().certificate()));
+        } else if (!hasKeyOfOwner(secret.issuers())) {
+            renewOperator(secret.issuers());
         }
-        if (!Files.exists(directory.resolve(TOKEN))) {
-            SecretFile.write(directory.resolve(TOKEN), secret() + "\n");
-        }
-        writeTrust();
-        for (ClusterNode node : nodes) {
-            update(folderOf(node).resolve(TOKEN), Files.readString(directory.resolve(TOKEN)));
-            if (!Files.exists(keyOf(node))) {
-                renew(node, Instant.now().plus(YEAR));
-            }
-        }
-        if (!Files.exists(operatorKey())) {
-            renewOperator();
+        if (token.isPresent()) {
+            update(file(NodeFolder.TOKEN), token.get() + "\n");
         }
         Map<String, String> operator = withCertificate(operatorKey());
-        operator.put("health.token.file", directory.resolve(TOKEN).toString());
-        update(directory.resolve("operator.properties"), ClientFiles.properties(operator));
-    }
-
-    /** Replaces the health token, of the operator and of all nodes. Returns the operator's file. */
-    Path renewToken() throws IOException {
-        SecretFile.write(directory.resolve(TOKEN), secret() + "\n");
-        complete();
-        return directory.resolve(TOKEN);
-    }
-
-    /** Writes the trust stores of the operator, of all nodes and of all users. */
-    void writeTrust() throws IOException {
-        String ofNodes = issuers.trust(Issuers.Kind.NODES);
-        String ofClients = issuers.trust(Issuers.Kind.CLIENTS);
-        update(directory.resolve(NODES_TRUST), ofNodes);
-        for (ClusterNode node : nodes) {
-            update(folderOf(node).resolve(NODES_TRUST), ofNodes);
-            if (node.name().role() == NodeName.Role.BROKER) {
-                update(folderOf(node).resolve("clients-ca.pem"), ofClients);
+        if (Files.exists(file(NodeFolder.TOKEN))) {
+            operator.put("health.token.file", file(NodeFolder.TOKEN).toString());
+        }
+        update(file("operator.properties"), ClientFiles.properties(operator));
+        update(user(Users.ADMIN).trust(), trust);
+        for (ClientFiles user : users()) {
+            if (user.canLogIn()) {
+                user.complete(trust);
             }
         }
-        for (ClientFiles user : users()) {
-            update(user.trust(), ofNodes);
+        boolean asAdmin =
+                secret.operator().equals(Secret.OWNER) && user(Users.ADMIN).hasPassword();
+        if (asAdmin || nodes.stream().noneMatch(node -> node.ports().containsKey(ClusterNode.NODES))) {
+            Files.deleteIfExists(file("tools.properties"));
+        } else {
+            update(file("tools.properties"), ClientFiles.properties(operatorSettings()));
         }
     }
 
-    void renew(ClusterNode node, Instant end) throws IOException {
-        issuers.signer(Issuers.Kind.NODES)
-                .issue(node.name().toString(), end, node.hosts())
-                .writePem(keyOf(node));
+    private boolean hasKeyOfOwner(Issuers issuers) throws IOException {
+        X509Certificate signer = issuers.signer(Issuers.Kind.NODES).own().certificate();
+        return certificateIn(operatorKey())
+                .filter(own -> Issuers.signed(signer, own) && !isDue(own))
+                .isPresent();
     }
 
-    void renewOperator() throws IOException {
+    static boolean isDue(X509Certificate certificate) {
+        return certificate.getNotAfter().toInstant().isBefore(Instant.now().plus(DUE));
+    }
+
+    void renewOperator(Issuers issuers) throws IOException {
         issuers.signer(Issuers.Kind.NODES)
-                .issue(OPERATOR, Instant.now().plus(YEAR), List.of())
+                .issue(
+                        new NodeName(NodeName.Role.OPERATOR, Secret.OWNER).toString(),
+                        Instant.now().plus(YEAR),
+                        List.of())
                 .writePem(operatorKey());
     }
 
-    /** Issues a certificate of the clients' issuer to {@code file}. */
-    void issueToClient(String name, Duration life, Path file) throws IOException {
-        issuers.signer(Issuers.Kind.CLIENTS)
-                .issue(name, Instant.now().plus(life), List.of())
-                .writePem(file);
-    }
-
-    Path keyOf(ClusterNode node) {
-        return folderOf(node).resolve("node.pem");
-    }
-
-    private Path folderOf(ClusterNode node) {
-        return directory.resolve("nodes").resolve(node.name().name());
+    /** Returns the identity that an earlier command has left here, which serves while the secret is in its vault. */
+    Optional<Secret> lastIdentity(String clusterId) throws IOException {
+        List<X509Certificate> trusted = certificatesIn(file(NodeFolder.TRUST));
+        boolean valid = certificateIn(operatorKey())
+                .filter(own -> own.getNotAfter().toInstant().isAfter(Instant.now()))
+                .isPresent();
+        return valid && !trusted.isEmpty()
+                ? Optional.of(new Secret(clusterId, Issuers.NONE, Issued.read(operatorKey()), trusted))
+                : Optional.empty();
     }
 
     Path operatorKey() {
-        return directory.resolve("operator.pem");
+        return file("operator.pem");
     }
 
     Path file(String name) {
         return directory.resolve(name);
     }
 
-    /** Returns a client that is a super user by its certificate, and so needs no password or ACL in the cluster. */
+    /** Returns a client that has all rights by its certificate, and so needs no password. */
     Admin operator() {
-        if (!Files.exists(operatorKey())) {
-            throw new SecureException(operatorKey() + " is missing; run this command on the machine where "
-                    + ClusterCommand.of("secure") + " ran");
-        }
+        return Requests.admin(operatorSettings());
+    }
+
+    Map<String, String> operatorSettings() {
         Map<String, String> settings = withCertificate(operatorKey());
         settings.put("bootstrap.servers", ClusterNode.bootstrap(nodes, ClusterNode.NODES));
-        return Requests.admin(settings);
+        return settings;
     }
 
     /** Returns the settings of a Java client with this key and certificate. */
     Map<String, String> withCertificate(Path key) {
-        return ClientFiles.tls(directory.resolve(NODES_TRUST), key);
+        return ClientFiles.tls(file(NodeFolder.TRUST), key);
     }
 
     ClientFiles user(String name) {
-        return new ClientFiles(name, directory.resolve("users").resolve(name), nodes);
+        return new ClientFiles(name, file("users").resolve(name), nodes);
     }
 
     List<ClientFiles> users() throws IOException {
-        return children(directory.resolve("users")).stream()
+        return children(file("users")).stream()
                 .map(folder -> user(folder.getFileName().toString()))
                 .toList();
     }
 
     /** Reads the certificate of a file with a key, also if it has expired. */
-    static X509Certificate certificateIn(Path file) throws IOException {
-        String pem = Files.readString(file);
-        byte[] rest = pem.substring(Math.max(0, pem.indexOf("-----BEGIN CERTIFICATE")))
-                .getBytes(StandardCharsets.US_ASCII);
-        try {
-            return (X509Certificate)
-                    CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(rest));
-        } catch (CertificateException e) {
-            throw new IOException("cannot read the certificate in " + file, e);
-        }
+    static Optional<X509Certificate> certificateIn(Path file) throws IOException {
+        return certificatesIn(file).stream().findFirst();
+    }
+
+    private static List<X509Certificate> certificatesIn(Path file) throws IOException {
+        return Pem.certificates(textOf(file));
+    }
+
+    private static String textOf(Path file) throws IOException {
+        return Files.exists(file) ? new String(Files.readAllBytes(file), StandardCharsets.UTF_8) : "";
     }
 
     /** Returns a new password or token, which needs no quoting in any file. */
-    static String secret() {
-        byte[] bytes = new byte[SECRET_BYTES];
+    static String newPassword() {
+        byte[] bytes = new byte[PASSWORD_BYTES];
         RANDOM.nextBytes(bytes);
         return HexFormat.of().formatHex(bytes);
     }
@@ -199,9 +184,9 @@ final class KeyFolder {
         }
     }
 
-    /** Leaves an equal file alone, because a node reads every file again that was replaced. */
-    private static void update(Path file, String text) throws IOException {
-        if (!Files.exists(file) || !Files.readString(file).equals(text)) {
+    /** Leaves an equal file alone, because programs read every file again that was replaced. */
+    static void update(Path file, String text) throws IOException {
+        if (!Files.exists(file) || !textOf(file).equals(text)) {
             SecretFile.write(file, text);
         }
     }

@@ -21,6 +21,14 @@ final class Login {
 
     /** Returns why the login fails; empty if it succeeds. */
     static Optional<String> problem(Map<String, String> settings) {
+        return failure(settings).map(Login::explain);
+    }
+
+    static boolean refusesPassword(Map<String, String> settings) {
+        return failure(settings).orElse(null) instanceof SaslAuthenticationException;
+    }
+
+    private static Optional<KafkaException> failure(Map<String, String> settings) {
         try {
             Admin admin = Requests.admin(settings);
             try {
@@ -30,7 +38,7 @@ final class Login {
                 admin.close(Duration.ZERO);
             }
         } catch (KafkaException e) {
-            return Optional.of(explain(e));
+            return Optional.of(e);
         }
     }
 

@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.Optional;
 import javax.net.ssl.SSLSocket;
 import org.apache.kafka.common.message.SaslHandshakeRequestData;
 import org.apache.kafka.common.protocol.Errors;
@@ -43,6 +44,8 @@ record Port(
     /** The protocol inside the connection. */
     enum Service {
         KAFKA,
+        /** A broker that answers only ApiVersions, because it has no metadata yet. Its logins are unknown. */
+        STARTING,
         QUORUM,
         HEALTH,
         /** The port gave no answer, for example because it has refused the caller's certificate. */
@@ -78,7 +81,9 @@ record Port(
                 Socket socket = handshake == null ? plain : handshake.over(plain, address, true);
                 service = greet(socket);
                 if (service == Service.KAFKA) {
-                    mechanisms = mechanisms(socket);
+                    Optional<List<String>> answer = mechanisms(socket);
+                    service = answer.isPresent() ? Service.KAFKA : Service.STARTING;
+                    mechanisms = answer.orElse(List.of());
                 }
             } catch (IOException noAnswer) {
                 // A server of HTTP still waits for the end of a line, or has closed the connection.
@@ -115,8 +120,8 @@ record Port(
         throw new IOException("the answer is not Kafka's");
     }
 
-    /** Asks for a mechanism that does not exist: the refusal lists those that do (U2.3). */
-    private static List<String> mechanisms(Socket socket) {
+    /** Asks for a mechanism that does not exist: the refusal lists those that do (U2.3). Empty without an answer. */
+    private static Optional<List<String>> mechanisms(Socket socket) {
         try {
             RequestHeader header = send(
                     socket,
@@ -127,9 +132,10 @@ record Port(
             byte[] bytes = in.readNBytes(Math.min(in.readInt(), LARGEST_ANSWER));
             SaslHandshakeResponse answer =
                     (SaslHandshakeResponse) AbstractResponse.parseResponse(ByteBuffer.wrap(bytes), header);
-            return answer.error() == Errors.UNSUPPORTED_SASL_MECHANISM ? answer.enabledMechanisms() : List.of();
-        } catch (IOException | RuntimeException withoutSasl) {
-            return List.of();
+            return Optional.of(
+                    answer.error() == Errors.UNSUPPORTED_SASL_MECHANISM ? answer.enabledMechanisms() : List.of());
+        } catch (IOException | RuntimeException noAnswer) {
+            return Optional.empty();
         }
     }
 
@@ -172,6 +178,8 @@ record Port(
     String speaks() {
         return switch (service) {
             case KAFKA -> "Kafka's protocol with " + protocol();
+            case STARTING ->
+                "Kafka's protocol " + (tls() ? "with" : "without") + " TLS; the broker has no metadata yet";
             case QUORUM -> "the controllers' protocol " + (tls() ? "with" : "without") + " TLS";
             case HEALTH -> (tls() ? "HTTPS" : "HTTP") + ", for health and metrics";
             case UNKNOWN ->

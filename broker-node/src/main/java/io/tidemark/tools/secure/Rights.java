@@ -52,6 +52,19 @@ final class Rights {
         }
     }
 
+    static Rights ofAdmin() {
+        Rights rights = new Rights();
+        rights.admin = true;
+        return rights;
+    }
+
+    /** Returns the ACL with which the controllers refuse an operator (U7.7). */
+    static AclBinding lockOut(String principal) {
+        return new AclBinding(
+                new ResourcePattern(ResourceType.CLUSTER, "kafka-cluster", PatternType.LITERAL),
+                new AccessControlEntry(principal, "*", AclOperation.ALL, AclPermissionType.DENY));
+    }
+
     /** Returns the ACLs. READ and WRITE include DESCRIBE (U3.2); a producer may not create topics. */
     List<AclBinding> acls(String principal) {
         List<AclBinding> acls = new ArrayList<>();

@@ -1,16 +1,16 @@
 package io.tidemark.tools.secure;
 
+import io.tidemark.config.HostPort;
 import io.tidemark.node.ClusterCommand;
 import io.tidemark.tls.Issued;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
@@ -27,52 +27,64 @@ record SecurityStatus(
     /** One port of a node. */
     record PortState(String node, String listener, String address, String speaks) {}
 
-    static SecurityStatus of(KeyFolder folder) throws IOException {
+    /** @param secured false if the script knows that the cluster is not secured */
+    static SecurityStatus of(Keyring keyring, boolean secured) throws IOException {
         SecurityStatus status =
                 new SecurityStatus(new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
-        boolean secured = Files.exists(folder.operatorKey());
-        if (secured) {
-            status.readCertificates(folder);
+        Issued operator = null;
+        if (keyring.hasIdentity()) {
+            status.readCertificates(keyring);
+            operator = Issued.read(keyring.folder().operatorKey());
+        } else if (secured) {
+            status.problems.add(keyring.place().missing().getMessage());
         } else {
             status.problems.add(
-                    "the cluster was not secured from this machine; to secure it: " + ClusterCommand.of("secure"));
+                    "this command has not secured the cluster; to secure it: " + ClusterCommand.of("secure"));
         }
-        boolean valid = secured
-                && KeyFolder.certificateIn(folder.operatorKey())
-                        .getNotAfter()
-                        .toInstant()
-                        .isAfter(Instant.now());
-        Issued operator = valid ? Issued.read(folder.operatorKey()) : null;
-        for (ClusterNode node : folder.nodes()) {
-            status.probe(node, operator, folder.keyOf(node));
+        boolean ready = false;
+        for (ClusterNode node : keyring.folder().nodes()) {
+            Optional<X509Certificate> issued = keyring.nodes().foldersOf(List.of(node)).stream()
+                    .findFirst()
+                    .flatMap(NodeFolder::certificate);
+            ready |= status.probe(node, operator, issued.orElse(null));
         }
-        if (valid) {
-            status.readUsers(folder);
+        if (operator != null && ready) {
+            status.readUsers(keyring);
+        } else if (operator != null) {
+            status.problems.add("no broker is ready, so users and rights are unknown");
         }
         return status;
     }
 
-    private void readCertificates(KeyFolder folder) throws IOException {
-        List<Issuers.Generation> generations = folder.issuers().all();
-        for (Issuers.Generation generation : generations) {
-            for (Issuers.Kind kind : Issuers.Kind.values()) {
-                add(generation.issuer(kind).own().certificate(), "secure rotate --issuers begin");
-            }
-        }
-        if (generations.size() > 1) {
+    private void readCertificates(Keyring keyring) throws IOException {
+        Secret secret = keyring.secret();
+        NodeKeys nodes = keyring.nodes();
+        secret.trusted().forEach(issuer -> add(issuer, "secure rotate --issuers begin"));
+        secret.issuers().trusted(Issuers.Kind.CLIENTS).forEach(issuer -> add(issuer, "secure rotate --issuers begin"));
+        if (secret.issuers().all().size() > 1
+                || nodes.folders().stream().anyMatch(node -> node.issuers().size() > 1)) {
             problems.add("the old issuers are still trusted; when all clients have their new files, run: "
                     + ClusterCommand.of("secure rotate --issuers finish"));
         }
-        for (ClusterNode node : folder.nodes()) {
-            if (Files.exists(folder.keyOf(node))) {
-                add(KeyFolder.certificateIn(folder.keyOf(node)), "secure rotate");
+        nodes.folders().forEach(node -> node.certificate().ifPresent(own -> add(own, "secure rotate")));
+        for (ClusterNode node : nodes.away(keyring.folder().nodes())) {
+            problems.add("the machine of " + node.name() + " does not answer, so its files are unknown");
+        }
+        problems.addAll(nodes.outdated());
+        if (secret.operator().equals(Secret.OWNER)) {
+            KeyFolder.certificateIn(keyring.folder().operatorKey()).ifPresent(own -> add(own, "secure rotate"));
+        }
+        // An identity that is to end needs no renewal, so only the operator's own one is a problem.
+        for (OperatorList.Entry entry : nodes.operators().valid(secret.trusted())) {
+            if (!secret.issues()
+                    && Issuers.signed(entry.issuer(), secret.identity().certificate())) {
+                add(entry.issuer(), "operator add " + entry.name() + " FILE");
+            } else {
+                certificates.add(CertificateFacts.of(entry.issuer()));
             }
         }
-        add(KeyFolder.certificateIn(folder.operatorKey()), "secure rotate");
-        for (ClientFiles user : folder.users()) {
-            if (user.hasCertificate()) {
-                add(KeyFolder.certificateIn(user.key()), "user add " + user.name() + " --renew");
-            }
+        for (ClientFiles user : keyring.folder().users()) {
+            KeyFolder.certificateIn(user.key()).ifPresent(own -> add(own, "user add " + user.name() + " --renew"));
         }
     }
 
@@ -85,9 +97,12 @@ record SecurityStatus(
         }
     }
 
-    private void probe(ClusterNode node, Issued operator, Path key) throws IOException {
-        X509Certificate issued = Files.exists(key) ? KeyFolder.certificateIn(key) : null;
-        node.ports().forEach((listener, address) -> {
+    /** Returns true if the node is a broker that serves the operator. */
+    private boolean probe(ClusterNode node, Issued operator, X509Certificate issued) {
+        boolean ready = false;
+        for (Map.Entry<String, HostPort> entry : node.ports().entrySet()) {
+            String listener = entry.getKey();
+            HostPort address = entry.getValue();
             String where = "the port " + address + " of " + node.name();
             String speaks;
             try {
@@ -95,17 +110,26 @@ record SecurityStatus(
                 boolean ofNodes = listener.equals(ClusterNode.CONTROLLER) || listener.equals(ClusterNode.NODES);
                 Port port = Port.probe(address, ofNodes ? operator : null);
                 speaks = port.speaks();
+                ready |= listener.equals(ClusterNode.NODES) && port.service() != Port.Service.STARTING;
                 problem(port, issued).ifPresent(problem -> problems.add(where + " " + problem));
             } catch (IOException e) {
                 speaks = "nothing: " + e.getMessage();
             }
             ports.add(new PortState(node.name().toString(), listener, address.toString(), speaks));
-        });
+        }
+        return ready;
     }
 
-    private static Optional<String> problem(Port port, X509Certificate issued) {
+    static Optional<String> problem(Port port, X509Certificate issued) {
         if (!port.tls()) {
             return Optional.of(port.service() == Port.Service.UNKNOWN ? "does not answer" : "is open: it has no TLS");
+        }
+        if (port.service() == Port.Service.STARTING) {
+            return Optional.of(
+                    "serves nobody, because the broker has no metadata yet; see " + ClusterCommand.of("health"));
+        }
+        if (port.service() == Port.Service.UNKNOWN && port.clientIssuers() == null) {
+            return Optional.of("does not answer");
         }
         if (port.service() != Port.Service.HEALTH
                 && port.clientIssuers() == null
@@ -118,15 +142,9 @@ record SecurityStatus(
                         + ClusterCommand.of("secure rotate"));
     }
 
-    private void readUsers(KeyFolder folder) throws IOException {
-        if (folder.nodes().stream()
-                .map(node -> node.ports().get(ClusterNode.NODES))
-                .noneMatch(address -> address != null && Port.isOpen(address))) {
-            problems.add("no broker runs, so users and rights are unknown");
-            return;
-        }
-        try (Admin admin = folder.operator()) {
-            Users all = new Users(folder, admin);
+    private void readUsers(Keyring keyring) throws IOException {
+        try (Admin admin = keyring.folder().operator()) {
+            Users all = new Users(keyring, admin);
             users.addAll(all.list());
             for (String name : all.impostors()) {
                 problems.add("the reserved name " + name + " has a password; to delete it, run: "

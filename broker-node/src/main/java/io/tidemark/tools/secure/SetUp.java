@@ -25,16 +25,21 @@ import org.apache.kafka.common.serialization.StringSerializer;
 
 /** Creates the first administrator of a running cluster, and proves that the cluster is secured (U7.1). */
 final class SetUp {
+    /** This file in the operator's folder says that the issuers are new, and admin's password is not yet. */
+    static final String RENEW_ADMIN = "renew-admin";
+
     private static final String TOPIC = "tidemark-secure-proof";
     private static final int SEND_MS = 30_000;
 
+    private final Keyring keyring;
     private final KeyFolder folder;
     private final Admin admin;
     private final PrintStream out;
 
     /** @param admin a client with the rights of a super user */
-    SetUp(KeyFolder folder, Admin admin, PrintStream out) {
-        this.folder = folder;
+    SetUp(Keyring keyring, Admin admin, PrintStream out) {
+        this.keyring = keyring;
+        this.folder = keyring.folder();
         this.admin = admin;
         this.out = out;
     }
@@ -42,9 +47,9 @@ final class SetUp {
     void run() throws IOException {
         raiseLevel();
         deleteImpostors();
-        // The password of the files applies, also if the cluster has another one: that is the way back in.
-        boolean fresh = !folder.user(Users.ADMIN).hasPassword();
-        out.println(new Users(folder, admin).add(Users.ADMIN, new Rights(), false, fresh));
+        boolean renew = Files.exists(folder.file(RENEW_ADMIN));
+        out.println(new Users(keyring, admin).add(Users.ADMIN, new Rights(), false, renew));
+        Files.deleteIfExists(folder.file(RENEW_ADMIN));
         createTopic();
         try {
             prove();
@@ -54,7 +59,7 @@ final class SetUp {
     }
 
     void deleteImpostors() {
-        Users users = new Users(folder, admin);
+        Users users = new Users(keyring, admin);
         for (String name : users.impostors()) {
             users.deletePassword(name);
             out.println("deleted the password of " + name + ": the name is reserved for nodes, operators or strangers");
@@ -112,10 +117,11 @@ final class SetUp {
     }
 
     private void prove() throws IOException {
-        send(folder.user(Users.ADMIN).java());
-        out.println("a message of admin has passed");
+        ClientFiles files = folder.user(Users.ADMIN);
+        send(files.hasPassword() ? files.java() : folder.operatorSettings());
+        out.println("a message of " + (files.hasPassword() ? "admin" : "the operator") + " has passed");
         Path key = folder.file("nobody.pem");
-        folder.issueToClient("nobody", Duration.ofHours(1), key);
+        keyring.issueToClient("nobody", Duration.ofHours(1), key);
         Map<String, String> nobody = folder.withCertificate(key);
         nobody.put("bootstrap.servers", ClusterNode.bootstrap(folder.nodes(), ClusterNode.CERTIFICATES));
         try {

@@ -1,8 +1,6 @@
 package io.tidemark.tools.secure;
 
 import com.google.common.base.Splitter;
-import com.google.common.io.MoreFiles;
-import com.google.common.io.RecursiveDeleteOption;
 import io.tidemark.config.HostPort;
 import io.tidemark.node.ClusterCommand;
 import io.tidemark.tls.SecretFile;
@@ -49,12 +47,14 @@ final class Users {
     private static final int ITERATIONS = 4_096;
     private static final Duration LIMIT = Duration.ofSeconds(30);
 
+    private final Keyring keyring;
     private final KeyFolder folder;
     private final Admin admin;
 
     /** @param admin a client with the rights of a super user */
-    Users(KeyFolder folder, Admin admin) {
-        this.folder = folder;
+    Users(Keyring keyring, Admin admin) {
+        this.keyring = keyring;
+        this.folder = keyring.folder();
         this.admin = admin;
     }
 
@@ -96,26 +96,65 @@ final class Users {
     String add(String name, Rights rights, boolean certificate, boolean renew) throws IOException {
         checkName(name);
         ClientFiles files = folder.user(name);
-        boolean known = credentials().containsKey(name);
-        if (certificate && (files.hasPassword() || known)) {
+        List<ScramMechanism> mechanisms = credentials().getOrDefault(name, List.of());
+        boolean known = !mechanisms.isEmpty();
+        if (certificate && known) {
             throw new SecureException(name + " has a password, and cannot have a certificate too; choose another name,"
                     + " or first run: " + ClusterCommand.of("user remove " + name));
         }
-        boolean certified = certificate || files.hasCertificate();
-        grant(certified ? SUBJECT + name : name, rights);
-        if (certified) {
-            if (renew || !files.hasCertificate()) {
-                folder.issueToClient(name, KeyFolder.YEAR, files.key());
-            }
-        } else if (known && !files.hasPassword() && !renew) {
-            return name + " keeps a password that was not set here, so there are no files; --renew replaces it";
-        } else {
-            setPassword(files, renew || !files.hasPassword() ? KeyFolder.secret() : files.password());
+        // Another operator may have created, changed or removed the user since this folder got its files.
+        boolean certified = certificate || (!known && (files.hasCertificate() || hasAcls(SUBJECT + name)));
+        boolean issue = certified && (renew || (certificate && !hasValidCertificate(files)));
+        if (issue) {
+            keyring.issuers();
         }
-        files.write(folder.issuers().trust(Issuers.Kind.NODES));
+        if (certified ? files.hasPassword() : files.hasCertificate()) {
+            files.delete();
+        }
+        grant(certified ? SUBJECT + name : name, rights);
+        if (issue) {
+            keyring.issueToClient(name, KeyFolder.YEAR, files.key());
+        } else if (certified) {
+            if (!files.hasCertificate()) {
+                return name + " keeps a certificate that was not issued here, so there are no files; --cert issues one";
+            }
+        } else if (renew || !known) {
+            setPassword(files, KeyFolder.newPassword());
+        } else if (files.hasPassword() && mechanisms.equals(List.of(ScramMechanism.SCRAM_SHA_256))) {
+            // The creation was interrupted between the two mechanisms.
+            setPassword(files, files.password());
+        } else if (!files.hasPassword() || Login.refusesPassword(files.java())) {
+            if (files.hasPassword()) {
+                files.delete();
+                keyring.refresh();
+            }
+            return name + " keeps a password that was not set here, so there are no files; --renew replaces it";
+        }
+        files.write(Pem.of(keyring.secret().trusted()));
+        keyring.refresh();
         awaitLogin(files);
         return USER + (certified ? SUBJECT : "") + name + " can log in at " + files.bootstrap()
                 + "; the files for its clients are in " + files.folder();
+    }
+
+    /** True unless the certificate is missing, or its issuer has been replaced. */
+    private boolean hasValidCertificate(ClientFiles files) throws IOException {
+        Secret secret = keyring.secret();
+        return KeyFolder.certificateIn(files.key())
+                .filter(own -> !secret.issues()
+                        || secret.issuers().trusted(Issuers.Kind.CLIENTS).stream()
+                                .anyMatch(issuer -> Issuers.signed(issuer, own)))
+                .isPresent();
+    }
+
+    private boolean hasAcls(String user) {
+        return !Requests.answer(admin.describeAcls(aclsOf(user)).values()).isEmpty();
+    }
+
+    private static AclBindingFilter aclsOf(String user) {
+        return new AclBindingFilter(
+                ResourcePatternFilter.ANY,
+                new AccessControlEntryFilter(USER + user, null, AclOperation.ANY, AclPermissionType.ANY));
     }
 
     private void grant(String user, Rights rights) {
@@ -176,20 +215,16 @@ final class Users {
                     + ClusterCommand.of("user add admin --renew"));
         }
         List<String> names = List.of(name, SUBJECT + name);
-        int acls = Requests.answer(admin.deleteAcls(names.stream()
-                                .map(user -> new AclBindingFilter(
-                                        ResourcePatternFilter.ANY,
-                                        new AccessControlEntryFilter(
-                                                USER + user, null, AclOperation.ANY, AclPermissionType.ANY)))
-                                .toList())
-                        .all())
+        boolean certified = folder.user(name).hasCertificate() || hasAcls(SUBJECT + name);
+        int acls = Requests.answer(
+                        admin.deleteAcls(names.stream().map(Users::aclsOf).toList())
+                                .all())
                 .size();
         List<ScramMechanism> mechanisms = deletePassword(name);
         boolean limited = removeQuotas(names);
         ClientFiles files = folder.user(name);
-        boolean certified = files.hasCertificate();
         if (Files.exists(files.folder())) {
-            MoreFiles.deleteRecursively(files.folder(), RecursiveDeleteOption.ALLOW_INSECURE);
+            files.delete();
         } else if (acls == 0 && mechanisms.isEmpty() && !limited) {
             throw new SecureException("there is no user " + name + "; see " + ClusterCommand.of("user list"));
         }

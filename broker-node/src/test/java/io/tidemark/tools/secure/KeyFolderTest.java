@@ -21,11 +21,9 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.junit.jupiter.api.BeforeEach;
@@ -39,39 +37,28 @@ import picocli.CommandLine;
 /** Tests the commands that need only the folder of secrets: no node listens on the ports of this cluster. */
 @Tag("long")
 class KeyFolderTest {
-    private static final List<String> NODES = List.of(
-            "controller-101@127.0.0.1,CONTROLLER://127.0.0.1:1",
-            "broker-1@127.0.0.2,CLIENTS://127.0.0.3:2,NODES://:3,CERTIFICATES://127.0.0.3:4");
-
     @TempDir
-    private Path directory;
+    private Path root;
 
+    private Desk desk;
+    private Path directory;
     private KeyFolder folder;
 
     @BeforeEach
-    void keys() {
-        folder = new KeyFolder(directory, NODES.stream().map(ClusterNode::parse).toList());
-        assertThat(run("keys")).isEmpty();
+    void keys() throws IOException {
+        desk = new Desk(root, "first");
+        directory = desk.directory;
+        folder = new KeyFolder(
+                directory, Desk.NODES.stream().map(ClusterNode::parse).toList());
+        assertThat(run("create")).isEmpty();
     }
 
-    /** Returns the error; "" if the command has succeeded. */
-    private String run(String... command) {
-        List<String> words = new ArrayList<>(List.of("--directory", directory.toString()));
-        NODES.forEach(node -> words.addAll(List.of("--node", node)));
-        words.addAll(List.of(command));
-        ByteArrayOutputStream err = new ByteArrayOutputStream();
-        int status = SecureTool.run(
-                new PrintStream(new ByteArrayOutputStream(), true, StandardCharsets.UTF_8),
-                new PrintStream(err, true, StandardCharsets.UTF_8),
-                words.toArray(String[]::new));
-        assertThat(status).isEqualTo(err.size() == 0 ? 0 : 1);
-        return err.toString(StandardCharsets.UTF_8);
+    private String run(String... command) throws IOException {
+        return desk.run(command);
     }
 
-    private String rotate(String... steps) {
-        return Stream.of(steps)
-                .map(step -> run("rotate", step, "--reload-ms", "0"))
-                .collect(Collectors.joining());
+    private String rotate(String... steps) throws IOException {
+        return desk.rotate(steps);
     }
 
     private Map<String, String> files() throws IOException {
@@ -122,19 +109,21 @@ class KeyFolderTest {
     @Test
     void renewalOfOneNodeLeavesTheOthers() throws IOException {
         X509Certificate controller = certificate("nodes/101/node.pem");
-        assertThat(run("rotate", "RENEW", "1", "--valid", "2h", "--reload-ms", "0"))
-                .isEmpty();
+        assertThat(run("rotate", "RENEW", "1", "--valid", "2h")).isEmpty();
         assertThat(certificate("nodes/101/node.pem")).isEqualTo(controller);
         assertThat(certificate("nodes/1/node.pem").getNotAfter().toInstant())
                 .isBetween(Instant.now().plusSeconds(3_600), Instant.now().plusSeconds(7_200));
-        assertThat(run("rotate", "RENEW", "--valid", "soon", "--reload-ms", "0"))
-                .contains("'soon' is no length of time");
+        assertThat(run("rotate", "RENEW", "--valid", "soon")).contains("'soon' is no length of time");
     }
 
     @Test
     void expiredCertificateIsReportedAndRenewed() throws IOException {
-        folder.renew(folder.nodes().get(1), Instant.now().minusSeconds(60));
-        assertThat(SecurityStatus.of(folder).problems())
+        Keyring keyring = desk.keyring();
+        NodeKeys.renew(
+                keyring.nodes().folders().get(1),
+                keyring.issuers(),
+                Instant.now().minusSeconds(60));
+        assertThat(SecurityStatus.of(keyring, true).problems())
                 .anyMatch(problem -> problem.contains("CN=broker-1 is valid only until"));
         assertThat(rotate("RENEW", "CONFIRM")).isEmpty();
         assertThat(certificate("nodes/1/node.pem").getNotAfter()).isInTheFuture();
@@ -143,7 +132,7 @@ class KeyFolderTest {
     /** U7.2. Each step runs twice, as after an interruption. */
     @Test
     void bothIssuersAreTrustedBetweenTheTwoSteps() throws IOException {
-        folder.issueToClient("ann", KeyFolder.YEAR, folder.user("ann").key());
+        desk.keyring().issueToClient("ann", KeyFolder.YEAR, folder.user("ann").key());
         X509Certificate oldUser = certificate("users/ann/user.pem");
         X509Certificate oldNode = certificate("nodes/1/node.pem");
         assertThat(trusts("nodes/1/nodes-ca.pem", oldUser)).as("U4.1").isFalse();
@@ -167,7 +156,7 @@ class KeyFolderTest {
         assertThat(trusts("nodes/1/clients-ca.pem", newUser)).isTrue();
         assertThat(trusts("nodes/101/nodes-ca.pem", certificate("operator.pem")))
                 .isTrue();
-        assertThat(directory.resolve("issuers/1")).doesNotExist();
+        assertThat(Secret.read(desk.secret).issuers().all()).hasSize(1);
     }
 
     /** U7.2. */
@@ -194,9 +183,9 @@ class KeyFolderTest {
             broker.quorum.apply(
                     new MetadataRecord.UserScramCredentialSet(impostor, keys),
                     new MetadataRecord.UserScramCredentialSet(new ScramUser("ann", ScramUser.SHA_256), keys));
-            assertThat(new Users(folder, admin).impostors()).containsExactly("operator-admin");
+            assertThat(new Users(desk.keyring(), admin).impostors()).containsExactly("operator-admin");
             ByteArrayOutputStream out = new ByteArrayOutputStream();
-            new SetUp(folder, admin, new PrintStream(out, true, StandardCharsets.UTF_8)).deleteImpostors();
+            new SetUp(desk.keyring(), admin, new PrintStream(out, true, StandardCharsets.UTF_8)).deleteImpostors();
             assertThat(out.toString(StandardCharsets.UTF_8)).contains("deleted the password of operator-admin");
             assertThat(broker.quorum.commands)
                     .flatMap(command -> ((QuorumCommand.AlterScramCredentials) command).changes())
@@ -206,8 +195,9 @@ class KeyFolderTest {
 
     @Test
     void rotationCreatesNoIssuersWhereThereAreNone() throws IOException {
-        folder.issuers().all().get(0).delete();
-        assertThat(rotate("RENEW")).contains("there is no issuer");
+        Files.delete(desk.secret);
+        assertThat(rotate("RENEW")).contains(desk.secret + " is missing");
+        assertThat(desk.secret).doesNotExist();
     }
 
     @ParameterizedTest

@@ -34,8 +34,26 @@ final class ClusterAction implements NodeRights.Acls {
         NodeRights rights = controller.trust().rights();
         ClusterAction acls = new ClusterAction(() -> image.get().access().acls());
         boolean waits = rights.isSuperUser(controller.certificates().own());
-        rights.follow((principal, host) ->
-                waits && image.get().level() == 0 ? Optional.of(false) : acls.allow(principal, host));
+        rights.follow(new NodeRights.Acls() {
+            @Override
+            public Optional<Boolean> allow(String principal, String host) {
+                return waits && image.get().level() == 0 ? Optional.of(false) : acls.allow(principal, host);
+            }
+
+            @Override
+            public boolean locksOut(String principal) {
+                return acls.locksOut(principal);
+            }
+        });
+    }
+
+    @Override
+    public boolean locksOut(String principal) {
+        return ofCluster().stream()
+                .anyMatch(acl -> acl.permission() == AclPermissionType.DENY.code()
+                        && acl.operation() == AclOperation.ALL.code()
+                        && acl.principal().equals(principal)
+                        && acl.host().equals(Acl.WILDCARD));
     }
 
     @Override

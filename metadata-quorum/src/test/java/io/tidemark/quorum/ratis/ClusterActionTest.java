@@ -31,6 +31,24 @@ class ClusterActionTest {
         "CLUSTER ALLOW User:k ALL *;CLUSTER DENY User:k ALL *, , false"
     })
     void denyWinsAndHostsCount(String entries, String host, Boolean allowed) {
+        assertThat(of(entries).allow("User:k", host)).isEqualTo(Optional.ofNullable(allowed));
+    }
+
+    /** U7.7. */
+    @ParameterizedTest
+    @CsvSource({
+        "CLUSTER ALLOW User:k ALL *;CLUSTER DENY User:k ALL *, true",
+        "CLUSTER ALLOW User:k ALL *, false",
+        "CLUSTER DENY User:* ALL *, false",
+        "CLUSTER DENY User:k ALTER *, false",
+        "CLUSTER DENY User:k ALL 10.0.0.1, false",
+        "TOPIC DENY User:k ALL *, false"
+    })
+    void onlyADenialOfEverythingByNameLocksOut(String entries, boolean locked) {
+        assertThat(of(entries).locksOut("User:k")).isEqualTo(locked);
+    }
+
+    private static ClusterAction of(String entries) {
         Map<UUID, Acl> acls = new HashMap<>();
         for (String entry : entries.split(";", -1)) {
             String[] words = entry.split(" ", -1);
@@ -45,6 +63,6 @@ class ClusterActionTest {
                             AclOperation.valueOf(words[3]).code(),
                             AclPermissionType.valueOf(words[1]).code()));
         }
-        assertThat(new ClusterAction(() -> acls).allow("User:k", host)).isEqualTo(Optional.ofNullable(allowed));
+        return new ClusterAction(() -> acls);
     }
 }
