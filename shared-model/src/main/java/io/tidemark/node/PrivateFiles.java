@@ -45,7 +45,7 @@ public final class PrivateFiles {
         Set<PosixFilePermission> mode = Files.getPosixFilePermissions(directory);
         try {
             if (!OWNER.containsAll(mode)) {
-                Files.setPosixFilePermissions(directory, OWNER);
+                Files.setPosixFilePermissions(directory, Sets.intersection(mode, OWNER));
             }
         } catch (IOException notTheOwner) {
             if (!Sets.intersection(mode, OTHERS).isEmpty()) {
