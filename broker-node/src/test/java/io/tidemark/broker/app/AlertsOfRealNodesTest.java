@@ -52,7 +52,7 @@ class AlertsOfRealNodesTest {
         try (ProcessCluster cluster = ProcessCluster.ofOneBroker(root)) {
             cluster.succeeds("secure");
             for (String name : List.of("nodes-ca.pem", "health.token")) {
-                Files.copy(root.resolve("cluster/security").resolve(name), root.resolve(name));
+                Files.copy(root.resolve("cluster/security/nodes/1").resolve(name), root.resolve(name));
             }
             Path file = Files.writeString(
                     root.resolve("prometheus.yml"),
