@@ -116,7 +116,7 @@
 # programs.
 #
 # A secured cluster has one secret: the file of the inventory's line "secret", or of TIDEMARK_SECRET
-# (docs/operating/team.md). The tools use the operator's certificate from it, unless TIDEMARK_OPERATOR names other
+# (docs/operating/operators.md). The tools use the operator's certificate from it, unless TIDEMARK_OPERATOR names other
 # properties. The files for clients are in DIR/security.
 #
 # Environment: JAVA_HOME; TIDEMARK_CONTROLLER_HEAP_OPTS (-Xmx256m) and TIDEMARK_BROKER_HEAP_OPTS (-Xmx512m);

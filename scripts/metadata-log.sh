@@ -19,7 +19,7 @@
 # Where it reads:
 #   by default         any running controller of the inventory that tidemark cluster takes (TIDEMARK_INVENTORY); if none runs,
 #                      the directory of the first controller. verify reads all controllers
-#   --inventory FILE   another cluster; --data DIR if tidemark cluster gets one
+#   --inventory FILE   another cluster; --data DIR if its data is not in the default folder
 #   --node N           controller N, or its directory if it does not run
 #   --dir DIR          a controller's directory, or a copy of it. Its process may be running; the tool only reads
 #   --bundle FILE      an archive of tidemark cluster bundle, or the folder into which it was unpacked

@@ -57,7 +57,7 @@ public abstract class ClientCommand implements Callable<Integer> {
     @Option(
             names = "--data",
             paramLabel = "DIR",
-            description = "the inventory's data directory, if tidemark cluster gets one")
+            description = "the inventory's data directory, if that is not the default")
     private String data;
 
     @Option(
