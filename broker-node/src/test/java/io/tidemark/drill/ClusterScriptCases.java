@@ -654,6 +654,7 @@ abstract class ClusterScriptCases {
     void noNodeStartsWithOpenPortsAfterAnInterruptedSecure() throws Exception {
         Files.writeString(inventory, Files.readString(inventory) + "set broker super.users=User:ann\n");
         assertThat(cluster("secure").status()).isEqualTo(1);
+        answer("keys", "");
         cluster("start 1");
         List<String> properties = Files.readAllLines(data.resolve("config/node-1.properties"));
         assertThat(properties)
