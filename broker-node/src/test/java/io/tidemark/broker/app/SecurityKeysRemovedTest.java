@@ -169,6 +169,10 @@ class SecurityKeysRemovedTest {
         } catch (ConfigException | DirectoryException refused) {
             // A node that does not start serves nothing. The test below shows that the whole files start.
             return;
+        } catch (IOException refused) {
+            // Any other failure, such as a port in use, would prove nothing.
+            assertThat(refused).hasMessageStartingWith("super.users is not set");
+            return;
         }
         assertThat(readWithoutLogin(config)).doesNotContain(RECORD);
     }
