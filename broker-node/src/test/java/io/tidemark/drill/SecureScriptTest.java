@@ -62,6 +62,7 @@ class SecureScriptTest {
                         "host far.invalid install=" + folder.resolve("install") + " data=" + folder.resolve("far"),
                         "101 controller far.invalid " + (port + 1) + " controller",
                         "1 broker 127.0.0.1 " + port + " broker",
+                        "security none",
                         "set all default.replication.factor=1",
                         "set all ssl.reload.interval.ms=200"));
         environment.putAll(NodeClasses.environment());

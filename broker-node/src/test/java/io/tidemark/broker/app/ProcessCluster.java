@@ -170,7 +170,9 @@ public final class ProcessCluster implements AutoCloseable {
 
     public Run run(Path script, String arguments, Map<String, String> environment)
             throws IOException, InterruptedException {
-        return run(command(script, arguments), environment, data, 180);
+        Map<String, String> all = new HashMap<>(environment);
+        all.putIfAbsent("TIDEMARK_SECRET", data.resolve("secret").toString());
+        return run(command(script, arguments), all, data, 180);
     }
 
     private List<String> command(Path script, String arguments) {
