@@ -9,6 +9,7 @@ import io.tidemark.drill.ScriptsTest.Result;
 import io.tidemark.node.ClientSettings;
 import io.tidemark.tls.Issued;
 import io.tidemark.tls.Issuer;
+import io.tidemark.tls.SecretFile;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -118,10 +119,11 @@ class SecureScriptTest {
         assertThat(send(settings("ann"), "orders")).isEqualTo(3);
 
         Map<String, String> secret = SavedText.properties(folder.resolve("secret"));
-        Issuer ofClients = new Issuer(Issued.read(Files.writeString(
+        SecretFile.write(
                 folder.resolve("clients.pem"),
                 pem("PRIVATE KEY", secret.get("1.clients.key"))
-                        + pem("CERTIFICATE", secret.get("1.clients.certificate")))));
+                        + pem("CERTIFICATE", secret.get("1.clients.certificate")));
+        Issuer ofClients = new Issuer(Issued.read(folder.resolve("clients.pem")));
         for (String name : List.of("admin", "operator-admin")) {
             Map<String, String> impostor = settings("ann");
             impostor.put(

@@ -86,7 +86,7 @@ class TeamOverSshTest {
         assertThat(second.succeeds("cluster roll --only brokers")).contains("rolled 2 nodes");
         second.succeeds("cluster user add shop --consume orders");
 
-        second.succeeds("cluster stop 2");
+        second.succeeds("cluster kill 2");
         Files.writeString(inventory, Files.readString(inventory).replace("broker 10.99.0.3", "broker 10.99.0.4"));
         second.succeeds("cluster start 2 --new");
         second.succeeds("cluster wait-healthy");
