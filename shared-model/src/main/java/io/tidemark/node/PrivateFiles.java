@@ -27,7 +27,7 @@ public final class PrivateFiles {
     private static final Set<PosixFilePermission> OTHERS = Set.of(OTHERS_READ, OTHERS_WRITE, OTHERS_EXECUTE);
     private static final Set<PosixFilePermission> OWNER = PosixFilePermissions.fromString("rwx------");
     private static final Predicate<String> OF_A_NODE = Pattern.compile(
-                    "((node|authorizer|audit)(-\\d+)?|server|stdout|hs_err_pid\\d+|.*gc)\\.log(\\.[\\w-]+)*|node\\.properties")
+                    "((node|authorizer|audit)(-\\d+)?|server|stdout|stderr|hs_err_pid\\d+|.*gc)\\.log(\\.[\\w-]+)*|node\\.properties")
             .asMatchPredicate();
 
     private PrivateFiles() {}

@@ -19,7 +19,7 @@ class PrivateFilesTest {
 
     @Test
     void ownFolderAndRolledLogsStayOpenOnlyToTheGroup() throws IOException {
-        List<String> names = List.of("node.log", "node-3.log", "audit.log", "audit-12.log.gz", "authorizer.log");
+        List<String> names = List.of("stderr.log", "node-3.log", "audit.log", "audit-12.log.gz", "authorizer.log");
         for (String name : names) {
             withMode(Files.createFile(folder.resolve(name)), "rw-r--r--");
         }
