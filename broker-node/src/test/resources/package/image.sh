@@ -103,8 +103,10 @@ signal KILL k1 k2 k3
 echo "== separate roles, with TLS and SASL"
 create controller
 create broker
-quorum=(KAFKA_CONTROLLER_QUORUM_VOTERS=1@controller:9093 KAFKA_CONTROLLER_LISTENER_NAMES=CONTROLLER)
 secrets=/etc/kafka/secrets
+quorum=(KAFKA_CONTROLLER_QUORUM_VOTERS=1@controller:9093 KAFKA_CONTROLLER_LISTENER_NAMES=CONTROLLER
+  "KAFKA_HEALTH_TOKEN_FILE=$secrets/token")
+for name in controller broker; do call "$name" sh -c "umask 077; echo 0123456789abcdef0123456789abcdef >$secrets/token"; done
 login='org.apache.kafka.common.security.plain.PlainLoginModule required username="a" password="b" user_a="b";'
 call broker /opt/tidemark/runtime/bin/keytool -genkeypair -keyalg RSA -dname CN=broker -keystore $secrets/k.jks -storetype JKS \
   -storepass secret -keypass secret
