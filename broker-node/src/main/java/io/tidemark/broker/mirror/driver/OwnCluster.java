@@ -204,8 +204,10 @@ public record OwnCluster(
                         relay.survey(UsedIds.QUESTION, prefixes.toArray(String[]::new), COORDINATOR_MS, Runnable::run),
                         "coordinators")
                 .forEach((broker, answer) -> {
-                    Ids some = answer.orElseThrow(() -> new CallFailed("no ACL is copied until broker " + broker
-                            + " tells its groups and transactional ids; upgrade it if it runs an older version"));
+                    Ids some = answer.orElseThrow(
+                            () -> new CallFailed(
+                                    "broker " + broker
+                                            + " does not tell its groups and transactional ids; upgrade it if it runs an older version"));
                     all.groups().addAll(some.groups());
                     all.transactional().addAll(some.transactional());
                 });

@@ -40,7 +40,7 @@ final class AccessCopier {
     /** The source's grants that this cluster has only in part. */
     private List<String> narrowed = List.of();
 
-    private final IdGrants idGrants = new IdGrants();
+    private IdGrants idGrants = new IdGrants();
 
     AccessCopier(SourceCluster source) {
         this.source = source;
@@ -50,6 +50,7 @@ final class AccessCopier {
         Mirror mirror = round.mirror();
         if (!mirror.settings().acls()) {
             narrowed = List.of();
+            idGrants = new IdGrants();
             return;
         }
         MirrorScope scope =
@@ -199,6 +200,7 @@ final class AccessCopier {
                             + " add ACLs for the other names and the transactional ids that applications need here: "
                             + MirrorStatus.some(narrowed));
         }
+        idGrants.note().ifPresent(notes::add);
         return notes;
     }
 }

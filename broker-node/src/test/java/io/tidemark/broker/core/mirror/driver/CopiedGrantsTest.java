@@ -15,6 +15,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The grants of a source open no resource of this cluster's own (M6). In these tests a name that ends with a dash is a prefix. */
 @Tag("core")
@@ -25,7 +27,7 @@ class CopiedGrantsTest {
 
     private final ScriptedSource source = new ScriptedSource();
     private final ScriptedCopy copy = new ScriptedCopy();
-    private final Driver driver = new Driver("old", source, copy, TIMES);
+    private Driver driver = new Driver("old", source, copy, TIMES);
 
     private static Acl acl(byte type, String name, byte permission) {
         return new Acl(type, name, name.endsWith("-") ? Acl.PREFIXED : Acl.LITERAL, "User:a", "*", READ, permission);
@@ -164,6 +166,44 @@ class CopiedGrantsTest {
         round();
         assertThat(granted(Acl.GROUP)).containsExactly("g");
         assertThat(granted(Acl.TRANSACTIONAL_ID)).containsExactly("pay-", "shop-");
+    }
+
+    @Test
+    void silentCoordinatorHoldsUpNoDenialNoRevocationAndNoTopic() {
+        create("own");
+        grant(Acl.GROUP, "*");
+        grant(Acl.TOPIC, "pay-a");
+        start("*");
+        copy.idsFail = true;
+        Acl denial = acl(Acl.TOPIC, "in", Acl.DENY);
+        source.acls.set(1, denial);
+        grant(Acl.TRANSACTIONAL_ID, "*");
+        source.ends("new", 0);
+        MirrorStatus status = round();
+        assertThat(copy.image().access().acls().values()).containsExactlyInAnyOrder(source.acls.get(0), denial);
+        assertThat(copy.image().topic("new")).isNotNull();
+        assertThat(status.notes()).anyMatch(note -> note.contains("broker 2 is silent"));
+        copy.idsFail = false;
+        assertThat(round().notes()).isEmpty();
+        assertThat(granted(Acl.TRANSACTIONAL_ID)).containsExactly("*");
+    }
+
+    /** The source may be about to fail, and the consumers then need these grants here. */
+    @ParameterizedTest
+    @CsvSource({"*, *", "in, g"})
+    void newDriverThatCannotReadTheSourcesGroupsWithdrawsNoGrant(String pattern, String granted) {
+        create("own");
+        grant(Acl.GROUP, "*");
+        source.offsets.put("g", 0L);
+        copy.ids.groups().add("g");
+        start(pattern);
+        driver = new Driver("old", source, copy, TIMES);
+        source.groupsFail = true;
+        round();
+        assertThat(granted(Acl.GROUP)).containsExactly(granted);
+        source.acls.clear();
+        round();
+        assertThat(granted(Acl.GROUP)).isEmpty();
     }
 
     @Test

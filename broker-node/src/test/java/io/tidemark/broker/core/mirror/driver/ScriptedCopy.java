@@ -40,6 +40,7 @@ final class ScriptedCopy implements LocalCluster {
     final Set<String> withMembers = new HashSet<>();
     final List<GroupCommit.Row> committed = new ArrayList<>();
     final Ids ids = new Ids(new HashSet<>(), new HashSet<>());
+    boolean idsFail;
     long nowMs;
     long lost;
     long silentMs;
@@ -177,6 +178,9 @@ final class ScriptedCopy implements LocalCluster {
 
     @Override
     public Ids ids(Set<String> prefixes) {
+        if (idsFail) {
+            throw new CallFailed("broker 2 is silent");
+        }
         return ids;
     }
 }
