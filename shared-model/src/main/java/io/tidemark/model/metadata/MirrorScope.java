@@ -1,12 +1,12 @@
 package io.tidemark.model.metadata;
 
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -16,6 +16,9 @@ import java.util.stream.Stream;
 public final class MirrorScope {
     /** A rewind adds this to the name of a topic that is copied anew (M18). */
     public static final String BEFORE_REWIND = ".before-rewind";
+
+    /** A grant names at most so many copies one by one, because a cluster holds a limited number of ACLs. */
+    private static final int MOST_NAMED = 100;
 
     private final Mirror mirror;
 
@@ -92,6 +95,7 @@ public final class MirrorScope {
     /**
      * Returns the ACLs that this cluster has for one of the source; none if that {@link #dependsOnIds}. A grant for many
      * topics keeps the prefixes that lie within the mirror's patterns and have no own topic, and names each other copy.
+     * Many such copies share longer prefixes.
      */
     public List<Acl> copiesOf(Acl acl) {
         if (!includes(acl) || dependsOnIds(acl)) {
@@ -100,22 +104,35 @@ public final class MirrorScope {
             return List.of(acl);
         }
         String prefix = acl.prefix();
-        List<Acl> prefixed = mirror.settings().patterns().stream()
+        List<String> starts = mirror.settings().patterns().stream()
                 .filter(pattern -> !pattern.isEmpty() && pattern.indexOf('*') == pattern.length() - 1)
                 .map(pattern -> pattern.substring(0, pattern.length() - 1))
                 .flatMap(start -> prefix.startsWith(start)
                         ? Stream.of(prefix)
                         : Stream.of(start).filter(longer -> longer.startsWith(prefix)))
-                .filter(start -> !begins(start, own))
                 .distinct()
+                .toList();
+        List<Acl> prefixed = starts.stream()
+                .filter(start -> !begins(start, own))
                 .map(start -> acl.on(Acl.PREFIXED, start))
                 .toList();
-        List<Acl> narrowed = new ArrayList<>(prefixed);
-        copies.tailSet(prefix).stream()
+        List<String> left = copies.tailSet(prefix).stream()
                 .takeWhile(name -> name.startsWith(prefix))
                 .filter(name -> prefixed.stream().noneMatch(wide -> wide.appliesTo(name)))
-                .forEach(name -> narrowed.add(acl.on(Acl.LITERAL, name)));
-        return narrowed;
+                .toList();
+        Stream<Acl> named = left.stream()
+                .map(name -> left.size() > MOST_NAMED ? widest(acl, name, starts) : acl.on(Acl.LITERAL, name));
+        return Stream.concat(prefixed.stream(), named).distinct().toList();
+    }
+
+    /** Returns the grant for the shortest prefix of a copy that has one of the starts and no own topic, or else for its name. */
+    private Acl widest(Acl grant, String copy, List<String> starts) {
+        return IntStream.rangeClosed(1, copy.length())
+                .mapToObj(length -> copy.substring(0, length))
+                .filter(prefix -> !begins(prefix, own) && starts.stream().anyMatch(prefix::startsWith))
+                .findFirst()
+                .map(prefix -> grant.on(Acl.PREFIXED, prefix))
+                .orElseGet(() -> grant.on(Acl.LITERAL, copy));
     }
 
     /** True if an old source hands this ACL to its mirror. It keeps a grant that may serve its own resources too. */

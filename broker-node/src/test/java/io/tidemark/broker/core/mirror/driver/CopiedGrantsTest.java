@@ -12,6 +12,7 @@ import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumReply;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -111,6 +112,31 @@ class CopiedGrantsTest {
         source.acls.clear();
         round();
         assertThat(granted(Acl.TOPIC)).isEmpty();
+    }
+
+    /** A grant for each copy and user would fill the cluster with ACLs, after which no denial is copied. */
+    @Test
+    void manyCopiesShareTheShortestPrefixesWithoutAnOwnTopic() {
+        IntStream.range(0, 101).forEach(n -> source.ends("shop-x" + n, 0));
+        source.ends("shop", 0);
+        grant(Acl.TOPIC, "*");
+        start("*");
+        create("shop-own");
+        assertThat(granted(Acl.TOPIC)).containsExactly("i", "p", "shop", "shop-a", "shop-x");
+        create("pay-own");
+        round();
+        assertThat(granted(Acl.TOPIC)).containsExactly("i", "pay-a", "shop", "shop-a", "shop-x");
+        assertThat(copy.image().access().acls().values())
+                .noneMatch(acl -> acl.appliesTo("shop-own") || acl.appliesTo("pay-own"));
+    }
+
+    @Test
+    void sharedPrefixesStayWithinThePatterns() {
+        create("shop-own");
+        IntStream.range(0, 101).forEach(n -> source.ends("shop-x" + n, 0));
+        grant(Acl.TOPIC, "*");
+        start("in", "shop-*");
+        assertThat(granted(Acl.TOPIC)).containsExactly("in", "shop-a", "shop-x");
     }
 
     @Test
