@@ -200,7 +200,7 @@ final class AccessCopier {
                             + " add ACLs for the other names and the transactional ids that applications need here: "
                             + MirrorStatus.some(narrowed));
         }
-        idGrants.note().ifPresent(notes::add);
+        notes.addAll(idGrants.notes());
         return notes;
     }
 }

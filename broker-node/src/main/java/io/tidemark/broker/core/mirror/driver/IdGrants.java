@@ -2,14 +2,15 @@ package io.tidemark.broker.core.mirror.driver;
 
 import io.tidemark.model.metadata.AccessState;
 import io.tidemark.model.metadata.Acl;
+import io.tidemark.model.metadata.Mirror;
 import io.tidemark.model.metadata.MirrorScope;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Keeps the source's grants for many groups or transactional ids from opening this cluster's own (M6). A grant that
@@ -17,6 +18,9 @@ import java.util.stream.Stream;
  * ids of either cluster are unknown, such a grant stays as it is here, so that no other ACL has to wait.
  */
 final class IdGrants {
+    /** Each user of a grant gets an ACL for each group. In a cluster that is full of those, no denial could be created. */
+    private static final int MOST_NAMED = 10_000;
+
     /** The groups of the source, and those of them that have an offset in a topic of the mirror. */
     private final Set<String> ofSource = new HashSet<>();
 
@@ -25,25 +29,24 @@ final class IdGrants {
     /** True once a reading has had all groups of the source. */
     private boolean knowsSource;
 
-    /** Why this cluster's ids could not be read in the last round; null if they could. */
-    private String failure;
+    private final List<String> notes = new ArrayList<>();
 
     /** Returns the ACLs that this cluster gets for these grants, each of which {@link MirrorScope#dependsOnIds}. */
     List<Acl> copiesOf(List<Acl> grants, SyncRound round, SourceSnapshot snapshot, MirrorScope scope) {
-        failure = null;
+        notes.clear();
         if (grants.isEmpty()) {
             return List.of();
         }
         follow(snapshot);
         AccessState here = round.local().image().access();
-        List<Acl> mayBeCopies = knowsSource ? List.of() : round.mirror().aclsIn(here);
         List<Acl> copies = new ArrayList<>();
         List<Acl> doubtful = new ArrayList<>();
+        List<Acl> tooWide = new ArrayList<>();
         for (Acl grant : grants) {
             if (scope.isWhole()) {
                 doubtful.add(grant);
             } else if (grant.patternType() != Acl.PREFIXED) {
-                copies.addAll(narrowed(grant, mayBeCopies));
+                tooWide.add(grant);
             } else {
                 // An application that another mirror has moved here may live on this grant, with ids that look like own
                 // ones.
@@ -54,22 +57,22 @@ final class IdGrants {
         for (Acl grant : doubtful) {
             boolean harmless = used.isPresent() && !opensOwn(grant, used.get());
             boolean unsure = used.isEmpty() || (grant.resourceType() == Acl.GROUP && !knowsSource);
-            copies.addAll(harmless || (unsure && here.contains(grant)) ? List.of(grant) : narrowed(grant, mayBeCopies));
+            (harmless || (unsure && here.contains(grant)) ? copies : tooWide).add(grant);
         }
+        copies.addAll(narrowed(tooWide, round.mirror(), here));
         return copies;
     }
 
-    Optional<String> note() {
-        return Optional.ofNullable(failure)
-                .map(reason ->
-                        "grants for many groups or transactional ids are neither checked nor added now: " + reason);
+    List<String> notes() {
+        return notes;
     }
 
     private Optional<LocalCluster.Ids> usedIds(LocalCluster local, List<Acl> grants) {
         try {
             return Optional.of(local.ids(grants.stream().map(Acl::prefix).collect(Collectors.toSet())));
         } catch (CallFailed e) {
-            failure = e.getMessage();
+            notes.add(
+                    "grants for many groups or transactional ids are neither checked nor added now: " + e.getMessage());
             return Optional.empty();
         }
     }
@@ -96,16 +99,38 @@ final class IdGrants {
                         || used.transactional().stream().anyMatch(grant::appliesTo);
     }
 
-    /** @param mayBeCopies ACLs among which an earlier driver may have left some for this grant */
-    private List<Acl> narrowed(Acl grant, List<Acl> mayBeCopies) {
-        Stream<String> earlier = mayBeCopies.stream()
-                .filter(acl -> acl.equals(grant.on(Acl.LITERAL, acl.name())))
-                .map(Acl::name);
-        return Stream.concat(copied.stream(), earlier)
-                .filter(id -> grant.resourceType() == Acl.GROUP && grant.appliesTo(id))
-                // An ACL cannot name a group without a name, and one for the group * would be a wildcard.
-                .filter(id -> !id.isEmpty() && !id.equals(Acl.WILDCARD))
-                .map(id -> grant.on(Acl.LITERAL, id))
-                .toList();
+    /** Keeps the grants for single groups that exist here, and adds others while there is room. */
+    private List<Acl> narrowed(List<Acl> grants, Mirror mirror, AccessState here) {
+        Set<String> groups = new TreeSet<>(copied);
+        if (!knowsSource) {
+            // An earlier driver may have known more groups.
+            mirror.aclsIn(here).stream()
+                    .filter(acl -> acl.resourceType() == Acl.GROUP)
+                    .forEach(acl -> groups.add(acl.name()));
+        }
+        // An ACL cannot name a group without a name, and one for the group * would be a wildcard.
+        groups.removeAll(Set.of("", Acl.WILDCARD));
+        List<Acl> kept = new ArrayList<>();
+        List<Acl> added = new ArrayList<>();
+        long wanted = 0;
+        for (Acl grant : grants) {
+            for (String group : grant.resourceType() == Acl.GROUP ? groups : Set.<String>of()) {
+                Acl single = grant.on(Acl.LITERAL, group);
+                boolean present = here.contains(single);
+                if (grant.appliesTo(group) && (present || copied.contains(group))) {
+                    wanted++;
+                    if (present || added.size() < MOST_NAMED) {
+                        (present ? kept : added).add(single);
+                    }
+                }
+            }
+        }
+        added.stream().limit(Math.max(0, MOST_NAMED - kept.size())).forEach(kept::add);
+        if (wanted > kept.size()) {
+            notes.add(
+                    (wanted - kept.size()) + " grants for single groups are left out, because a mirror creates at most "
+                            + MOST_NAMED + "; add the ACLs that the consumers need here");
+        }
+        return kept;
     }
 }

@@ -12,6 +12,7 @@ import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumReply;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -192,6 +193,20 @@ class CopiedGrantsTest {
         round();
         assertThat(granted(Acl.GROUP)).containsExactly("g");
         assertThat(granted(Acl.TRANSACTIONAL_ID)).containsExactly("pay-", "shop-");
+    }
+
+    @Test
+    void grantsOfManyUsersForManyGroupsLeaveRoomForOtherAcls() {
+        for (int n = 0; n < 101; n++) {
+            source.acls.add(new Acl(Acl.GROUP, "*", Acl.LITERAL, "User:" + n, "*", READ, ALLOW));
+            source.offsets.put("g" + n, 0L);
+        }
+        assertThat(start("in").notes()).anyMatch(note -> note.startsWith("201 grants for single groups"));
+        Set<Acl> before = Set.copyOf(copy.image().access().acls().values());
+        assertThat(before).hasSize(10_000);
+        source.offsets.put("a", 0L);
+        round();
+        assertThat(Set.copyOf(copy.image().access().acls().values())).isEqualTo(before);
     }
 
     @Test
