@@ -649,6 +649,8 @@ here_logs() {
 # Runs the task $1 in place of node $2, with the node's settings and its options of Java.
 here_stand_in() {
   local id all=()
+  # A node that awaits secure has no keys yet.
+  [[ ${of_cluster[security]:-} != tls ]] || was_secured || of_cluster[security]=none
   for id in "${ids[@]}"; do
     all+=("$(described "$id")")
   done
@@ -670,6 +672,8 @@ signal_node() {
 # What is known of each node, by id: its state (running, paused, stopped or unreachable), its process id, the path of
 # its directory, and the mark files there.
 declare -A state process marks path
+# Set once a machine has named the cluster's id.
+id_is_on_a_machine=
 
 here_facts() {
   local id mark found has_run=- secured=''
@@ -705,7 +709,7 @@ ask_nodes() {
     case $kind in
       node) state[$a]=$b process[$a]=$c marks[$a]=$d path[$a]=$rest ;;
       cluster)
-        [[ $a == - ]] || require_same_cluster "$a" "a machine of $inventory has nodes of"
+        [[ $a == - ]] || { require_same_cluster "$a" "a machine of $inventory has nodes of"; id_is_on_a_machine=yes; }
         [[ $a == - && $b != started && -z $c ]] || mkdir -p "$data"
         [[ $a == - || -r $data/cluster.id ]] || keep_cluster_id "$a"
         [[ $b != started ]] || : >"$data/cluster.started"
@@ -724,6 +728,12 @@ has_mark() { [[ ${marks[$1]} == *,"$2",* ]]; }
 up() { start_where_they_are "${ids[@]}"; }
 
 start_where_they_are() {
+  prepare_start "$@"
+  on_nodes start -- "$@"
+}
+
+# Ends the script if this operator cannot start the nodes "$@".
+prepare_start() {
   local id
   require_formatted
   require_no_secure_pending
@@ -732,7 +742,6 @@ start_where_they_are() {
     [[ $dry_run == yes || ${role[$id]} != controller ]] || is_here "$id" || : >"$data/cluster.started"
   done
   provide_keys "$@"
-  on_nodes start -- "$@"
 }
 
 # Starts node $1 with an empty directory. A broker registers with the controllers by itself.
@@ -764,8 +773,9 @@ stop() {
 
 restart() {
   [[ -n ${GIVEN[--force]:-} ]] || keeps_heaps "$1" || die "node $1 was not stopped. To do it all the same: $(hint restart "$1" --force)"
+  prepare_start "$1"
   stop "$1" halt || exit 1
-  start_where_they_are "$1"
+  on_nodes start -- "$1"
 }
 
 format() {
@@ -775,7 +785,8 @@ format() {
   require_class_path
   [[ $dry_run == yes ]] || mkdir -p "$data"
   ask_nodes || die "nothing was formatted: not all machines answered"
-  [[ -n $cluster_id$image ]] || ! is_new || { choose_security; require_no_secure_pending; }
+  [[ -n $cluster_id$image ]] || ! is_missing || exit 1
+  [[ -n $image ]] || ! is_new || { choose_security; [[ -n $cluster_id ]] || require_no_secure_pending; }
   if [[ -s $data/cluster.formatting ]]; then
     # The first format was interrupted. The directories that it has formatted belong to the same cluster and are kept.
     mode=again

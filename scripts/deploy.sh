@@ -7,7 +7,7 @@
 VERSIONS_KEPT=3
 
 deploy() {
-  local tarball=${GIVEN[--tarball]:-} hosts version name failed=() job own=''
+  local tarball=${GIVEN[--tarball]:-} hosts version name failed=() job own='' digest=''
   local -A jobs=()
   hosts=$(hosts_of "${@:-${ids[@]}}")
   [[ -n $hosts ]] || die "nothing to deploy: all nodes of $inventory run on this machine"
@@ -16,15 +16,16 @@ deploy() {
   elif [[ ! -x $ROOT/scripts/dist.sh ]]; then
     # A package packs itself, without the files that it has got since it was unpacked.
     own=$data/tidemark-$(own_version).tar.gz tarball=$own
-    [[ $dry_run == yes ]] || (mkdir -p "$data" && cd "$ROOT" && shopt -s nullglob \
-      && tar -cf - ./{bin,config,docs,lib,runtim[e],*.md,broker-node,metadata-quorum,LICENSE,NOTICE,VERSION,COMMIT} | gzip -1n >"$own")
+    [[ $dry_run == yes ]] || { mkdir -p "$data" && with_own_files tar -cf - | gzip -1n >"$own"; } || exit 1
+    # Copies of a package differ in their files' times, owners and order.
+    [[ $dry_run == yes ]] || digest=$(with_own_files cat | cksum_of -)
   elif [[ $dry_run == yes ]]; then
     quoted "$ROOT/scripts/dist.sh"
     tarball=$ROOT/target/tidemark.tar.gz
   else
     tarball=$("$ROOT/scripts/dist.sh") || exit 1
   fi
-  version=$(basename "$tarball" .tar.gz)-$(if [[ -r $tarball ]]; then cksum_of "$tarball"; else echo DIGEST; fi)
+  version=$(basename "$tarball" .tar.gz)-${digest:-$(if [[ -r $tarball ]]; then cksum_of "$tarball"; else echo DIGEST; fi)}
   for name in $hosts; do
     told_of "$name" install_on "$name" "$tarball" "$version" &
     jobs[$name]=$!
@@ -39,33 +40,48 @@ deploy() {
   [[ ${#failed[@]} -eq 0 ]] || die "deploy failed on: ${failed[*]}"
   [[ $# -eq 0 ]] || return 0
   ask_nodes || die "Tidemark is installed, but not all machines answered; repeat the command"
+  # Snapshots or an image may follow.
+  ! is_missing || { [[ -z ${GIVEN[--start]:-} ]]; return; }
   if is_new; then choose_security; else complete_inventory; fi
   [[ -n ${GIVEN[--start]:-} ]] || return 0
   if [[ ${of_cluster[security]:-} == tls && (! -e $data/cluster.started || -e $data/cluster.securing) ]]; then
-    [[ $dry_run == yes ]] || { mkdir -p "$data" && : >"$data/cluster.securing"; }
     secure
-    [[ $dry_run == yes ]] || rm "$data/cluster.securing"
   else
     [[ -r $data/cluster.id && ! -s $data/cluster.formatting ]] || format
     up
   fi
 }
 
-# Succeeds if no machine has a node of the cluster; needs ask_nodes. Ends the script if the inventory has an id then: an
-# empty cluster with that id would take the tier and the backups of the old one for its own.
-is_new() {
-  [[ ! -r $data/cluster.id && ! -s $data/cluster.formatting ]] || return 1
-  [[ -z ${of_cluster[cluster-id]:-} || $dry_run == yes ]] || die "no machine has a node of the cluster" \
-    "${of_cluster[cluster-id]}: check the folders in $inventory, and that the disks are mounted. For a new cluster, delete" \
-    "the line cluster-id"
+# Runs "$@" with the files of this package as further arguments.
+with_own_files() (
+  cd "$ROOT" && shopt -s nullglob
+  mapfile -t files < <(find -H ./{bin,config,docs,lib,runtim[e],*.md,broker-node,metadata-quorum,LICENSE,NOTICE,VERSION,COMMIT} \
+    ! -type d | LC_ALL=C sort)
+  "$@" "${files[@]}"
+)
+
+# Succeeds, and says so, if only the inventory or DIR knows the cluster; needs ask_nodes. An empty cluster with that id
+# would take the tier and the backups of the old one for its own.
+is_missing() {
+  [[ -z $id_is_on_a_machine && -n $(known_id) && $dry_run == no ]] || return 1
+  echo "$(typed_name): no machine has a node of the cluster $(known_id): check the folders in $inventory, and that the disks" \
+    "are mounted. For a new cluster, delete the line cluster-id, and move $data away" >&2
 }
+
+# Needs ask_nodes.
+is_new() { [[ ! -r $data/cluster.id && ! -s $data/cluster.formatting ]]; }
 
 # Decides on the security of a new cluster whose inventory is silent: one that other machines can reach is secured.
 choose_security() {
   local id
-  [[ -z ${of_cluster[security]:-}${TIDEMARK_LAUNCHER:-} ]] && ! has_own_security || return 0
+  [[ -z ${of_cluster[security]:-}${TIDEMARK_LAUNCHER:-} ]] || return 0
   for id in "${ids[@]}"; do
     ! is_loopback "${host[$id]}" || continue
+    if has_own_security; then
+      [[ ${role[$id]} != broker || -n $(property_of "$id" listeners '') ]] || die "$inventory has keys for TLS or logins," \
+        "but no listeners for broker $id, which would be open. Set them, or add the line: security tls|own|none"
+      continue
+    fi
     (require_securable) || die "a new cluster beyond loopback is secured, unless $inventory has the line: security none"
     add_to_inventory security tls
   done

@@ -38,20 +38,21 @@ was_secured() {
 
 is_secured() { [[ ${of_cluster[security]:-} == tls ]] || was_secured; }
 
-# Puts the line "$1 $2" into the inventory, or asks the operator to do so. Another value of security is replaced; any other
-# line that is there stays. An inventory of the package is never changed.
+# Puts the line "$1 $2" into the inventory, or asks the operator to do so. Another value of security and the secret of a
+# deleted cluster are replaced; any other line that is there stays. An inventory of the package is never changed.
 add_to_inventory() {
-  local before=${of_cluster[$1]:-} text
-  [[ -z $before || ($1 == security && $before != "$2") ]] || return 0
+  local before=${of_cluster[$1]:-} shipped=$ROOT/config/${inventory##*/} text
+  [[ -z $before || (${before##*/} != "${2##*/}" && ($1 == security || ($1 == secret && -z ${TIDEMARK_SECRET:-}))) ]] || return 0
   [[ $1 != security ]] || of_cluster[$1]=$2
-  [[ $dry_run == no && ! $inventory -ef $ROOT/config/${inventory##*/} ]] || return 0
+  [[ $dry_run == no && (! $inventory -ef $shipped || -n $(hosts_of "${ids[@]}")) ]] || return 0
   of_cluster[$1]=$2
-  if [[ ! -f $inventory || ! -w $inventory ]]; then
-    echo "$inventory is read-only; put this line into it: $1 $2" >&2
+  if [[ ! -f $inventory || ! -w $inventory || $inventory -ef $shipped ]]; then
+    echo "$inventory is read-only or part of the package; put this line into it: $1 $2" >&2
     return
   elif [[ -n $before ]]; then
     # Written in place, which keeps links and permissions.
-    text=$(LC_ALL=C sed -E "s/^([^#[:alnum:]]*$1[[:space:]]+)$before/\1$2/" "$inventory") && echo "$text" >"$inventory"
+    text=$(LC_ALL=C sed -E "s/^([^#[:alnum:]]*$1[[:space:]]+([^#]*\/)?)${before##*/}/\1${2##*/}/" "$inventory") \
+      && echo "$text" >"$inventory"
   else
     [[ -z $(tail -c 1 "$inventory") ]] || echo >>"$inventory"
     echo "$1 $2" >>"$inventory"

@@ -95,11 +95,11 @@ own_commit() {
 cluster_line() { echo "cluster $(basename "$1" .conf) (inventory $1, data $2)"; }
 
 # Prints the default data directory of the cluster with the inventory $1, or of the node "standalone". One that the
-# installation already has stays in use.
+# installation already has stays in use, unless it has only the logs of commands.
 default_data_of() {
   local name=${1##*/}
   name=data/${name%.conf}
-  if [[ -d $ROOT/$name ]]; then echo "$ROOT/$name"; else echo "$USER_STATE/$name"; fi
+  if [[ -d $ROOT/$name && $(ls -A "$ROOT/$name") != logs ]]; then echo "$ROOT/$name"; else echo "$USER_STATE/$name"; fi
 }
 
 # Prints the data directory of the cluster that the options "$@" of cluster.sh name.

@@ -9,8 +9,11 @@ NODES_DISTANCE=2000
 CERTIFICATES_DISTANCE=3000
 
 secret_file() {
-  local file=${TIDEMARK_SECRET:-${of_cluster[secret]:-$USER_STATE/secrets/$cluster_name-$(cluster_id).secret}} base=${inventory%/*}
-  [[ -z ${TIDEMARK_SECRET:-} ]] || base=$PWD
+  local file=${of_cluster[secret]:-$USER_STATE/secrets/$cluster_name-$(cluster_id).secret} base=${inventory%/*}
+  # The line that secure has written may be that of a deleted cluster.
+  [[ $file != */tidemark/secrets/"$cluster_name"-??????????????????????.secret || -z $(known_id) ]] \
+    || file=${file%/*}/$cluster_name-$(known_id).secret
+  [[ -z ${TIDEMARK_SECRET:-} ]] || file=$TIDEMARK_SECRET base=$PWD
   file=$(at_home "$file")
   if [[ $file == /* ]]; then echo "$file"; else echo "$base/$file"; fi
 }
@@ -41,7 +44,7 @@ use_identity() {
     && [[ -e $(secret_file) || -n $adopt || ($needed == yes && -z ${TIDEMARK_OPERATOR:-}) ]] \
     && [[ -n $adopt || $(folder_digest) != "$(cat "$data/security.digest" 2>/dev/null)" ]]; then
     with_machines $adopt open || exit 1
-    folder_digest >"$data/security.digest"
+    folder_digest 2>/dev/null >"$data/security.digest" || true
   fi
   [[ $command != bootstrap || -e $(login_of "$data") || -z ${of_cluster[secret]:-} || -e $(secret_file) ]] \
     || echo "the cluster's secret $(secret_file) is missing; copy it from your vault, or give clients --command-config" >&2
@@ -166,7 +169,9 @@ exchange_keys() (
   local id name exchange secret had=yes failed=()
   local -A there=() jobs=()
   [[ $dry_run == no ]] || { secure_main "$@"; exit; }
-  mkdir -p "$data" && exchange=$(mktemp -d "$data/exchange.XXXXXX") || exit 1
+  mkdir -p "$data" && exchange=$(mktemp -u "$data/exchange.XXXXXX") || exit 1
+  # Nodes of this machine must also start if its disk is full.
+  [[ -z $(hosts_of "${ids[@]}") ]] || mkdir -m 700 "$exchange" || exit 1
   trap 'rm -rf "$exchange"' EXIT
   for name in $(hosts_of "${ids[@]}"); do
     # A command that only needs an identity does not depend on the machines.
@@ -214,11 +219,12 @@ require_securable() {
 }
 
 secure() {
-  local id used='' tool=kafka-topics.sh
+  local id name used='' tool=kafka-topics.sh
   require_securable
   [[ $dry_run == yes ]] || mkdir -p "$data"
   ask_nodes || die "nothing was changed: not all machines answered"
-  ! was_secured || [[ ! -e $data/cluster.started ]] || used=--used
+  ! is_missing || exit 1
+  ! was_secured || [[ ! -e $data/cluster.started || -e $data/cluster.securing ]] || used=--used
   if [[ $dry_run == no ]] && ! was_secured; then
     for id in "${ids[@]}"; do
       [[ ${state[$id]} == stopped ]] \
@@ -228,14 +234,21 @@ secure() {
     # From here on no node starts with an open port, wherever this is interrupted.
     : >"$data/cluster.secured"
   fi
+  [[ $dry_run == yes || -n $used ]] || : >"$data/cluster.securing"
   add_to_inventory security tls
-  # The secret names its cluster, so the id comes first.
-  [[ -r $data/cluster.id && ! -s $data/cluster.formatting ]] || format
+  # The secret names its cluster, so the id comes first. No other operator may take the formatted cluster for an open one.
+  if [[ ! -r $data/cluster.id || -s $data/cluster.formatting ]]; then
+    for name in $(hosts_of "${ids[@]}"); do
+      told_of "$name" over_ssh "$name" "mkdir -p $(far "$(data_of "$name")") && : >$(far "$(data_of "$name")")/cluster.secured" || exit 1
+    done
+    format
+  fi
   with_machines create $used || exit 1
   use_operator_of "$data"
   up
   with_machines set-up || die "the nodes run with closed ports, but the set-up is not complete; to repeat it: $(hint secure)"
   [[ $dry_run == no ]] || return 0
+  rm -f "$data/cluster.securing"
   [[ ! -x $(dirname "$0")/kafka.sh ]] || tool="$(command_for kafka.sh) topics"
   cat <<TEXT
 the cluster is secured. Store its secret in your vault: $(secret_file). Try:
@@ -277,7 +290,11 @@ secure_command() {
       [[ $dry_run == yes || -r $data/cluster.id ]] || ask_nodes || true
       if is_secured; then with_machines --adopt status --secured "$@"; else secure_main --exchange "$data" status "$@"; fi
       ;;
-    "secure timer") with_machines --adopt timer -- "$cluster_name" "$BIN/tidemark" cluster --inventory "$inventory" --data "$data" ;;
+    "secure timer")
+      # Keeps the links in the path, which an upgrade moves.
+      name=$(command -v "${TIDEMARK_LAUNCHED:-$BIN/tidemark}")
+      with_machines --adopt timer -- "$cluster_name" "$(absolute "$name")" cluster --inventory "$inventory" --data "$data"
+      ;;
     "operator add" | "operator remove") with_machines --adopt "${name/ /-}" "$@" && with_machines "${name/ /-}" --sent "$@" ;;
     *) with_machines --adopt "${name/ /-}" "$@" ;;
   esac

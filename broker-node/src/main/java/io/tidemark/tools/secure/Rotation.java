@@ -98,7 +98,7 @@ final class Rotation {
     private void add() throws IOException {
         Issuers issuers = keyring.issuers();
         if (issuers.all().size() == 1) {
-            keyring.keep(issuers.withNext());
+            keep(issuers.withNext());
         } else if (issuers.newest().stage() == Issuers.Stage.SIGNING) {
             throw new SecureException("the last replacement of the issuers is not complete; first run: "
                     + ClusterCommand.of("secure rotate --issuers finish"));
@@ -117,6 +117,13 @@ final class Rotation {
                 + folder.file("users") + " and restart them. A user whose files are not there needs admin's ca.pem,"
                 + " and user add NAME --cert if it has a certificate. Each operator needs a new identity. Then run: "
                 + ClusterCommand.of("secure rotate --issuers finish"));
+    }
+
+    /** Stores issuers that make the nodes refuse the vault's copy, and says so before a later step can fail. */
+    private void keep(Issuers issuers) throws IOException {
+        keyring.keep(issuers);
+        out.println("wrote " + keyring.place().file()
+                + "; store it in your vault when this command has ended, also if it fails");
     }
 
     private void tellOfSecret() {
@@ -144,13 +151,13 @@ final class Rotation {
                     + ClusterCommand.of("secure rotate --issuers begin"));
         }
         renewUsers();
-        keyring.keep(issuers.withNewestIn(Issuers.Stage.SIGNING));
+        keep(issuers.withNewestIn(Issuers.Stage.SIGNING));
         renew(folder.nodes(), life, false);
     }
 
     private void retire() throws IOException {
         confirmAndSettle();
-        keyring.keep(keyring.issuers().withOlderRetired());
+        keep(keyring.issuers().withOlderRetired());
         // The token lies beside each node's key, so a thief of the key has it too.
         keys.replaceToken();
         keyring.provide(folder.nodes());

@@ -50,7 +50,9 @@ final class SecretPlace {
 
     SecureException missing() {
         return new SecureException("the cluster's secret " + file + " is missing; copy it from your vault, or name its"
-                + " file in TIDEMARK_SECRET. If it is lost, see docs/operating/operators.md#a-lost-secret");
+                + " file in TIDEMARK_SECRET."
+                + (named ? "" : " If Tidemark 0.5 has secured the cluster, name its folder data/NAME with --data.")
+                + " If it is lost, see docs/operating/operators.md#a-lost-secret");
     }
 
     /** Writes through a symbolic link, so that the file that a team keeps does not stay behind. */

@@ -144,7 +144,10 @@ public final class SecureTool {
     @Command(name = "keys", description = "Brings the files of nodes up to date before they start.")
     void keys(@Parameters(arity = "0..*", paramLabel = "ID") List<Integer> ids) throws IOException {
         Keyring keyring = keyring();
-        keyring.nodes().requireAnswers(chosen(ids));
+        // A machine that is away keeps no other from starting its nodes.
+        if (keyring.nodes().foldersOf(chosen(ids)).isEmpty()) {
+            keyring.nodes().requireAnswers(chosen(ids));
+        }
         keyring.provide(chosen(ids));
         keyring.requireComplete(chosen(ids));
     }

@@ -113,6 +113,24 @@ class SharedSecretTest {
         assertThat(second.out).contains("store it in your vault again");
     }
 
+    /** The next step may fail, and the operator may then discard the file. */
+    @Test
+    void stepThatOutdatesTheVaultsCopySaysSo() throws IOException {
+        for (List<String> steps : List.of(List.of("ADD"), List.of("TRUST", "SWITCH"), List.of("RETIRE"))) {
+            assertThat(first.rotate(steps.toArray(String[]::new))).isEmpty();
+            assertThat(first.out).as("%s", steps).contains("in your vault");
+        }
+    }
+
+    @Test
+    void machineThatIsAwayKeepsNoOtherFromStarting() throws IOException {
+        Files.delete(file("1/node.pem"));
+        second.away.add("101");
+        assertThat(second.run("keys", "101", "1")).isEmpty();
+        assertThat(file("1/node.pem")).exists();
+        assertThat(second.run("keys", "101")).contains("their machines do not answer");
+    }
+
     @Test
     void secretOfAnotherClusterIsRefused() throws IOException {
         Map<Path, String> before = onMachines();
