@@ -21,7 +21,7 @@
   </modules>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- The build directory's time stamp: the same sources give the same jars. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
@@ -33,41 +33,41 @@
     <quick.build>false</quick.build>
     <!-- The profile "error-prone" sets a real phase. -->
     <errorprone.phase>none</errorprone.phase>
+    <!-- As for every node: Netty, RocksDB and the codecs use native code and Unsafe. -->
+    <libraries.jvm>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</libraries.jvm>
     <!-- One of Ratis' assertions ends a controller that applies a command whose first attempt it had refused as a leader.
          Nodes run without assertions. -->
-    <tests.jvm>-Xmx1g -XX:+UseSerialGC -da:org.apache.ratis.server.impl.RetryCacheImpl</tests.jvm>
+    <tests.jvm>-Xmx1g -XX:+UseSerialGC ${libraries.jvm} -da:org.apache.ratis.server.impl.RetryCacheImpl</tests.jvm>
 
-    <ratis.version>3.3.0</ratis.version>
-    <rocksdb.version>11.1.2</rocksdb.version>
+    <ratis.version>3.3.1</ratis.version>
+    <rocksdb.version>11.14.0</rocksdb.version>
     <prometheus.version>1.10.0</prometheus.version>
     <guava.version>33.8.0-jre</guava.version>
     <kafka.version>4.4.0</kafka.version>
-    <!-- The three codecs have the versions that kafka-clients depends on. -->
-    <zstd.version>1.5.7-17</zstd.version>
-    <lz4.version>1.11.2</lz4.version>
-    <snappy.version>1.1.10.7</snappy.version>
-    <netty.version>4.2.18.Final</netty.version>
-    <tcnative.version>2.0.86.Final</tcnative.version>
+    <zstd.version>1.6.0-3</zstd.version>
+    <lz4.version>1.17.1</lz4.version>
+    <snappy.version>1.1.10.13</snappy.version>
+    <netty.version>4.2.22.Final</netty.version>
+    <tcnative.version>2.0.87.Final</tcnative.version>
     <bouncycastle.version>1.87</bouncycastle.version>
-    <protobuf.version>4.36.2</protobuf.version>
+    <protobuf.version>4.37.1</protobuf.version>
     <paguro.version>3.10.3</paguro.version>
-    <slf4j.version>2.0.17</slf4j.version>
+    <slf4j.version>2.0.20</slf4j.version>
     <log4j.version>2.26.1</log4j.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <aws.version>2.59.7</aws.version>
+    <aws.version>2.61.10</aws.version>
     <picocli.version>4.7.7</picocli.version>
-    <snakeyaml-engine.version>3.0.1</snakeyaml-engine.version>
-    <!-- At least 2.21.8, which mends CVE-2026-110879; of the same line as the one that Kafka's jars bring. -->
-    <jackson.version>2.21.9</jackson.version>
-    <junit.version>5.14.4</junit.version>
-    <awaitility.version>4.3.0</awaitility.version>
+    <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
+    <jackson.version>2.23.1</jackson.version>
+    <junit.version>6.1.3</junit.version>
+    <awaitility.version>4.4.1</awaitility.version>
     <assertj.version>3.27.7</assertj.version>
     <jqwik.version>1.10.1</jqwik.version>
     <archunit.version>1.5.1</archunit.version>
-    <asm.version>9.10.1</asm.version>
-    <commonmark.version>0.27.1</commonmark.version>
+    <asm.version>9.11.1</asm.version>
+    <commonmark.version>0.33.0</commonmark.version>
     <jazzer.version>0.30.0</jazzer.version>
-    <errorprone.version>2.42.0</errorprone.version>
+    <errorprone.version>2.54.0</errorprone.version>
     <palantir.version>2.103.0</palantir.version>
     <pitest.version>1.30.2</pitest.version>
     <pitest-junit5.version>1.2.3</pitest-junit5.version>
@@ -129,7 +129,8 @@
       <dependency>
         <groupId>org.apache.ratis</groupId>
         <artifactId>ratis-metrics-default</artifactId>
-        <version>${ratis.version}</version>
+        <!-- Its latest release: Ratis 3.3.1 was published without it. -->
+        <version>3.3.0</version>
       </dependency>
       <dependency>
         <groupId>org.rocksdb</groupId>
@@ -238,7 +239,7 @@
       </dependency>
       <dependency>
         <groupId>com.tngtech.archunit</groupId>
-        <artifactId>archunit-junit5</artifactId>
+        <artifactId>archunit-junit6</artifactId>
         <version>${archunit.version}</version>
       </dependency>
       <dependency>
@@ -272,7 +273,7 @@
     </dependency>
     <dependency>
       <groupId>com.tngtech.archunit</groupId>
-      <artifactId>archunit-junit5</artifactId>
+      <artifactId>archunit-junit6</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>
@@ -283,13 +284,13 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-compiler-plugin</artifactId>
-          <version>3.14.1</version>
+          <version>3.16.0</version>
           <configuration>
-            <release>17</release>
             <showWarnings>true</showWarnings>
             <compilerArgs>
               <arg>-Werror</arg>
-              <arg>-Xlint:all,-processing,-serial,-classfile,-try</arg>
+              <!-- The code that protoc generates falls through cases. Error Prone checks that instead, and reads the comments. -->
+              <arg>-Xlint:all,-processing,-serial,-classfile,-try,-fallthrough</arg>
               <!-- Otherwise the JVM generates code at the first use of each concatenation, as during a failover. -->
               <arg>-XDstringConcat=inline</arg>
             </compilerArgs>
@@ -312,7 +313,7 @@
                 <compilerArgs combine.children="append">
                   <arg>-XDcompilePolicy=simple</arg>
                   <arg>--should-stop=ifError=FLOW</arg>
-                  <arg>-Xplugin:ErrorProne -XepDisableAllWarnings</arg>
+                  <arg>-Xplugin:ErrorProne -XepDisableAllWarnings -Xep:FallThrough:ERROR</arg>
                 </compilerArgs>
                 <annotationProcessorPaths>
                   <path>
@@ -328,7 +329,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.5.4</version>
+          <version>3.7.0</version>
           <configuration>
             <!-- Most tests end before the work of the optimizing compiler pays off, and it would take a core from them. -->
             <argLine>${tests.jvm} -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</argLine>
@@ -377,12 +378,12 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-dependency-plugin</artifactId>
-          <version>3.9.0</version>
+          <version>3.11.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-jar-plugin</artifactId>
-          <version>3.4.2</version>
+          <version>3.5.1</version>
           <configuration>
             <archive>
               <manifest>
@@ -395,7 +396,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-resources-plugin</artifactId>
-          <version>3.3.1</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -405,22 +406,22 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-install-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-deploy-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-site-plugin</artifactId>
-          <version>3.21.0</version>
+          <version>3.22.0</version>
         </plugin>
         <plugin>
           <groupId>io.github.ascopes</groupId>
           <artifactId>protobuf-maven-plugin</artifactId>
-          <version>3.10.2</version>
+          <version>5.1.14</version>
         </plugin>
         <!-- Bound to no phase: scripts/dev/mutation.sh. -->
         <plugin>
@@ -448,6 +449,31 @@
       </plugins>
     </pluginManagement>
     <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <version>3.8.0</version>
+        <inherited>false</inherited>
+        <executions>
+          <execution>
+            <goals>
+              <goal>enforce</goal>
+            </goals>
+            <configuration>
+              <rules>
+                <requireJavaVersion>
+                  <version>${maven.compiler.release}</version>
+                  <message>The build needs a JDK of ${maven.compiler.release} or later, and Maven runs on ${java.version}. Set JAVA_HOME.</message>
+                </requireJavaVersion>
+                <requireMavenVersion>
+                  <version>3.10</version>
+                  <message>The build needs Maven 3.10 or later, and this is ${maven.version}. Get it from https://maven.apache.org.</message>
+                </requireMavenVersion>
+              </rules>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
@@ -521,7 +547,7 @@
         <!-- Bound to no phase: .ci/lint checks the formatting, which takes minutes in a new clone. -->
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
-        <version>3.11.0</version>
+        <version>3.12.0</version>
         <configuration>
           <java>
             <includes>

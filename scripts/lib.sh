@@ -25,7 +25,7 @@ STATE=$ROOT
 printf -v TIDEMARK_PROGRAM %q "${TIDEMARK_LAUNCHED:-$BIN/tidemark}"
 export TIDEMARK_PROGRAM
 
-JDK_HINT="on Debian: apt-get install -y openjdk-17-jdk-headless maven"
+JDK_HINT="install a JDK of 25 or later, such as that of https://adoptium.net, and put it on the PATH or in JAVA_HOME"
 
 # Prints one line to stderr and ends the script with status 1.
 die() {
@@ -128,20 +128,20 @@ require_java() {
   elif [[ -n ${JAVA_HOME:-} && -x $JAVA_HOME/bin/java ]]; then
     JAVA=$JAVA_HOME/bin/java
   else
-    JAVA=$(command -v java) || die "cannot find java; Tidemark needs Java 17 or later; $JDK_HINT"
+    JAVA=$(command -v java) || die "cannot find java; Tidemark needs Java 25 or later; $JDK_HINT"
   fi
   local text home
   # Reading the version from a file saves the start of a JVM.
   home=$(readlink -f "$JAVA" 2>/dev/null) || true
   JAVA_RELEASE=${home%/bin/java}/release
-  if [[ -f $JAVA_RELEASE && $(<"$JAVA_RELEASE") =~ JAVA_VERSION=\"([0-9]+) && ${BASH_REMATCH[1]} -ge 17 ]]; then
+  if [[ -f $JAVA_RELEASE && $(<"$JAVA_RELEASE") =~ JAVA_VERSION=\"([0-9]+) && ${BASH_REMATCH[1]} -ge 25 ]]; then
     JAVA_MAJOR=${BASH_REMATCH[1]}
     return
   fi
   text=$("$JAVA" -version 2>&1) || die "$JAVA does not run; $JDK_HINT"
   JAVA_MAJOR=$(sed -n 's/.*version "\([0-9]*\)[."].*/\1/p;s/.*version "\([0-9]*\)".*/\1/p' <<<"$text" | head -n 1)
-  [[ -n $JAVA_MAJOR && $JAVA_MAJOR -ge 17 ]] \
-    || die "$JAVA is $(head -n 1 <<<"$text"); Tidemark needs Java 17 or later; $JDK_HINT"
+  [[ -n $JAVA_MAJOR && $JAVA_MAJOR -ge 25 ]] \
+    || die "$JAVA is $(head -n 1 <<<"$text"); Tidemark needs Java 25 or later; $JDK_HINT"
 }
 
 # Prints the folder of the newest JDK of this machine, which is the one that a package gets. Needs require_java.
@@ -157,7 +157,7 @@ require_maven() {
   require_java
   [[ -x $(dirname "$(readlink -f "$JAVA")")/javac ]] \
     || die "$JAVA belongs to a JRE, but the build needs a JDK; $JDK_HINT"
-  command -v mvn >/dev/null || die "cannot find mvn; the build needs Maven; $JDK_HINT"
+  command -v mvn >/dev/null || die "cannot find mvn; the build needs Maven 3.10 or later, from https://maven.apache.org"
 }
 
 # Downloads the libraries of $1/pom.xml, called $2, to $1/target/lib if they are missing or the pom has changed.
@@ -200,14 +200,10 @@ require_class_path() {
   CLASS_PATH=$ROOT/broker-node/target/broker-node-$(own_version).jar:$ROOT/broker-node/target/lib/'*'
 }
 
-# Prints the file for the recorded classes of the role $1. Java 25 can accept its kind of file for jars that have changed,
-# so that name has a digest of the jars and of Java. A package's files all have one time, and lib/digest tells them apart.
+# Prints the file for the recorded classes of the role $1. Java can accept such a file for jars that have changed,
+# so its name has a digest of the jars and of Java. A package's files all have one time, and lib/digest tells them apart.
 archive_of() {
   local digest
-  if [[ $JAVA_MAJOR -lt 25 ]]; then
-    echo "$CLASS_ARCHIVES/$1.jsa"
-    return
-  fi
   digest=$({
     LC_ALL=C
     cat "$JAVA_RELEASE" "$ROOT/lib/digest" || true
@@ -216,25 +212,18 @@ archive_of() {
   echo "$CLASS_ARCHIVES/$1-${digest%% *}.aot"
 }
 
+# Netty, RocksDB and the codecs use native code and Unsafe. Without these options Java warns about that.
+LIBRARY_OPTIONS=(--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow)
+
 # Sets ARCHIVE_OPTIONS to the options that map the classes of the role $1 into memory. Each role has its own archive,
-# because all of an archive becomes resident. Java silently ignores an archive that does not fit this Java or these
-# jars. The options that keep newer Java from warning about the libraries are among them: they must be those of the
-# recording. $2 has the other options of a node.
+# because all of an archive becomes resident. Java silently ignores an archive that does not fit this Java.
+# LIBRARY_OPTIONS are among them, because they must be those of the recording.
 archive_options() {
   local archive
-  ARCHIVE_OPTIONS=()
-  [[ $JAVA_MAJOR -lt 22 ]] || ARCHIVE_OPTIONS+=(--enable-native-access=ALL-UNNAMED)
-  [[ $JAVA_MAJOR -lt 23 ]] || ARCHIVE_OPTIONS+=(--sun-misc-unsafe-memory-access=allow)
+  ARCHIVE_OPTIONS=("${LIBRARY_OPTIONS[@]}")
   [[ -n ${CLASS_ARCHIVES:-} ]] && archive=$(archive_of "$1") && [[ -s $archive ]] || return 0
-  if [[ $archive == *.jsa ]]; then
-    # Java 17 can abort if it tracks native memory and has rejected an archive, so another Java tries the archive first.
-    if [[ "${2:-} ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-}" == *NativeMemoryTracking=* ]]; then
-      JAVA_TOOL_OPTIONS='' JDK_JAVA_OPTIONS='' _JAVA_OPTIONS='' "$JAVA" -Xmx32m -XX:+UseSerialGC -Xshare:on \
-        "-XX:SharedArchiveFile=$archive" -cp "$CLASS_PATH" -version &>/dev/null || return 0
-    fi
-    ARCHIVE_OPTIONS+=("-XX:SharedArchiveFile=$archive" -Xshare:auto -Xlog:cds=off -Xlog:cds+dynamic=off)
-  elif [[ "${KAFKA_OPTIONS[*]} ${TIDEMARK_JVM_OPTS:-}" != *-X*[Ss]hare[d:]* ]]; then
-    # Beside an option for the older archives, Java would not start.
+  # Beside an option for class data sharing, Java would not start.
+  if [[ "${KAFKA_OPTIONS[*]} ${TIDEMARK_JVM_OPTS:-}" != *-X*[Ss]hare[d:]* ]]; then
     ARCHIVE_OPTIONS+=("-XX:AOTCache=$archive" '-Xlog:aot*=off' '-Xlog:cds*=off')
   fi
 }

@@ -145,8 +145,8 @@ commit=$(git describe --always --dirty --abbrev=12 2>/dev/null || echo unknown)
 simulate() {
   local first=$1
   shift
-  "$JAVA" -Xmx1g -XX:+UseSerialGC ${jvm[@]+"${jvm[@]}"} -Dsim.commit="$commit" -cp "${first:+$first:}$classes" \
-    "$main" "$@"
+  "$JAVA" -Xmx1g -XX:+UseSerialGC "${LIBRARY_OPTIONS[@]}" ${jvm[@]+"${jvm[@]}"} -Dsim.commit="$commit" \
+    -cp "${first:+$first:}$classes" "$main" "$@"
 }
 
 if [[ -n $durability ]]; then

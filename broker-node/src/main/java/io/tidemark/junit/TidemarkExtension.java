@@ -86,6 +86,7 @@ final class TidemarkExtension
     }
 
     /** Starts the cluster at its first use: with one instance for all tests, a constructor runs before {@link #beforeAll}. */
+    @SuppressWarnings("deprecation") // Applications bring JUnit 5 or 6, and only 6 has computeIfAbsent.
     private static TidemarkCluster cluster(ExtensionContext context) {
         Optional<Tidemark> wanted = AnnotationSupport.findAnnotation(context.getElement(), Tidemark.class);
         if (wanted.isEmpty()) {

@@ -536,7 +536,7 @@ abstract class ClusterScriptCases {
     /** Starts a node that runs these commands on SIGTERM; {@code $1} is its standard output. */
     private void stopsWith(int id, String commands) throws IOException {
         runs(id, true);
-        nodes.remove(nodes.size() - 1).destroyForcibly();
+        nodes.removeLast().destroyForcibly();
         Path out = data.resolve("logs/node-" + id + "/stdout.log");
         Process node = new ProcessBuilder(
                         "bash",

@@ -92,7 +92,7 @@ final class Steps implements AutoCloseable {
                 assertThat(Build.RELEASED.resolve(words[1])).isDirectory();
                 wanted = build.releases().contains(words[1]);
             } else if (wanted) {
-                paragraphs.get(paragraphs.size() - 1).add(new Step(Integer.parseInt(words[0]), words[1]));
+                paragraphs.getLast().add(new Step(Integer.parseInt(words[0]), words[1]));
             }
         }
         return paragraphs;

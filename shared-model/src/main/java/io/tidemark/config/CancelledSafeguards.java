@@ -59,7 +59,7 @@ public final class CancelledSafeguards {
     }
 
     private static boolean isCancelled(String key, List<String> values, Map<String, String> protocols) {
-        String last = values.get(values.size() - 1);
+        String last = values.getLast();
         return !ADDRESSES.contains(key)
                 && values.stream().anyMatch(earlier -> asksForMore(key, earlier, last, protocols));
     }

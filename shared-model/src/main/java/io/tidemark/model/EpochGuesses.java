@@ -19,7 +19,7 @@ public record EpochGuesses(List<OffsetRange> open, List<Run> learned) {
     public record Run(int epoch, long from, long to) {
         /** Adds this run to a list, as a part of the last one if it continues that. */
         public void addTo(List<Run> runs) {
-            Run last = runs.isEmpty() ? null : runs.get(runs.size() - 1);
+            Run last = runs.isEmpty() ? null : runs.getLast();
             if (last != null && last.epoch == epoch && last.to == from) {
                 runs.set(runs.size() - 1, new Run(epoch, last.from, to));
             } else {
@@ -61,8 +61,7 @@ public record EpochGuesses(List<OffsetRange> open, List<Run> learned) {
     public EpochHistory certainPart(EpochHistory history, long offset) {
         return open.isEmpty()
                 ? history
-                : history.truncateFromStart(
-                        Math.min(offset, open.get(open.size() - 1).to()));
+                : history.truncateFromStart(Math.min(offset, open.getLast().to()));
     }
 
     /** Returns these guesses after a repair has brought back those runs. */

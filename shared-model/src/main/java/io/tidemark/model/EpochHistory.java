@@ -49,7 +49,7 @@ public final class EpochHistory {
 
     /** The newest epoch, or -1 if the history is empty. */
     public int latestEpoch() {
-        return entries.isEmpty() ? -1 : entries.get(entries.size() - 1).epoch();
+        return entries.isEmpty() ? -1 : entries.getLast().epoch();
     }
 
     /** The epoch that wrote the record at {@code offset}, or -1 if no entry starts at or below it. */
@@ -91,7 +91,7 @@ public final class EpochHistory {
     public EpochHistory assign(int epoch, long start) {
         Check.that(epoch >= 0 && start >= 0, "epoch and start offset are not negative", epoch, start);
         if (!entries.isEmpty()) {
-            EpochAndOffset latest = entries.get(entries.size() - 1);
+            EpochAndOffset latest = entries.getLast();
             if (latest.epoch() == epoch && latest.offset() <= start) {
                 return this;
             }

@@ -168,7 +168,7 @@ public final class ClusterClock {
             confirmed = true;
             trust(best.wallMs() - monoMs, jumps && best.wallMs() < certainMs ? time.jumpedTo(best.wallMs()) : time);
         } else if (!confirmed) {
-            doubt(camps.get(0).wallMs() - monoMs, camps.get(camps.size() - 1).wallMs() - monoMs, line.gaps);
+            doubt(camps.get(0).wallMs() - monoMs, camps.getLast().wallMs() - monoMs, line.gaps);
         }
     }
 
@@ -209,7 +209,7 @@ public final class ClusterClock {
     private Optional<String> whyInDoubt(ClockReading own) {
         List<Camp> camps = others.camps(own);
         if (camps.size() > 1) {
-            Camp latest = camps.get(camps.size() - 1);
+            Camp latest = camps.getLast();
             return Optional.of("the clock of " + nodes(latest) + " is "
                     + Quantities.time(latest.wallMs() - camps.get(0).wallMs()) + " ahead of that of "
                     + nodes(camps.get(0)) + ", and no majority of machines says which is right. Until you correct the"

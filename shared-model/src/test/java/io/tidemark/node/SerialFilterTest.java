@@ -11,6 +11,7 @@ import java.io.ObjectInputFilter;
 import java.io.ObjectInputStream;
 import java.io.ObjectOutputStream;
 import java.io.Serializable;
+import java.net.URI;
 import java.net.URL;
 import java.rmi.MarshalledObject;
 import java.util.HashSet;
@@ -69,7 +70,7 @@ class SerialFilterTest {
 
     @Test
     void objectsThatUseTheNetworkOrFillTheHeapAreRefused() throws Exception {
-        URL url = new URL("http://stranger.invalid");
+        URL url = URI.create("http://stranger.invalid").toURL();
         for (Object object : List.of(Map.of("url", url), new int[2_000], nested())) {
             assertThatThrownBy(() -> reread(object)).isInstanceOf(InvalidClassException.class);
         }

@@ -243,7 +243,7 @@ final class PartitionCopy {
         }
         end = offset;
         while (!unstored.isEmpty() && Iterables.getLast(unstored).end() > end) {
-            end = Math.min(end, unstored.remove(unstored.size() - 1).first());
+            end = Math.min(end, unstored.removeLast().first());
         }
         pieces = pieces.upTo(end);
         epochs = epochs.truncateFromEnd(end);

@@ -156,7 +156,7 @@ final class ImageFeed implements MetadataListener {
             if (problem == null && entries == null) {
                 known.told(new IndexedEntry(after.index(), null, bytesAt(after.index())));
             } else if (problem == null) {
-                known.told(entries.get(entries.size() - 1));
+                known.told(entries.getLast());
             }
             if (problem == null && (whole || entries.stream().anyMatch(ImageFeed::givesLogs))) {
                 known.keep();

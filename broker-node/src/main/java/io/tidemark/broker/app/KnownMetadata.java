@@ -156,7 +156,7 @@ final class KnownMetadata {
         if (all.isEmpty()) {
             return Recovery.NONE;
         }
-        Recovery.Past last = all.remove(all.size() - 1);
+        Recovery.Past last = all.removeLast();
         return new Recovery(last.id(), last.index(), all);
     }
 

@@ -42,6 +42,6 @@ final class LoopIdleness {
 
     private long busyNanos(PartitionLoop loop) {
         Thread thread = loop.thread();
-        return thread == null ? 0 : Math.max(0, threads.getThreadCpuTime(thread.getId()));
+        return thread == null ? 0 : Math.max(0, threads.getThreadCpuTime(thread.threadId()));
     }
 }

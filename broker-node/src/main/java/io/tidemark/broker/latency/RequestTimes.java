@@ -94,7 +94,7 @@ public final class RequestTimes {
 
     public synchronized LoopCounts addLoop() {
         loops.add(new LoopCounts(process, history));
-        return loops.get(loops.size() - 1);
+        return loops.getLast();
     }
 
     /** Sets {@code request.history.ms}. */

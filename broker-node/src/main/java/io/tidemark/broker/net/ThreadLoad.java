@@ -28,7 +28,7 @@ final class ThreadLoad {
         long now = System.nanoTime();
         long cpu = thread.thread() == null
                 ? 0
-                : CLOCKS.getThreadCpuTime(thread.thread().getId());
+                : CLOCKS.getThreadCpuTime(thread.thread().threadId());
         long written = thread.counts().watch().allWriteNanos();
         double share = (double) Math.max(cpu - cpuNanos, written - writeNanos) / Math.max(1, now - sampledNanos);
         sampledNanos = now;

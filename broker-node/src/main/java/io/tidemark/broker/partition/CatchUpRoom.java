@@ -67,7 +67,7 @@ final class CatchUpRoom {
         long wanted = whole ? bytes + backlog : bytes;
         if (promise.hold(wanted)
                 || !whole
-                        && batches.get(batches.size() - 1).lastOffset() + 1 >= answer.highWatermark()
+                        && batches.getLast().lastOffset() + 1 >= answer.highWatermark()
                         && promise.holdIntoReserve(bytes)) {
             stopWaiting();
             return true;

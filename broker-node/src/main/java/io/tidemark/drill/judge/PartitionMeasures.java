@@ -32,7 +32,7 @@ public final class PartitionMeasures {
                         .filter(change -> ChangeCause.of(change, faults).isEmpty())
                         .count());
         found.put(Measure.UNAVAILABLE_MS, availability.gapMs());
-        if (!changes.isEmpty() && isFull(changes.get(changes.size() - 1))) {
+        if (!changes.isEmpty() && isFull(changes.getLast())) {
             long fullMs = counted.stream()
                     .filter(PartitionMeasures::isFull)
                     .mapToLong(Change::timeMs)

@@ -18,8 +18,7 @@ public final class RestoredRecords {
     /** @param cutMs by the wall clock */
     public static void judge(Promises original, long cutMs, List<ReadRecord> restored, Findings findings) {
         Set<Long> due = new TreeSet<>();
-        long lastOffset =
-                restored.isEmpty() ? -1 : restored.get(restored.size() - 1).offset();
+        long lastOffset = restored.isEmpty() ? -1 : restored.getLast().offset();
         original.records().stream()
                 .filter(record -> record.offset() <= lastOffset)
                 .forEach(record -> due.add(record.number()));

@@ -31,7 +31,7 @@ public record RunRecord(String file, String source, String version, String clust
 
     /** Returns the time from the beginning to the last entry of the journal. */
     long durationMs() {
-        return journal.isEmpty() ? 0 : journal.get(journal.size() - 1).timeMs - beganMs;
+        return journal.isEmpty() ? 0 : journal.getLast().timeMs - beganMs;
     }
 
     /** Returns the head of a report: values by their labels. */

@@ -49,7 +49,7 @@ final class FaultLog {
 
     /** Ends the fault that began last. */
     void endLast() {
-        faults.get(faults.size() - 1).endMs = System.currentTimeMillis();
+        faults.getLast().endMs = System.currentTimeMillis();
     }
 
     /** Ends the effect of these actions on these nodes. A fault ends when none of its nodes is affected any more. */

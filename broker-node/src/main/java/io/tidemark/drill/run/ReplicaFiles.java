@@ -85,9 +85,8 @@ final class ReplicaFiles {
             List<Stored> all = replica.getValue();
             List<Stored> batches =
                     all.stream().filter(batch -> batch.base() >= start).toList();
-            long end = all.isEmpty()
-                    ? starts.get(replica.getKey())
-                    : all.get(all.size() - 1).next();
+            long end =
+                    all.isEmpty() ? starts.get(replica.getKey()) : all.getLast().next();
             if (model.isEmpty() && end < mark) {
                 differences.add(partition + ": the log of broker " + replica.getKey() + " ends at " + end
                         + ", below the high watermark " + mark);

@@ -145,10 +145,10 @@ final class InspectCommand implements Callable<Integer> {
             return;
         }
         String name = batch.segment().getFileName().toString();
-        if (segments.isEmpty() || !segments.get(segments.size() - 1).name.equals(name)) {
+        if (segments.isEmpty() || !segments.getLast().name.equals(name)) {
             segments.add(new Segment(batch));
         }
-        segments.get(segments.size() - 1).add(batch);
+        segments.getLast().add(batch);
     }
 
     private static Map<String, Object> start(ReplicaFiles replica) {

@@ -27,7 +27,7 @@ class PackRangesTest {
                 for (int i = random.nextInt(30); i >= 0; i--) {
                     long first = list.isEmpty() ? 7 : list.end;
                     model.add(new PackRange(any(random), any(random), 1 + any(random), first, first + 1 + any(random)));
-                    list = list.plus(model.get(model.size() - 1));
+                    list = list.plus(model.getLast());
                 }
                 assertThat(list.sharedTo(before)).isEqualTo(before.isEmpty() ? list.first : before.end);
                 int at = random.nextInt(model.size());

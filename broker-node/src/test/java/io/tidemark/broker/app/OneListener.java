@@ -97,7 +97,7 @@ public final class OneListener implements AutoCloseable {
     /** Sends a request, and returns it as the APIs have seen it. */
     public Call seen(RawClient client) throws IOException {
         client.call(metadata());
-        return calls.get(calls.size() - 1);
+        return calls.getLast();
     }
 
     Admin admin(Map<String, String> keys) {
@@ -112,7 +112,7 @@ public final class OneListener implements AutoCloseable {
         try (Admin admin = admin(keys)) {
             admin.describeCluster().clusterId().get();
         }
-        return calls.get(calls.size() - 1).principal().toString();
+        return calls.getLast().principal().toString();
     }
 
     long metric(String name) {

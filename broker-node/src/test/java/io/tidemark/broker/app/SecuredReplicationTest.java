@@ -94,8 +94,7 @@ class SecuredReplicationTest {
                         new KafkaConsumer<>(client, new StringDeserializer(), new StringDeserializer())) {
             await().atMost(BrokerCluster.PATIENCE).pollInSameThread().until(() -> {
                 sent.add(String.valueOf(sent.size() % 10).repeat(300_000));
-                producer.send(new ProducerRecord<>("t", sent.get(sent.size() - 1)))
-                        .get();
+                producer.send(new ProducerRecord<>("t", sent.getLast())).get();
                 return sent.size() > 3;
             });
             consumer.assign(List.of(new TopicPartition("t", 0)));

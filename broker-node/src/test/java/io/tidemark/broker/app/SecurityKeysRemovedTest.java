@@ -132,7 +132,7 @@ class SecurityKeysRemovedTest {
     @AfterEach
     void stop() throws Exception {
         while (!running.isEmpty()) {
-            running.remove(running.size() - 1).close();
+            running.removeLast().close();
         }
     }
 

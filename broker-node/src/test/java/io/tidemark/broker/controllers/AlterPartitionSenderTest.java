@@ -44,7 +44,7 @@ class AlterPartitionSenderTest {
                 public CompletionStage<QuorumReply.Answer> attempt(QuorumCommand command) {
                     commands.add((AlterPartition) command);
                     answers.add(new CompletableFuture<>());
-                    return answers.get(answers.size() - 1);
+                    return answers.getLast();
                 }
             },
             gathered::add);

@@ -73,7 +73,7 @@ class OutOfServiceReportsTest {
     }
 
     private ReportOutOfService last() {
-        return sent.get(sent.size() - 1);
+        return sent.getLast();
     }
 
     @Test

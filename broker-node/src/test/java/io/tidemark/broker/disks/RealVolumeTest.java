@@ -200,7 +200,7 @@ class RealVolumeTest {
             int id = quorum.voters().get(0).id();
             quorum.stop(id);
             List<SegmentFile> files = NodeFiles.scan(quorum.directory(id)).segments();
-            leaveInTheCacheOnly(files.get(files.size() - 1).path());
+            leaveInTheCacheOnly(files.getLast().path());
 
             quorum.startNode(id);
             GroupClients.createTopic(cluster, "after", 1, 1);
@@ -252,7 +252,7 @@ class RealVolumeTest {
                         volume.path.toString())
                 .lines()
                 .toList();
-        return new Boot(lines.get(lines.size() - 2), lines.get(lines.size() - 1));
+        return new Boot(lines.get(lines.size() - 2), lines.getLast());
     }
 
     static final class PrintsBoot {

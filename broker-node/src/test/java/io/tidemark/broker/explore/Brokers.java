@@ -136,7 +136,7 @@ final class Brokers {
         for (int at = number; at != NONE; at = origins.get(at)[0]) {
             path.add(inputs.get(origins.get(at)[1]));
         }
-        Broker broker = new Broker(images, (Input.Start) path.get(path.size() - 1));
+        Broker broker = new Broker(images, (Input.Start) path.getLast());
         for (int i = path.size() - 2; i >= 0; i--) {
             broker.handle(path.get(i));
         }

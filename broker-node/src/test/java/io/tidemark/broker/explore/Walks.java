@@ -56,7 +56,7 @@ final class Walks {
             if (cluster.make(draft, move) && !Arrays.equals(state, draft.pack())) {
                 state = draft.pack();
             } else {
-                trace.remove(trace.size() - 1);
+                trace.removeLast();
             }
         }
     }

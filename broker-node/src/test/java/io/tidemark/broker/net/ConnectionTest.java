@@ -432,7 +432,7 @@ class ConnectionTest {
                 }
             });
             await().until(() -> turns.size() >= 2);
-            assertThat(turns.get(turns.size() - 1).since(turns.get(0))).isGreaterThanOrEqualTo(20);
+            assertThat(turns.getLast().since(turns.get(0))).isGreaterThanOrEqualTo(20);
             int before = turns.size();
             client.call(ping());
             assertThat(turns.size()).isGreaterThan(before);

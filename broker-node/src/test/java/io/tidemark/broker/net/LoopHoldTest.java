@@ -333,6 +333,7 @@ class LoopHoldTest {
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         return Thread.getAllStackTraces().keySet().stream()
                 .filter(thread -> thread.getName().contains("validation"))
-                .collect(Collectors.toMap(Thread::getId, thread -> threads.getThreadAllocatedBytes(thread.getId())));
+                .collect(Collectors.toMap(
+                        Thread::threadId, thread -> threads.getThreadAllocatedBytes(thread.threadId())));
     }
 }

@@ -145,7 +145,7 @@ final class CommittedReader {
                 .log(scan.name.topic(), scan.history.id())
                 .ifPresent(log -> log.received(offset, (MemoryRecords) row.records(), row.abortedTransactions()));
         long from = Math.max(offset, batches.get(0).baseOffset());
-        long to = batches.get(batches.size() - 1).nextOffset();
+        long to = batches.getLast().nextOffset();
         if (to > row.lastStableOffset() || row.lastStableOffset() > row.highWatermark()) {
             throw breach("stable offset", "has read up to " + to + ", stable is " + row.lastStableOffset());
         }

@@ -209,7 +209,7 @@ final class Consumer {
             if (sim.compacts()) {
                 List<PartitionHistory.Batch> originals = history.compaction.originals(
                         judged, records.slice(at, header.sizeInBytes()), Math.min(offset, header.lastOffset()));
-                judged = originals.get(originals.size() - 1);
+                judged = originals.getLast();
                 if (afterEmpty && header.count() == 0) {
                     throw breach("two empty batches in a row, the second at " + header.baseOffset());
                 }

@@ -298,9 +298,9 @@ final class Controllers {
         Controller next = chance.of(all);
         int kept = committed + (log.size() == committed ? 0 : chance.between(0, log.size() - committed));
         while (log.size() > kept) {
-            log.remove(log.size() - 1);
+            log.removeLast();
         }
-        lastIndex = (log.isEmpty() ? -1 : log.get(log.size() - 1).index()) + 1;
+        lastIndex = (log.isEmpty() ? -1 : log.getLast().index()) + 1;
         elect(next);
         trace.note("quorum elects", next.id, currentTerm, "entries", kept - committed);
         committing = 0;

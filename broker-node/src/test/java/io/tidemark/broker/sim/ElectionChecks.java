@@ -109,8 +109,7 @@ final class ElectionChecks {
         List<StoredLog.Entry> own =
                 elected.stream().filter(batch -> batch.next() > fork).toList();
         return !own.isEmpty()
-                && own.get(own.size() - 1).epoch()
-                        >= other.get(other.size() - 1).epoch()
+                && own.getLast().epoch() >= other.getLast().epoch()
                 && (mayDiverge
                         || history.losses()
                                 .took(own.get(0).next() - 1, own.get(0).epoch()));

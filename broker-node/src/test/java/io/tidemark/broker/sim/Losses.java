@@ -103,6 +103,6 @@ final class Losses {
     }
 
     private Loss last() {
-        return all.get(all.size() - 1);
+        return all.getLast();
     }
 }

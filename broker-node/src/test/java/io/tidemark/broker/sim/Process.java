@@ -364,7 +364,7 @@ public final class Process {
         List<DataDirectory.FoundLog> found = directory.logs();
         for (DataDirectory.FoundLog log : found) {
             recovered.add(directory.openLog(log, sim.profile().log()));
-            sim.checks().recovered(machine, log, recovered.get(recovered.size() - 1));
+            sim.checks().recovered(machine, log, recovered.getLast());
         }
         directory.allLogsOpened(synced);
         directory.registering(incarnation);

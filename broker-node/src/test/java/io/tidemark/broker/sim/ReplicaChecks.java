@@ -677,7 +677,7 @@ final class ReplicaChecks {
             return;
         }
         if (host.log().hasUnstoredEpoch()
-                && entries.get(entries.size() - 1).offset() == host.log().stagedEndOffset()) {
+                && entries.getLast().offset() == host.log().stagedEndOffset()) {
             sim.checks().care.seen.add("an epoch is postponed");
             return;
         }

@@ -66,7 +66,7 @@ final class SetAsideFiles {
         for (int at = 0; at < file.limit(); ) {
             BatchHeader header = BatchHeader.read(file, at);
             if (!BatchHeader.checksumMatches(file, at, header.sizeInBytes())) {
-                throw new Violation("set aside", directories.get(directories.size() - 1) + " is damaged at " + header);
+                throw new Violation("set aside", directories.getLast() + " is damaged at " + header);
             }
             batches.add(header);
             at += header.sizeInBytes();

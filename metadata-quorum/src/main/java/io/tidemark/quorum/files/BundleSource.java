@@ -113,8 +113,7 @@ public final class BundleSource implements MetadataSource {
             throw new EOFException();
         } else if (type == SNAPSHOT) {
             keyframes.add(new Snapshot(term, index, data));
-        } else if (!entries.isEmpty()
-                && index <= entries.get(entries.size() - 1).index()) {
+        } else if (!entries.isEmpty() && index <= entries.getLast().index()) {
             throw new IllegalArgumentException("the entries are out of order");
         } else {
             entries.add(new RawEntry(term, index, RawEntry.Kind.values()[type], data, commitIndex, null, 0));

@@ -101,9 +101,7 @@ public final class DirectorySource implements MetadataSource {
     public long committed() throws IOException {
         if (committed < 0) {
             List<KeyframeFile> keyframes = files.keyframes();
-            long known = keyframes.isEmpty()
-                    ? -1
-                    : keyframes.get(keyframes.size() - 1).index();
+            long known = keyframes.isEmpty() ? -1 : keyframes.getLast().index();
             List<SegmentFile> segments = files.segments();
             for (int i = segments.size() - 1; i >= 0; i--) {
                 long noted = noted(segments.get(i));

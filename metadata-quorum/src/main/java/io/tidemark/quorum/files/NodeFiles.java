@@ -39,7 +39,10 @@ public record NodeFiles(
     /** The folder of the snapshots, in that of a group. */
     public static final String SNAPSHOTS = "sm";
 
-    private static final Set<String> OF_RATIS = Set.of("raft-meta", "raft-meta.conf");
+    /** The file in which Ratis keeps the voters of its start until it has applied an entry, in the folder of the log. */
+    public static final String FIRST_VOTERS = "raft-meta.bootstrap";
+
+    private static final Set<String> OF_RATIS = Set.of("raft-meta", "raft-meta.conf", FIRST_VOTERS);
     private static final String TEMPORARY = ".tmp";
 
     /**

@@ -53,7 +53,7 @@ final class LogHistory implements RecordFeed.History {
             }
             long next = entries.isEmpty()
                     ? Math.max(nextIndex, last + 1)
-                    : entries.get(entries.size() - 1).index() + 1;
+                    : entries.getLast().index() + 1;
             return new PollAnswer(null, entries, next, leaderId.getAsInt());
         } catch (IOException e) {
             // The entry is damaged or was just purged. The image serves the reader as well.

@@ -150,9 +150,7 @@ final class RecordFeed implements AutoCloseable {
             return false;
         }
         List<IndexedEntry> entries = ring.from(poll.nextIndex(), poll.maxBytes());
-        long next = entries.isEmpty()
-                ? poll.nextIndex()
-                : entries.get(entries.size() - 1).index() + 1;
+        long next = entries.isEmpty() ? poll.nextIndex() : entries.getLast().index() + 1;
         reader.answer.complete(encode(poll, new PollAnswer(null, entries, next, leaderId.getAsInt())));
         return true;
     }

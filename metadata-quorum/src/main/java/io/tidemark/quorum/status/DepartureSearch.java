@@ -93,7 +93,7 @@ final class DepartureSearch {
                     found.observe(RecordCodec.decode(entry.bytes()));
                 }
             }
-            next = entries.get(entries.size() - 1).index() + 1;
+            next = entries.getLast().index() + 1;
         }
         return true;
     }

@@ -183,8 +183,7 @@ class AccessChangesTest {
                 IntStream.range(0, 10_000).mapToObj(AccessChangesTest::exactly).toList(), CLIENT);
         cluster.run(CommandCodec.decodeCommand(CommandCodec.encode(largest)));
         assertThat(cluster.lastRecords).hasSize(10_000);
-        assertThat(RecordCodec.encode(cluster.entries.get(cluster.entries.size() - 1)).length)
-                .isLessThan(EntryBound.USUAL.bytes());
+        assertThat(RecordCodec.encode(cluster.entries.getLast()).length).isLessThan(EntryBound.USUAL.bytes());
     }
 
     /** U2.6. */

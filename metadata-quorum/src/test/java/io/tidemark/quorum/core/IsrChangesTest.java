@@ -71,7 +71,7 @@ class IsrChangesTest {
         assertThat(c.lastRecords).hasSize(5_000);
         assertThat(errors.subList(0, 5_000)).containsOnly(ErrorCode.NONE);
         assertThat(errors.subList(5_000, 7_500)).containsOnly(ErrorCode.UNFINISHED);
-        assertThat(RecordCodec.encode(c.entries.get(c.entries.size() - 1))).hasSizeLessThan(4 * 1024 * 1024);
+        assertThat(RecordCodec.encode(c.entries.getLast())).hasSizeLessThan(4 * 1024 * 1024);
         c.run(new AlterPartition(1, c.epoch(1), proposals.subList(5_000, 7_500)));
         assertThat(c.image.topic("many-3").partitions())
                 .allMatch(state -> state.isr().equals(List.of(1)));

@@ -299,7 +299,7 @@ class RegistrationTest {
         c.fence(3);
         c.register(2, Return.SAME_BOOT);
         assertThat(c.m()).isEqualTo("M{L=1 LE=0 PE=2 ISR=[1] ELR=[2] LKE=[]}");
-        assertThat(c.lastRecords.get(c.lastRecords.size() - 1)).isInstanceOf(BrokerRegistered.class);
+        assertThat(c.lastRecords.getLast()).isInstanceOf(BrokerRegistered.class);
     }
 
     @Test

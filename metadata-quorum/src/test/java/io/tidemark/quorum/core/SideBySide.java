@@ -476,7 +476,7 @@ final class SideBySide {
                 .filter(broker -> broker.fenced() || !broker.shuttingDown())
                 .count();
         if (kafkaError == ErrorCode.INVALID_REPLICATION_FACTOR.code()
-                && partitions.get(partitions.size() - 1).replicas().size() > usable) {
+                && partitions.getLast().replicas().size() > usable) {
             explained.merge(IntendedDifferences.SHUTS_DOWN, 1, Integer::sum);
             return true;
         }

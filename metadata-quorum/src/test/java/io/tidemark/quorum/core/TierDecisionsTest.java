@@ -58,7 +58,7 @@ class TierDecisionsTest {
         assertThat(read.tier().erased()).isEqualTo(c.image.tier().erased());
         assertThat(read.tier().storeId()).isEqualTo(c.image.tier().storeId());
         if (reply instanceof QuorumReply.Rows rows) {
-            return rows.rows().get(rows.rows().size() - 1).error();
+            return rows.rows().getLast().error();
         }
         return reply instanceof QuorumReply.Topics topics
                 ? topics.results().get(0).error()

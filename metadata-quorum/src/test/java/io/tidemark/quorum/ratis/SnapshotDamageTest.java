@@ -243,7 +243,7 @@ class SnapshotDamageTest {
 
     private Path latest(int id) throws IOException {
         List<KeyframeFile> snapshots = NodeFiles.scan(quorum.directory(id)).keyframes();
-        return snapshots.get(snapshots.size() - 1).path();
+        return snapshots.getLast().path();
     }
 
     /** Returns the latest snapshot. */

@@ -36,7 +36,7 @@ public record Deletion(TopicId topicId, int turn, List<String> names, long timeM
     }
 
     public String name() {
-        return names.get(names.size() - 1);
+        return names.getLast();
     }
 
     public Ref ref() {

@@ -119,7 +119,7 @@ public record LeaderHistory(List<Election> elections, int uncommittedFrom, int e
 
     /** True if the last election is known, and was in this leader epoch or an earlier one. */
     public boolean endsBy(int epoch) {
-        return !elections.isEmpty() && elections.get(elections.size() - 1).epoch() <= epoch;
+        return !elections.isEmpty() && elections.getLast().epoch() <= epoch;
     }
 
     /** True if no election after this leader epoch is known to be unclean. */

@@ -53,7 +53,7 @@ public final class LossNotices {
             return false;
         }
         List<LossNotice> own = of(state.id());
-        return own.get(own.size() - 1).leaderEpoch() == state.leaderEpoch();
+        return own.getLast().leaderEpoch() == state.leaderEpoch();
     }
 
     long digest() {
@@ -76,7 +76,7 @@ public final class LossNotices {
             return this;
         }
         List<LossNotice> own = new ArrayList<>(of(id));
-        LossNotice narrower = own.remove(own.size() - 1).narrowed(fromOffset);
+        LossNotice narrower = own.removeLast().narrowed(fromOffset);
         if (narrower.covers(narrower.fromOffset())) {
             own.add(narrower);
         }
@@ -103,7 +103,7 @@ public final class LossNotices {
     private LossNotices with(PartitionId id, List<LossNotice> own) {
         return new LossNotices(
                 own.isEmpty() ? notices.without(id) : notices.assoc(id, List.copyOf(own)),
-                !own.isEmpty() && own.get(own.size() - 1).provisional() ? provisional.put(id) : provisional.without(id),
+                !own.isEmpty() && own.getLast().provisional() ? provisional.put(id) : provisional.without(id),
                 digest + digestOf(own) - digestOf(of(id)));
     }
 

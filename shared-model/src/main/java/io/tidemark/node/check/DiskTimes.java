@@ -5,8 +5,8 @@ import static java.nio.file.StandardOpenOption.DELETE_ON_CLOSE;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
-import com.sun.nio.file.ExtendedOpenOption;
 import io.tidemark.model.codec.Json;
+import io.tidemark.node.DirectIo;
 import io.tidemark.node.DiskSpace;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -52,12 +52,7 @@ public record DiskTimes(String path, double syncMs, double slowestSyncMs, long w
             List<Double> syncs = syncs(folder);
             Rates rates = DiskSpace.of(folder).usable() < LEAST_ROOM ? new Rates(-1, -1) : rates(folder);
             return new DiskTimes(
-                    directory.toString(),
-                    syncs.get(syncs.size() / 2),
-                    syncs.get(syncs.size() - 1),
-                    rates.write,
-                    rates.read,
-                    "");
+                    directory.toString(), syncs.get(syncs.size() / 2), syncs.getLast(), rates.write, rates.read, "");
         } catch (IOException e) {
             return new DiskTimes(directory.toString(), 0, 0, -1, -1, e.toString());
         }
@@ -86,7 +81,7 @@ public record DiskTimes(String path, double syncMs, double slowestSyncMs, long w
                 .alignedSlice(ALIGNMENT)
                 .slice(0, BLOCK_BYTES)
                 .put(random(BLOCK_BYTES));
-        try (FileChannel file = unnamed(folder, ExtendedOpenOption.DIRECT)) {
+        try (FileChannel file = unnamed(folder, DirectIo.OPTION)) {
             return new Rates(write(file, block), read(file, block));
         } catch (IOException | UnsupportedOperationException noDirectIo) {
             try (FileChannel file = unnamed(folder)) {

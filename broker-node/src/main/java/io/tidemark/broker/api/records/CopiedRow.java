@@ -113,10 +113,8 @@ final class CopiedRow implements CopiedBatches {
                 if (header.count() == 0 || from > header.baseOffset()) {
                     stored = CopiedBatches.rebuilt(header, stored, from);
                 } else {
-                    if (at == growsAt
-                            && from == end
-                            && runs.get(runs.size() - 1).offsets().epoch() == header.leaderEpoch()) {
-                        Run last = runs.remove(runs.size() - 1);
+                    if (at == growsAt && from == end && runs.getLast().offsets().epoch() == header.leaderEpoch()) {
+                        Run last = runs.removeLast();
                         from = last.offsets().from();
                         stored = bytes.slice(
                                 at - last.bytes().limit(), last.bytes().limit() + size);

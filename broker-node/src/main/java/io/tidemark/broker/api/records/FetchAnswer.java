@@ -184,7 +184,7 @@ final class FetchAnswer {
     private static void addRow(
             List<FetchableTopicResponse> topics, FetchSession.Name name, FetchResponseData.PartitionData row) {
         Uuid id = KafkaIds.uuid(name.topicId());
-        FetchableTopicResponse last = topics.isEmpty() ? null : topics.get(topics.size() - 1);
+        FetchableTopicResponse last = topics.isEmpty() ? null : topics.getLast();
         if (last == null || !last.topicId().equals(id) || !last.topic().equals(name.topic())) {
             last = new FetchableTopicResponse().setTopicId(id).setTopic(name.topic());
             topics.add(last);

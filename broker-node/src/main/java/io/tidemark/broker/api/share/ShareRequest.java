@@ -95,7 +95,7 @@ final class ShareRequest {
     private void add(Row row, long first, long last, List<Byte> types) {
         long before = row.acknowledgements.isEmpty()
                 ? -1
-                : row.acknowledgements.get(row.acknowledgements.size() - 1).last();
+                : row.acknowledgements.getLast().last();
         row.malformed |= first <= before || last < first || types.size() != 1 && types.size() - 1 != last - first;
         int from = 0;
         for (int i = 0; i < types.size() && !row.malformed; i++) {

@@ -63,7 +63,7 @@ final class ControllerLine {
     }
 
     private Connection newest() {
-        return open.get(open.size() - 1);
+        return open.getLast();
     }
 
     private boolean isSilent(Connection connection) {

@@ -285,7 +285,7 @@ final class RecordFollower implements AutoCloseable {
                 image = check.trail().apply(image, indexed.index(), entry);
                 entries.add(new MetadataListener.IndexedEntry(indexed.index(), entry, indexed.bytes()));
             }
-            last = fresh.get(fresh.size() - 1);
+            last = fresh.getLast();
             listener.onImage(before, image, entries);
             check.applied(caller, leader.voters());
         }

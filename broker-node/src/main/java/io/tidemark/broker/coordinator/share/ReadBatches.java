@@ -102,10 +102,7 @@ final class ReadBatches {
 
     ShareEvent.Acquire event(String member, Demand demand) {
         return new ShareEvent.Acquire(
-                member,
-                demand,
-                new Span(from, batches.get(batches.size() - 1).header().lastOffset()),
-                spans);
+                member, demand, new Span(from, batches.getLast().header().lastOffset()), spans);
     }
 
     long bytesPerRecord() {

@@ -138,7 +138,7 @@ final class LastValues {
 
     private int allocate(ByteBuffer key, int room) {
         int bytes = HEADER + key.remaining() + room;
-        ByteBuffer page = pages.isEmpty() ? null : pages.get(pages.size() - 1);
+        ByteBuffer page = pages.isEmpty() ? null : pages.getLast();
         if (page == null || page.remaining() < bytes) {
             Check.that(pages.size() < Integer.MAX_VALUE >> POSITION_BITS, "the records have at most 2 GB");
             // An entry that is larger than a page fills a page of its own.

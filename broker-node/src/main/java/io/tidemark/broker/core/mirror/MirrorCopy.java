@@ -222,7 +222,7 @@ public final class MirrorCopy {
             }
             countAhead(ranges, nowMs);
         }
-        long nextEnd = ranges.isEmpty() ? end : ranges.get(ranges.size() - 1).to();
+        long nextEnd = ranges.isEmpty() ? end : ranges.getLast().to();
         if (doubt.exists() && follows() && question == null && nextEnd == highWatermark) {
             doubt.resume(replica.logStart(), nextEnd);
         }

@@ -72,7 +72,7 @@ final class Selection {
 
     /** Returns true if the whole part was taken. */
     private boolean take(Run part, Span batch, boolean batchBegun) {
-        Run before = chosen.isEmpty() ? null : chosen.get(chosen.size() - 1);
+        Run before = chosen.isEmpty() ? null : chosen.getLast();
         boolean sameOrigin =
                 before != null && part.origin() != null && part.origin().equals(before.origin());
         long most = Math.min(byDemand(batch, batchBegun, sameOrigin), byDeliveries(part, sameOrigin));
@@ -136,7 +136,7 @@ final class Selection {
 
     /** Returns the rest of a new batch that was cut; null if there is none. */
     Run rest() {
-        Run last = chosen.isEmpty() ? null : chosen.get(chosen.size() - 1);
+        Run last = chosen.isEmpty() ? null : chosen.getLast();
         return last == null || last.origin() != null || last.last() == batchLast
                 ? null
                 : Run.untouched(last.last() + 1, batchLast).from(new Span(last.first(), batchLast));

@@ -20,9 +20,7 @@ public record ShareMemory(long start, List<Stored> runs) {
 
     /** This state says nothing about the records from this offset on. */
     public long end() {
-        return runs.isEmpty()
-                ? start
-                : Math.max(start, runs.get(runs.size() - 1).last() + 1);
+        return runs.isEmpty() ? start : Math.max(start, runs.getLast().last() + 1);
     }
 
     /** The number of finished records from the start offset on. */

@@ -60,10 +60,7 @@ public record LeaderView(
                         >= Math.max(offsets.localStart, segments.get(0).first())
                 && object.first() >= Math.max(offsets.completeFrom, pointer.compactedTo())
                 && object.first() >= pointer.settlement().settledTo()
-                && object.end()
-                        <= Math.min(
-                                offsets.decided,
-                                segments.get(segments.size() - 1).end());
+                && object.end() <= Math.min(offsets.decided, segments.getLast().end());
     }
 
     /** Returns the segments that are due for the store. The first one may be there in part. */
@@ -133,9 +130,7 @@ public record LeaderView(
      */
     public long expiredTo(List<RetentionUnit> oldest) {
         List<RetentionUnit> remote = new ArrayList<>(oldest);
-        long known = oldest.isEmpty()
-                ? pointer.remoteStart()
-                : oldest.get(oldest.size() - 1).end();
+        long known = oldest.isEmpty() ? pointer.remoteStart() : oldest.getLast().end();
         if (known < pointer.remoteEnd()) {
             remote.add(new RetentionUnit(
                     known, pointer.remoteEnd(), pointer.sizeBytes() - bytes(oldest), pointer.newestMs()));
@@ -149,9 +144,8 @@ public record LeaderView(
      * in part, because bytes that count twice would make retention delete too much.
      */
     private long bytesOnlyLocal() {
-        long closedTo = segments.isEmpty()
-                ? offsets.localStart
-                : segments.get(segments.size() - 1).end();
+        long closedTo =
+                segments.isEmpty() ? offsets.localStart : segments.getLast().end();
         List<RetentionUnit> uploaded = segments.stream()
                 .filter(one -> one.first() < pointer.remoteEnd())
                 .toList();

@@ -101,7 +101,7 @@ final class LagRound {
             }
             UnreadQuery.Finding known = earlier.get(place);
             int partition = place.id().partition();
-            topics.get(topics.size() - 1)
+            topics.getLast()
                     .rows()
                     .add(
                             known == null

@@ -49,7 +49,7 @@ final class DueWork {
         BackgroundSyncs background = bound == null ? null : new BackgroundSyncs(bound);
         LogCreations creations = new LogCreations(loops, directory.workers().blocking(), loop::postTimed);
         all.add(new Of(directory, new ArrayDeque<>(), creations, background));
-        return all.get(all.size() - 1);
+        return all.getLast();
     }
 
     Executor syncs(LogDirectory directory) {

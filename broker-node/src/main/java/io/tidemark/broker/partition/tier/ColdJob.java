@@ -152,7 +152,7 @@ final class ColdJob {
     CompletableFuture<PendingPointer> write(LeaderView view) {
         waits = false;
         ManifestFiles files = new ManifestFiles(tier, led.id, RemoteStore.Lane.UPLOAD);
-        long end = rewrites.isEmpty() ? 0 : rewrites.get(rewrites.size() - 1).end();
+        long end = rewrites.isEmpty() ? 0 : rewrites.getLast().end();
         return tier.identity
                 .check()
                 .thenCompose(right -> patiently(ATTEMPTS, () -> files.manifest(view.pointer())))

@@ -31,7 +31,7 @@ final class Reupload {
 
     /** @param lost at least one object, oldest first */
     CompletableFuture<PendingPointer> run(List<RetentionUnit> lost) {
-        long last = lost.get(lost.size() - 1).first();
+        long last = lost.getLast().first();
         return tier.identity
                 .check()
                 .thenCompose(right -> files.manifest(look.view().pointer()))

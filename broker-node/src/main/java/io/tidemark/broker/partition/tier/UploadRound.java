@@ -33,7 +33,7 @@ final class UploadRound {
         List<RetentionUnit> uploads = view.uploads(tier.limits);
         this.end = uploads.isEmpty()
                 ? view.pointer().remoteEnd()
-                : uploads.get(uploads.size() - 1).end();
+                : uploads.getLast().end();
         this.start = view.remoteStart(end);
         this.segments = look.segments().segments().stream()
                 .filter(segment -> segment.end() > view.uploadFrom() && segment.end() <= end)

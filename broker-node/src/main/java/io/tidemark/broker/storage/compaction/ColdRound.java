@@ -75,7 +75,7 @@ public final class ColdRound {
                 keys,
                 purge,
                 new ProducerStates(),
-                objects.get(objects.size() - 1).end());
+                objects.getLast().end());
     }
 
     /** See {@link ObjectCursor#needs}. */

@@ -34,7 +34,7 @@ final class NeededBatches {
         if (batch.isControl()) {
             return batch.producerEpoch() == state.epoch()
                     && batch.maxTimestamp() == state.lastTimestamp()
-                    && (last.isEmpty() || last.get(last.size() - 1).lastOffset() < batch.baseOffset());
+                    && (last.isEmpty() || last.getLast().lastOffset() < batch.baseOffset());
         }
         for (int i = 0; i < last.size(); i++) {
             if (last.get(i).firstOffset() == batch.baseOffset()) {

@@ -96,7 +96,7 @@ public final class Round implements AutoCloseable {
                 keys,
                 purge,
                 producers.orElseGet(ProducerStates::new),
-                segments.get(segments.size() - 1).end());
+                segments.getLast().end());
     }
 
     /** G1.44: pass false before the first {@link #work} if each new segment must replace exactly one. */

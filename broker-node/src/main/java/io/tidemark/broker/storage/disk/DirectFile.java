@@ -1,8 +1,8 @@
 package io.tidemark.broker.storage.disk;
 
-import com.sun.nio.file.ExtendedOpenOption;
 import io.tidemark.broker.storage.io.ReadOnlyFile;
 import io.tidemark.broker.storage.io.UnreadableException;
+import io.tidemark.node.DirectIo;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
@@ -39,7 +39,7 @@ final class DirectFile extends ReadOnlyFile {
 
     /** Throws UnsupportedOperationException or FileSystemException if the file system cannot do this. */
     static DirectFile open(Path path, int block) throws IOException {
-        return new DirectFile(path, FileChannel.open(path, StandardOpenOption.READ, ExtendedOpenOption.DIRECT), block);
+        return new DirectFile(path, FileChannel.open(path, StandardOpenOption.READ, DirectIo.OPTION), block);
     }
 
     @Override

@@ -59,7 +59,7 @@ final class IndexCopy {
                 return;
             }
             target.putAborted(id, page);
-            abortedTo = page.get(page.size() - 1).markerOffset() + 1;
+            abortedTo = page.getLast().markerOffset() + 1;
         }
     }
 

@@ -276,7 +276,7 @@ public final class LogRecovery {
         List<Segment> suspects = List.copyOf(segments.from(from));
         Segment first = suspects.get(0);
         List<IndexEntry> trusted = LogScan.trustedEntries(id, first, index, trustIndexTo);
-        end = trusted.isEmpty() ? first.base() : trusted.get(trusted.size() - 1).offset();
+        end = trusted.isEmpty() ? first.base() : trusted.getLast().offset();
         boolean untrue = trusted.isEmpty() && !index.entries(id, first.base()).isEmpty();
         if (!trustWrites || untrue) {
             index.truncate(id, first.base(), trusted.isEmpty() ? first.base() : end + 1);

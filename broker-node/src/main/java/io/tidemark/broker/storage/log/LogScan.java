@@ -121,7 +121,7 @@ final class LogScan {
         List<IndexEntry> entries = index.entries(log, segment.base()).stream()
                 .filter(entry -> entry.offset() <= offset)
                 .toList();
-        return entries.isEmpty() || pointsAtBatch(segment, entries.get(entries.size() - 1), true) ? entries : List.of();
+        return entries.isEmpty() || pointsAtBatch(segment, entries.getLast(), true) ? entries : List.of();
     }
 
     /** How far a scan got: the position behind the last valid batch, and the damage there (null if none). */
@@ -200,9 +200,7 @@ final class LogScan {
             lastEpoch[0] = header.leaderEpoch();
             return true;
         };
-        long[] next = {
-            trusted.isEmpty() ? segment.base() : trusted.get(trusted.size() - 1).offset()
-        };
+        long[] next = {trusted.isEmpty() ? segment.base() : trusted.getLast().offset()};
         Predicate<BatchHeader> follows = header -> {
             boolean right = header.baseOffset() == next[0];
             next[0] = header.nextOffset();

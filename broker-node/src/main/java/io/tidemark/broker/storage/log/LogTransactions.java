@@ -175,7 +175,7 @@ public final class LogTransactions {
 
     /** True if the replay has skipped damage that ends above the log start offset. */
     public boolean hasDoubts(long logStart) {
-        return !doubts.isEmpty() && doubts.get(doubts.size() - 1).damaged().to() > logStart;
+        return !doubts.isEmpty() && doubts.getLast().damaged().to() > logStart;
     }
 
     /** The first offset of the damage that puts any offset in [from, to) in doubt; -1 if there is no such damage. */

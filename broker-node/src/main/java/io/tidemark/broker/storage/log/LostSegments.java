@@ -175,8 +175,7 @@ final class LostSegments {
     private Optional<Long> readToEnd(Segment segment) throws IOException {
         try {
             List<IndexEntry> entries = LogScan.trustedEntries(id, segment, index, Long.MAX_VALUE);
-            IndexEntry from =
-                    entries.isEmpty() ? new IndexEntry(segment.base(), 0, -1) : entries.get(entries.size() - 1);
+            IndexEntry from = entries.isEmpty() ? new IndexEntry(segment.base(), 0, -1) : entries.getLast();
             BatchScanner scanner =
                     segment.scanner(from.position(), BatchScanner.BULK, 0).inOrderFrom(from.offset());
             long offset = from.offset();

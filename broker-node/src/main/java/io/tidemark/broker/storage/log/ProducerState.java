@@ -44,12 +44,12 @@ public record ProducerState(
 
     /** The last sequence number of this epoch, or -1 if it has written no data. */
     public int lastSequence() {
-        return batches.isEmpty() ? -1 : batches.get(batches.size() - 1).lastSequence();
+        return batches.isEmpty() ? -1 : batches.getLast().lastSequence();
     }
 
     /** True if the newest data batch is known, and ends below that offset. */
     boolean endsBelow(long offset) {
-        return !batches.isEmpty() && batches.get(batches.size() - 1).lastOffset() < offset;
+        return !batches.isEmpty() && batches.getLast().lastOffset() < offset;
     }
 
     /** Returns this state without the batches below that offset; null if it has only such batches. */

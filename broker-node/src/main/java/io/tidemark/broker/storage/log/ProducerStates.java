@@ -98,7 +98,7 @@ public final class ProducerStates {
         Map<Long, Long> last = new HashMap<>();
         forEachOpen((id, state) -> {
             if (!state.batches().isEmpty() && !state.endsBelow(from)) {
-                last.put(id, state.batches().get(state.batches().size() - 1).lastOffset());
+                last.put(id, state.batches().getLast().lastOffset());
             }
         });
         return last;

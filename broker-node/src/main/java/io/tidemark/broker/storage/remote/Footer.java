@@ -77,7 +77,7 @@ public record Footer(List<Block> blocks, List<AbortedTransaction> aborted) {
         return FileFrame.read(object, bytes, in -> {
             List<Block> blocks = FileFrame.list(in, Footer::readBlock);
             Check.that(
-                    !blocks.isEmpty() && TierSpan.cover(blocks, blocks.get(0).first, blocks.get(blocks.size() - 1).end),
+                    !blocks.isEmpty() && TierSpan.cover(blocks, blocks.get(0).first, blocks.getLast().end),
                     "the offsets of the blocks follow each other");
             long position = 0;
             for (Block block : blocks) {
@@ -94,7 +94,7 @@ public record Footer(List<Block> blocks, List<AbortedTransaction> aborted) {
     }
 
     long end() {
-        return blocks.get(blocks.size() - 1).end;
+        return blocks.getLast().end;
     }
 
     private static Block readBlock(ByteBuffer in) {

@@ -95,7 +95,7 @@ public final class ManifestEdit {
     /** Like {@link #replace(RemoteObject)}, with neighbours that together have the offsets of whole objects. */
     public void replace(List<RemoteObject> objects) throws IOException {
         long from = objects.get(0).first();
-        long to = objects.get(objects.size() - 1).end();
+        long to = objects.getLast().end();
         openPages(from, to);
         List<TierSpan> originals = spans.subList(TierSpan.indexFrom(spans, from), TierSpan.indexFrom(spans, to));
         long first = Math.max(from, spans.get(0).first());

@@ -58,7 +58,7 @@ public record ManifestPage(RemoteName name, List<RemoteObject> objects) {
     public ManifestPage {
         objects = List.copyOf(objects);
         Check.that(!objects.isEmpty(), "a page has objects");
-        long end = objects.get(objects.size() - 1).end();
+        long end = objects.getLast().end();
         Check.that(TierSpan.cover(objects, objects.get(0).first(), end), "the objects of a page follow each other");
     }
 
@@ -66,7 +66,7 @@ public record ManifestPage(RemoteName name, List<RemoteObject> objects) {
         return new Ref(
                 name,
                 objects.get(0).first(),
-                objects.get(objects.size() - 1).end(),
+                objects.getLast().end(),
                 objects.stream().mapToLong(TierSpan::maxTimestamp).max().orElseThrow(),
                 objects.get(0).agesFromMs(),
                 objects.stream().mapToLong(RemoteObject::agesFromMs).max().orElseThrow(),

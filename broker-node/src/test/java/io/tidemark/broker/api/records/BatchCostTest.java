@@ -157,7 +157,7 @@ class BatchCostTest {
         for (int broker = 1; broker <= 3; broker++) {
             for (int partition = 0; partition < PARTITIONS; partition++) {
                 FutureTask<Loop> found = new FutureTask<>(() -> new Loop(
-                        Thread.currentThread().getId(),
+                        Thread.currentThread().threadId(),
                         Path.of("/proc/thread-self").toRealPath()));
                 cluster.onLoop(broker, TOPIC, partition, host -> found.run());
                 threads.add(found.get());

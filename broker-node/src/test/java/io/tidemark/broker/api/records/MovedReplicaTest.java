@@ -99,7 +99,7 @@ class MovedReplicaTest extends HandDrivenBroker {
                         loop,
                         endpoint -> {
                             links.add(new Link());
-                            return links.get(links.size() - 1);
+                            return links.getLast();
                         },
                         publisher::image,
                         new FollowerFetchers.Settings(1, () -> 1, TestBroker.LISTENER, 500, 1, 1 << 20, 1 << 20)));

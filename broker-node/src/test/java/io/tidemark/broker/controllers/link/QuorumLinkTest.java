@@ -321,8 +321,7 @@ class QuorumLinkTest {
         Awaitility.await("heartbeats are answered by the next controller")
                 .atMost(PATIENCE)
                 .until(() -> answers.size() > before + 3);
-        assertThat(answers.get(answers.size() - 1).term())
-                .isEqualTo(quorum.leader().status().term());
+        assertThat(answers.getLast().term()).isEqualTo(quorum.leader().status().term());
         assertThat(recorder.problems).isEmpty();
     }
 

@@ -62,8 +62,8 @@ final class ModelLog {
 
     /** Truncates to the batch boundary at or below {@code offset}, and the epoch history with it (R6.22). */
     void truncate(long offset) {
-        while (!batches.isEmpty() && batches.get(batches.size() - 1).last() >= offset) {
-            end = batches.remove(batches.size() - 1).base();
+        while (!batches.isEmpty() && batches.getLast().last() >= offset) {
+            end = batches.removeLast().base();
         }
         end = Math.min(end, offset);
         start = Math.min(start, end);

@@ -16,8 +16,8 @@ class MoveTrialTest {
     private World world;
 
     private void beginTrial(List<Integer> isr) {
-        world.publish(world.state(1, 4, 1, isr)
-                .with(Moves.begun(World.PARTITION, null, isr.get(isr.size() - 1), 3, MoveReason.EVEN)));
+        world.publish(
+                world.state(1, 4, 1, isr).with(Moves.begun(World.PARTITION, null, isr.getLast(), 3, MoveReason.EVEN)));
         world.append(1, 1);
         isr.stream().skip(1).forEach(world::catchUp);
         world.catchUp(3);

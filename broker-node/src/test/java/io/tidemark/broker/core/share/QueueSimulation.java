@@ -230,8 +230,8 @@ public final class QueueSimulation {
                 .filter(batch -> batch.last() >= first)
                 .limit(1 + random.nextInt(6))
                 .toList();
-        Span covered = new Span(
-                first, read.isEmpty() ? logEnd - 1 : read.get(read.size() - 1).last());
+        Span covered =
+                new Span(first, read.isEmpty() ? logEnd - 1 : read.getLast().last());
         Demand demand = new Demand(1 + random.nextInt(20), 1 + random.nextInt(20), random.nextBoolean());
         apply(new ShareEvent.Acquire(member, demand, covered, read));
         step(ShareEvent.ReadEnded.DONE);

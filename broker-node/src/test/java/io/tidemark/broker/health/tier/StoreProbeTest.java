@@ -17,7 +17,7 @@ class StoreProbeTest {
 
     private CompletableFuture<Void> call() {
         calls.add(new CompletableFuture<>());
-        return calls.get(calls.size() - 1);
+        return calls.getLast();
     }
 
     private void pass(int seconds) {

@@ -79,7 +79,7 @@ class DirectReadsTest {
         return new DirectReads(
                 path -> {
                     opened.add(new Failing(path, error, einval));
-                    return opened.get(opened.size() - 1);
+                    return opened.getLast();
                 },
                 disk::open);
     }

@@ -47,8 +47,8 @@ class LogModelTest {
         }
 
         void truncate(long target) {
-            while (!batches.isEmpty() && batches.get(batches.size() - 1).next() > target) {
-                end = batches.remove(batches.size() - 1).base();
+            while (!batches.isEmpty() && batches.getLast().next() > target) {
+                end = batches.removeLast().base();
             }
         }
     }

@@ -80,7 +80,7 @@ public final class MemoryOffsetIndex implements OffsetIndex {
     public Optional<IndexEntry> floor(PartitionId log, long segmentBase, long offset) {
         List<IndexEntry> below = new ArrayList<>(entries(log, segmentBase));
         below.removeIf(entry -> entry.offset() > offset);
-        return below.isEmpty() ? Optional.empty() : Optional.of(below.get(below.size() - 1));
+        return below.isEmpty() ? Optional.empty() : Optional.of(below.getLast());
     }
 
     @Override

@@ -187,17 +187,14 @@ class RemoteFormatTest {
             } else if (choice < 3 && !model.isEmpty()) {
                 int from = random.nextInt(model.size());
                 List<RemoteObject> old = model.subList(from, Math.min(model.size(), from + 1 + random.nextInt(4)));
-                RemoteObject merged = object(
-                                commit,
-                                old.get(0).first(),
-                                old.get(old.size() - 1).end())
-                        .object();
+                RemoteObject merged =
+                        object(commit, old.get(0).first(), old.getLast().end()).object();
                 edit.replace(merged);
                 old.clear();
                 old.add(merged);
             } else {
                 model.add(object(commit, manifest.end(), manifest.end() + 2).object());
-                edit.append(model.get(model.size() - 1));
+                edit.append(model.getLast());
             }
             ManifestEdit.Result result = edit.finish(commit, 0, random::nextLong, TOPIC, 0, SIZES);
             manifest = result.manifest();

@@ -70,7 +70,7 @@ record Forecast(Layout layout, BalanceSettings settings) {
 
     /** Estimates the bytes of the moves that are missing because the plan was cut off at {@link Layout#MOST_MOVES}. */
     private long unplannedBytes() {
-        Move last = layout.planned.get(layout.planned.size() - 1);
+        Move last = layout.planned.getLast();
         return (long)
                 switch (last.reason()) {
                     case REPAIR, RETIRE ->

@@ -18,6 +18,7 @@ import org.apache.ratis.statemachine.impl.BaseStateMachine;
  * Runs the guards at the moments that Ratis reports only to its state machine. A subclass that overrides one of these
  * methods calls it first.
  */
+@SuppressWarnings("this-escape") // The two guards that get this object only keep it for later.
 public abstract class GuardedStateMachine extends BaseStateMachine {
     private final RatisSyncs syncs;
     private final BiConsumer<String, Throwable> fatal;

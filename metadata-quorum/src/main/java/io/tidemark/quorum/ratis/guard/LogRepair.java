@@ -91,7 +91,7 @@ public final class LogRepair {
             NewestLogFile.forget(group);
             dropKept("it does not lead to the snapshot at index " + snapshotIndex);
         }
-        return snapshotIndex < 0 ? null : MembersFile.repair(group, snapshotIndex, members);
+        return MembersFile.repair(group, snapshotIndex, members);
     }
 
     private List<SegmentFile> files() throws IOException {

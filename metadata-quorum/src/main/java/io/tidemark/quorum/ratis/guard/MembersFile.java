@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a copy of the members for each snapshot (R7.106). After a purge Ratis has them in one file only, ignores a
- * failed write of it, and takes the voters of the node's file for the members if it cannot read it. Thread-safe.
+ * Keeps a copy of the members for each snapshot (R7.106). After a purge Ratis has them in one file only. Without that
+ * file it takes the voters of the node's file for the members, and with a damaged one it does not start. Thread-safe.
  */
 public final class MembersFile {
     private static final Logger LOG = LoggerFactory.getLogger(MembersFile.class);
@@ -31,13 +31,25 @@ public final class MembersFile {
     }
 
     /**
-     * Called before Ratis starts from a snapshot. Returns what is lost, or null if Ratis will find the members.
+     * Called before Ratis starts. Returns what is lost, or null if Ratis will find the members.
      *
+     * @param snapshotIndex -1 without a snapshot
      * @param inLog the entries of the log that name members
      */
     static String repair(Path group, long snapshotIndex, List<LogEntryProto> inLog) throws IOException {
         MembersFile members = new MembersFile(group);
+        // Ratis remembers the voters of its first start until it has applied an entry, and refuses to start with
+        // others.
+        // A quorum that cannot form because of a wrong list could then not be corrected.
+        Files.deleteIfExists(members.ofRatis.resolveSibling(NodeFiles.FIRST_VOTERS));
         LogEntryProto stored = read(members.ofRatis);
+        if (snapshotIndex < 0) {
+            // The log has every change of the members.
+            if (stored == null) {
+                Files.deleteIfExists(members.ofRatis);
+            }
+            return null;
+        }
         LogEntryProto copy = read(members.copies.file(snapshotIndex));
         LogEntryProto right = newer(stored, copy);
         if (right == null && !inLog.isEmpty()) {

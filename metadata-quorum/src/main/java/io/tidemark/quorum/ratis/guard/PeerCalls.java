@@ -22,7 +22,7 @@ import org.apache.ratis.util.IOUtils;
 import org.apache.ratis.util.ProtoUtils;
 
 /**
- * Hands the calls of other controllers and of {@code Succession} to Ratis, one at a time (R7.104). Ratis 3.3.0 checks
+ * Hands the calls of other controllers and of {@code Succession} to Ratis, one at a time (R7.104). Ratis 3.3.1 checks
  * the term of an append under its lock, but changes the log after it has released the lock. A vote in between would
  * overlook entries that this controller then confirms, and a former leader's entries could replace those of the next
  * one. Thread-safe.

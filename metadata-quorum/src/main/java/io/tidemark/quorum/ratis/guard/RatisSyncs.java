@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 
 /**
- * Syncs what Ratis 3.3.0 leaves unsynced, before a controller promises anything that rests on it (R7.101). Ratis syncs
+ * Syncs what Ratis 3.3.1 leaves unsynced, before a controller promises anything that rests on it (R7.101). Ratis syncs
  * the content of its log and of its vote, but no directory and no snapshot that it receives. A failed sync ends the
  * node. Thread-safe.
  */

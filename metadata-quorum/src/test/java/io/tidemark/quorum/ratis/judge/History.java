@@ -70,7 +70,7 @@ final class History {
     }
 
     Leader leader() {
-        return leaders.get(leaders.size() - 1);
+        return leaders.getLast();
     }
 
     int commit() {
@@ -166,7 +166,7 @@ final class History {
 
     private ClusterImage image() {
         List<Entry> log = leader().log;
-        return log.isEmpty() ? ClusterImage.EMPTY : log.get(log.size() - 1).image;
+        return log.isEmpty() ? ClusterImage.EMPTY : log.getLast().image;
     }
 
     private TermIndex add(LogEntryProto.Builder proto, ClusterImage image) {

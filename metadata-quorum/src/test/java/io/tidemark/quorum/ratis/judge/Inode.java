@@ -100,7 +100,7 @@ sealed interface Inode {
         /** Called after the target has got the new name. */
         void movedAway(String name, Inode inode, Folder target) {
             movedAway.put(name, inode);
-            targets.put(target, target.states.get(target.states.size() - 1));
+            targets.put(target, target.states.getLast());
         }
 
         @Override

@@ -303,8 +303,7 @@ final class PlayedPeers implements Run {
         Leader leader = history.leader();
         StartLeaderElectionRequestProto request = StartLeaderElectionRequestProto.newBuilder()
                 .setServerRequest(header(leader.id()))
-                .setLeaderLastEntry(
-                        leader.log().get(leader.log().size() - 1).position().toProto())
+                .setLeaderLastEntry(leader.log().getLast().position().toProto())
                 .build();
         send(new Message(
                 "term " + leader.term() + " hands over",

@@ -138,7 +138,7 @@ final class RealQuorum implements Run {
                 kept.stream().filter(one -> one.id() != lastLeader).toList();
         chosen = switch (followers.isEmpty() ? "leader" : name) {
             case "leader" -> site.controllers().get(lastLeader);
-            case "newest" -> kept.get(kept.size() - 1);
+            case "newest" -> kept.getLast();
             case "same" -> chosen;
             default -> followers.get(Integer.parseInt(name) % followers.size());
         };
