@@ -40,7 +40,7 @@ record_classes() {
   archive=$(archive_of "$1")
   [[ $missing == no || ! -s $archive ]] || return 0
   echo "recording the classes that a ${1/cli/command} loads"
-  rm -f "$archive" "$CLASS_ARCHIVES/$1"-*.aot
+  rm -f "$CLASS_ARCHIVES/$1"-*.aot
   for attempt in 1 2; do
     # Uses a temporary name until the archive is complete, because a node may start meanwhile.
     run_node "$training/$1-$attempt" "$archive.$$" "$@"
@@ -57,9 +57,9 @@ record_classes() {
 # Runs a node in the directory $1, and records its classes in the file $2; the other arguments are those of
 # record_classes.
 run_node() {
-  local home=$1 archive=$2 port=$((20000 + RANDOM % 9000)) node record=("-XX:ArchiveClassesAtExit=$2") of_node=() of_client=()
+  local home=$1 archive=$2 port=$((20000 + RANDOM % 9000)) node of_node=() of_client=()
   # Cached machine code could crash on another processor, where an image runs.
-  [[ $JAVA_MAJOR -lt 25 ]] || record=("-XX:AOTCacheOutput=$archive" -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching)
+  local record=("-XX:AOTCacheOutput=$archive" -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching)
   shift 2
   while port_accepts 127.0.0.1 "$port" || port_accepts 127.0.0.1 "$((port + 1))"; do
     port=$((port + 2))

@@ -135,14 +135,32 @@ install_on() {
     over_ssh "$1" "new=$(far "$directory/versions")/.new-\$\$; mkdir -p \"\$new\" \
 && tar -xzf - -C \"\$new\" --strip-components=1 && mv \"\$new\" $place || { rm -rf \"\$new\"; exit 1; }" "$2" || return
   fi
-  over_ssh "$1" "cd $(far "$directory") && ln -sfn $(quoted "versions/$3") current.new && mv -fT current.new current" \
-    || return
-  over_ssh "$1" "$(prune_command "$directory" "$3")" || return
   for id in "${ids[@]}"; do
     [[ ${host[$id]} != "$1" ]] || mine+=("$id")
   done
+  over_ssh "$1" "$(java_check_command "$1" "$place" "${mine[@]}")" || return
+  over_ssh "$1" "cd $(far "$directory") && ln -sfn $(quoted "versions/$3") current.new && mv -fT current.new current" \
+    || return
+  over_ssh "$1" "$(prune_command "$directory" "$3")" || return
   cluster_there "$1" configure "${mine[@]}" || return
   [[ $dry_run == yes ]] || echo "$1: $3 is installed for node ${mine[*]}"
+}
+
+# Prints a command that fails unless the installation $2 on the host $1 runs on that host's Java, and on the Java in each
+# installed unit of the nodes "${@:3}". Otherwise a node that ends after this deploy could not start again.
+java_check_command() {
+  local data units id home
+  data=$(data_of "$1") units=$(for id in "${@:3}"; do unit_of "$id"; done) home=$(host_setting_of "$1" java_home)
+  cat <<COMMAND
+test -e $2/bin/tidemark || exit 0
+${home:+JAVA_HOME=$(quoted "$home")} bash $2/bin/tidemark version >/dev/null \\
+  || { echo 'the nodes keep their version; to choose a Java, set java_home in the line "host" of the inventory' >&2; exit 1; }
+for unit in ${units//$'\n'/ }; do
+  home=\$(systemctl show --value -p Environment \$unit 2>/dev/null | xargs -n 1 | sed -n 's/^JAVA_HOME=//p')
+  test -z "\$home" || JAVA_HOME=\$home bash $2/bin/tidemark version >/dev/null \\
+    || { echo "the nodes keep their version; change JAVA_HOME with: systemctl edit --full \$unit" >&2; exit 1; }
+done
+COMMAND
 }
 
 # Prints a command that removes old installations in $1. It keeps those that were deployed last, of which $2 is the

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Packs Tidemark with Kafka's tools, the drills and the manual. The plain tarball needs only bash and Java 17 or later.
+# Packs Tidemark with Kafka's tools, the drills and the manual. The plain tarball needs only bash and Java 25 or later.
 #
 # usage: scripts/dist.sh [--runtime [--jdk DIR]] [--deb | --junit | --image [--base BASE] | --chart] [--out FILE]
 #        scripts/dist.sh --release [--jdk DIR] [--base BASE] [--out FOLDER]
@@ -7,7 +7,7 @@
 #   --runtime    adds a Java of its own, and keeps only the native libraries of this platform
 #   --jdk DIR    the JDK that it is made from (default the newest of this Java and those in /usr/lib/jvm)
 #   --deb        makes a Debian package in place of the tarball
-#   --junit      makes the jar for tests with JUnit 5, and its POM beside it; "mvn install" installs both
+#   --junit      makes the jar for tests with JUnit 5 or 6, and its POM beside it; "mvn install" installs both
 #   --image      builds the Dockerfile with Buildah, into an OCI archive of localhost/tidemark:VERSION; implies --runtime
 #   --base BASE  the Debian below the image: another image, or a folder such as debootstrap makes, which needs no registry
 #   --chart      packs the Helm chart
@@ -91,7 +91,7 @@ own_commit >"$top/COMMIT"
 # The README's first steps need the sources, so the tarball has its own.
 cat >"$work/first-steps" <<STEPS
 
-This is the package of Tidemark $version. It needs bash$([[ $runtime == yes ]] || echo " and Java 17 or later").
+This is the package of Tidemark $version. It needs bash$([[ $runtime == yes ]] || echo " and Java 25 or later").
 This runs one node until Ctrl-C:
 
     bin/tidemark standalone

@@ -343,11 +343,6 @@ jvm_options() {
   # A node that has just started then has more of the processor for its clients.
   JVM_OPTIONS+=(-XX:Tier3InvocationThreshold=60 -XX:Tier0InvokeNotifyFreqLog=6 -XX:Tier3LoadFeedback=100
     -XX:Tier4InvocationThreshold=15000 -XX:Tier4MinInvocationThreshold=2000 -XX:Tier4CompileThreshold=40000)
-  # Before Java 25 a thread updates the figures of jstat, by default twenty times a second.
-  [[ $JAVA_MAJOR -ge 25 ]] || JVM_OPTIONS+=(-XX:PerfDataSamplingInterval=1000)
-  # Older Java also stops all threads once a second to tidy compiled calls. The event loops then wait until every thread
-  # has had a processor.
-  [[ $JAVA_MAJOR -ge 25 ]] || JVM_OPTIONS+=(-XX:+UnlockDiagnosticVMOptions -XX:GuaranteedSafepointInterval=60000)
   # Below this size, loading a class never stops the node for a full collection. By default that happens at the first
   # use of a feature, and takes a tenth of a second.
   JVM_OPTIONS+=(-XX:MetaspaceSize=256m "${MEMORY_OPTIONS[@]}")
@@ -365,10 +360,10 @@ jvm_options() {
   JVM_OPTIONS+=(-Dio.netty.jfr.enabled=false)
   # After an OutOfMemoryError some threads may be dead, so the node must end completely.
   JVM_OPTIONS+=(-XX:+ExitOnOutOfMemoryError)
-  archive_options "$1" "${JVM_OPTIONS[*]}"
+  archive_options "$1"
   JVM_OPTIONS+=("${ARCHIVE_OPTIONS[@]}")
   # A node warns if its role has an archive that Java has not taken (io.tidemark.node.ClassArchive).
-  for word in ${CLASS_ARCHIVES:+"$CLASS_ARCHIVES/$1".jsa "$CLASS_ARCHIVES/$1"-*.aot}; do
+  for word in ${CLASS_ARCHIVES:+"$CLASS_ARCHIVES/$1"-*.aot}; do
     [[ ! -s $word ]] || { JVM_OPTIONS+=("-Dtidemark.class.archive=$1"); break; }
   done
   # Java would write the report of its crash to the working directory. An option of the user follows, and wins.

@@ -163,5 +163,5 @@ roll() {
     printf '%-6s %-11s %s\n' "$id" "${role[$id]}" "${told[$id]:-not restarted}"
   done
   [[ -z $problem ]] || die "$problem"
-  echo "rolled ${#order[@]} nodes in $((SECONDS - begun)) s"
+  echo "rolled ${#order[@]} node${order[1]:+s} in $((SECONDS - begun)) s"
 }

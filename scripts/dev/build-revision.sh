@@ -36,7 +36,8 @@ sources=$(mktemp -d)
 trap 'rm -rf "$sources"' EXIT
 git -C "$ROOT" archive "$revision" pom.xml .mvn shared-model metadata-quorum broker-node | tar -x -C "$sources"
 # Neither its tests are compiled nor its code is checked: a revision that was committed has passed both.
-sed -i '/-Xplugin:ErrorProne/d' "$sources/pom.xml"
+# A later JDK has warnings that the revision's own did not have.
+sed -i '/-Xplugin:ErrorProne/d; /-Werror/d' "$sources/pom.xml"
 export MAVEN_OPTS="-XX:TieredStopAtLevel=1 ${MAVEN_OPTS:-}"
 (cd "$sources" && mvn -B -q -Dmaven.test.skip=true -Dspotless.check.skip=true test-compile jar:jar \
   dependency:copy-dependencies@lib -DincludeScope=runtime -pl broker-node -am) || die "the build of revision $revision failed"

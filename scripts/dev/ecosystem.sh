@@ -6,7 +6,7 @@
 #
 #   --flink           runs Flink too, which is left out by default
 #   --only PROGRAM    spring, spring-transactions, streams, streams-group, connect, mirror, flink or registry; may be
-#                     repeated. The last one runs Apicurio Registry, and needs npm and Java 21
+#                     repeated. The last one runs Apicurio Registry, and needs npm
 #   --out FILE        runs all programs and writes the table of results to FILE (docs/internals/libraries.md is made so)
 #   --inventory FILE  another cluster than config/local-3x3.conf; it is started in a temporary directory and removed
 #   --keep DIR        where logs go (default: target/ecosystem)

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Tests docs/examples/billing outside the sources, with the jar that "mvn install" puts into the local repository. Its
-# tests must pass with an old and the newest client, and each of its planted bugs must fail the test that is meant for it.
+# tests must pass with an old and the newest client and JUnit. Each of its planted bugs must fail the test that is meant for it.
 #
 # usage: scripts/dev/junit-sample.sh [--runs N] [--installed]
 #
@@ -38,11 +38,13 @@ failed() {
   die "$*"
 }
 
-for client in 3.0.2 4.4.0; do
+for versions in 3.0.2/5.14.4 4.4.0/6.1.3; do
+  client=${versions%/*} junit=${versions#*/}
   for ((run = 1; run <= runs; run++)); do
-    { tests "-Dkafka.version=$client" && grep -q 'Tests run: 5, Failures: 0' output; } || failed "run $run with $client failed"
+    { tests "-Dkafka.version=$client" "-Djunit.version=$junit" && grep -q 'Tests run: 5, Failures: 0' output; } \
+      || failed "run $run with $client failed"
   done
-  echo "kafka-clients $client: passed"
+  echo "kafka-clients $client and JUnit $junit: passed"
 done
 compgen -G 'cache/*/*.classes' >/dev/null || failed "no classes were recorded"
 

@@ -14,9 +14,9 @@ source "$(dirname "$0")/../lib.sh"
 
 NAMES=(git kcat kafka-python confluent-kafka kafkajs oidc-provider java-3 hosts sshd slow-disks small-disks faketime
   browser browser-driver prometheus sslscan prlimit containers images cgroups shells loop-devices helm kubernetes
-  seaweedfs s3proxy power-cuts node python sarama newer-java ipv6 xfs systemd)
+  seaweedfs s3proxy power-cuts node python sarama ipv6 xfs systemd)
 KAFKAJS_VERSION=2.2.4
-OIDC_PROVIDER_VERSION=8.8.1
+OIDC_PROVIDER_VERSION=9.17.0
 JAVA_3_VERSION=3.9.1
 S3PROXY_VERSION=2.6.0
 # Not below target: "mvn clean" must not remove it.
@@ -73,7 +73,7 @@ check() {
     kcat) command -v kcat >/dev/null || return $MISSING ;;
     kafka-python) /usr/bin/python3 -c 'import kafka' 2>/dev/null || return $MISSING ;;
     confluent-kafka) /usr/bin/python3 -c 'import confluent_kafka' 2>/dev/null || return $MISSING ;;
-    node) hash node npm 2>/dev/null || return $MISSING ;;
+    node) hash node npm 2>/dev/null && [[ $(node -p 'parseInt(process.versions.node)') -ge 26 ]] || return $MISSING ;;
     python) /usr/bin/python3 -c 'import socket' 2>/dev/null || return $MISSING ;;
     kafkajs) has_kafkajs || return $MISSING ;;
     oidc-provider) command -v node >/dev/null && [[ -d $CACHE/$1/node_modules/$1 ]] || return $MISSING ;;
@@ -102,7 +102,6 @@ check() {
       ;;
     ipv6) grep -qs '^0*1 ' /proc/net/if_inet6 || return $NOT_ALLOWED ;;
     sarama) command -v go >/dev/null && [[ -d /usr/share/gocode/src/github.com/Shopify/sarama ]] || return $MISSING ;;
-    newer-java) [[ -x $CACHE/java-21/lib/jvm/bin/java && -x $CACHE/java-25/lib/jvm/bin/java ]] || return $MISSING ;;
     systemd)
       hash systemd-nspawn ssh 2>/dev/null || return $MISSING
       check containers || return
@@ -153,7 +152,7 @@ install_prometheus() {
 install_from_maven() {
   require_maven
   mkdir -p "$1"
-  (cd "$1" && mvn -B -q -Dstyle.color=never org.apache.maven.plugins:maven-dependency-plugin:3.9.0:copy \
+  (cd "$1" && mvn -B -q -Dstyle.color=never org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy \
     "-Dartifact=$2" -Dmdep.stripVersion "-DoutputDirectory=$PWD")
 }
 
@@ -189,7 +188,7 @@ install_chosen() {
   spare kcat || check kcat || packages+=(kcat)
   spare kafka-python || check kafka-python || packages+=(python3-kafka)
   spare confluent-kafka || check confluent-kafka || packages+=(python3-confluent-kafka)
-  spare node kafkajs oidc-provider || check node || packages+=(nodejs npm)
+  spare node kafkajs oidc-provider || check node || die "missing: Node.js 26 or later with npm, from https://nodejs.org"
   spare hosts containers systemd || command -v ip >/dev/null || packages+=(iproute2)
   spare hosts python systemd || check python || packages+=(python3-minimal)
   spare sshd systemd || check sshd || packages+=(openssh-server openssh-client)
@@ -225,10 +224,6 @@ install_chosen() {
   spare s3proxy || check s3proxy \
     || install_from_maven "$CACHE/s3proxy" "org.gaul:s3proxy:$S3PROXY_VERSION:jar:jar-with-dependencies"
   spare seaweedfs || check seaweedfs || install_from_conda_forge seaweedfs seaweedfs=4.18
-  if ! spare newer-java && ! check newer-java; then
-    install_from_conda_forge java-21 openjdk=21
-    install_from_conda_forge java-25 openjdk=25
-  fi
   spare helm || check helm || install_from_conda_forge helm kubernetes-helm=4
 }
 

@@ -10,7 +10,7 @@
   <properties>
     <kafka.version>4.4.0</kafka.version>
     <!-- Kafka brings slf4j 1.7, so this is the 1.x binding. -->
-    <log4j.version>2.25.3</log4j.version>
+    <log4j.version>2.26.1</log4j.version>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>
 

@@ -3,9 +3,9 @@
 
 PARTS=$ROOT/scripts/package
 
-# Log4j needs java.desktop. Before Java 22, TLS needs jdk.crypto.ec.
+# Log4j needs java.desktop.
 MODULES=(java.{base,desktop,instrument,logging,management,naming,net.http,security.jgss,security.sasl,sql,xml}
-  jdk.{crypto.ec,httpserver,jcmd,jdwp.agent,jfr,management,management.agent,naming.dns,net,security.auth,security.jgss}
+  jdk.{httpserver,jcmd,jdwp.agent,jfr,management,management.agent,naming.dns,net,security.auth,security.jgss}
   jdk.unsupported)
 
 # Kafka's tools need these jars besides those of a node.
@@ -66,7 +66,7 @@ add_runtime() {
 }
 
 pack_deb() {
-  local tree=$work/deb needs_java=', default-jre-headless (>= 2:1.17) | java17-runtime-headless' level=1
+  local tree=$work/deb needs_java=', default-jre-headless (>= 2:1.25) | java25-runtime-headless' level=1
   [[ $runtime == no ]] || needs_java='' level=6
   umask 022
   mkdir -p "$tree"/{DEBIAN,etc/{default,tidemark},lib/systemd/{system,system-generators},usr/{bin,lib}} \

@@ -10,9 +10,9 @@
   <properties>
     <!-- The newest that Maven finds of all of them, connect-mirror included. -->
     <kafka.version>4.3.2</kafka.version>
-    <spring-kafka.version>4.2.0</spring-kafka.version>
+    <spring-kafka.version>4.2.1</spring-kafka.version>
     <!-- Kafka brings slf4j 1.7, so this is the 1.x binding. -->
-    <log4j.version>2.25.3</log4j.version>
+    <log4j.version>2.26.1</log4j.version>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>
 

@@ -11,7 +11,7 @@
     <!-- The newest connector, and the Flink that it is made for. -->
     <connector.version>5.0.0-2.2</connector.version>
     <flink.version>2.2.1</flink.version>
-    <log4j.version>2.25.3</log4j.version>
+    <log4j.version>2.26.1</log4j.version>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>
 

@@ -67,7 +67,7 @@ start client "$image" client sleep infinity
 for name in "${NODES[@]}"; do await_log "$name" 'Transitioning from RECOVERY to RUNNING'; done
 in_sync "${NODES[@]}"
 prints '^1000$' call kafka-1 id -u
-prints '-Xmx256m.*-XX:(AOTCache|SharedArchiveFile)=' call kafka-1 xargs -0 -a /proc/1/cmdline
+prints '-Xmx256m.*-XX:AOTCache=' call kafka-1 xargs -0 -a /proc/1/cmdline
 prints 'processors: 1' cat kafka-1.log
 prints kafka-3 call client wget -qO- --header 'X-Tidemark-Console: 1' http://kafka-1:13092/api/v1/cluster
 ! grep '^warning' kafka-?.log || fail "a node objects to its variables"

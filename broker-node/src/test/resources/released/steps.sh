@@ -91,7 +91,7 @@ copy() {
   [[ ! -d $ROOT/scripts/dev ]] || cp "$ROOT"/scripts/dev/*.sh scripts/dev
   cp "$ROOT"/scripts/kafka-tools/pom.xml scripts/kafka-tools
   touch scripts/kafka-tools/target/.fetched broker-node/target/test.classpath
-  stand-in bin/java 'echo version \"17\" "$@"'
+  stand-in bin/java 'echo version \"25\" "$@"'
   stand-in bin/javac :
   stand-in bin/mvn 'echo mvn "$@"'
   stand-in scripts/class-archives.sh :
@@ -160,7 +160,7 @@ report-of-bench() {
   stand-in bin/java 'case $* in
     *.BenchMain*) while [[ ${1:?} != --out ]]; do shift; done; cp figures.tsv "$2" ;;
     *.ReportMain*) exec "$REAL_JAVA" "$@" ;;
-    *) echo version \"17\" ;;
+    *) echo version \"25\" ;;
   esac'
   with-report bench.json bench --only bare --rounds 1 --memory 0 --data . --json bench.json || return
   for figure in "${figures[@]}"; do

@@ -53,6 +53,8 @@ final class ServerProcess {
                 "-XX:TieredStopAtLevel=1",
                 "-XX:MetaspaceSize=128m",
                 "-XX:+ExitOnOutOfMemoryError",
+                "--enable-native-access=ALL-UNNAMED",
+                "--sun-misc-unsafe-memory-access=allow",
                 "-Xms128m",
                 "-Xmx1g",
                 "-Dio.netty.jfr.enabled=false",

@@ -20,8 +20,6 @@ public enum TestSoftware {
     KAFKAJS("kafkajs"),
     /** Go, and its client of that name. */
     SARAMA("sarama"),
-    /** Java 21 and 25. */
-    NEWER_JAVA("newer-java"),
     /** The loopback address of IPv6. */
     IPV6("ipv6"),
     /** XFS on loop devices. */

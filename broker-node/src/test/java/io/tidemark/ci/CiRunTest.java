@@ -75,7 +75,7 @@ class CiRunTest {
         write("module/src/test/java/io/tidemark/a/Helper.java", "TestSoftware.require(TestSoftware.JAVA_3)");
         write("module/src/test/java/io/tidemark/b/FastTest.java", "@Tag(\"core\")");
         // The classes that choose the parts are compiled already.
-        program("bin/javac", "[[ $1 != -version ]] || echo javac 17.0.1");
+        program("bin/javac", "[[ $1 != -version ]] || echo javac 25.0.1");
         Files.createSymbolicLink(
                 Files.createDirectories(root.resolve("target")).resolve("ci-plan"),
                 Path.of("target/test-classes").toAbsolutePath());

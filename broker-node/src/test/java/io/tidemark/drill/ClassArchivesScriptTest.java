@@ -1,6 +1,7 @@
 package io.tidemark.drill;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.InstanceOfAssertFactories.PATH;
 
 import io.tidemark.drill.ScriptsTest.Result;
 import io.tidemark.quorum.app.ControllerMain;
@@ -11,6 +12,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import net.jpountz.lz4.LZ4Factory;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -41,7 +43,9 @@ class ClassArchivesScriptTest {
         Result result = record("if [ -e ../tried ]; then echo classes >\"$archive\"; else touch ../tried; fi");
         assertThat(result.status()).isZero();
         assertThat(result.err()).isEmpty();
-        assertThat(installation.resolve("archives/controller.jsa")).hasContent("classes\n");
+        try (Stream<Path> archives = Files.list(installation.resolve("archives"))) {
+            assertThat(archives).singleElement(PATH).hasContent("classes\n");
+        }
     }
 
     @Test
@@ -53,36 +57,16 @@ class ClassArchivesScriptTest {
         assertThat(installation.resolve("archives")).isEmptyDirectory();
     }
 
-    /** Java 17 aborts at some of its starts if it tracks native memory and has rejected an archive. */
-    @Test
-    void nodeThatTracksNativeMemoryGetsOnlyAnArchiveThatFits() throws Exception {
-        // This library has a small jar, and a main method that ends at once.
-        Path jar = installJarOf(LZ4Factory.class);
-        Files.createDirectories(installation.resolve("archives"));
-        withLibrary("\"$JAVA\" -XX:ArchiveClassesAtExit=\"$(archive_of broker)\" -cp \"$CLASS_PATH\" "
-                + LZ4Factory.class.getName());
-        List<String> variables = List.of(
-                "TIDEMARK_JVM_OPTS", "TIDEMARK_HEAP_OPTS", "JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS");
-        String tracking = "=-XX:NativeMemoryTracking=summary";
-        assertThat(variables)
-                .allSatisfy(name -> assertThat(brokerOptions(name + tracking)).contains("broker.jsa"));
-
-        Files.setLastModifiedTime(jar, FileTime.fromMillis(1_000_000));
-        assertThat(variables)
-                .allSatisfy(name -> assertThat(brokerOptions(name + tracking)).doesNotContain("broker.jsa"));
-        assertThat(brokerOptions("TIDEMARK_JVM_OPTS="))
-                .as("other nodes leave the check to their own Java")
-                .contains("broker.jsa");
-    }
-
     @Test
     void nodeWarnsOfAnArchiveThatDoesNotFit() throws Exception {
+        // This library has a small jar, and a main method that ends at once.
         Path jar = installJarOf(LZ4Factory.class);
         String warning = "warning: the class archive of the controller does not fit";
         assertThat(startOfAController()).doesNotContain(warning);
         Files.createDirectories(installation.resolve("archives"));
-        withLibrary("\"$JAVA\" -XX:ArchiveClassesAtExit=\"$(archive_of controller)\" -cp \"$CLASS_PATH\" "
-                + LZ4Factory.class.getName());
+        withLibrary(
+                "\"$JAVA\" \"${LIBRARY_OPTIONS[@]}\" -XX:+UseSerialGC -XX:AOTCacheOutput=\"$(archive_of controller)\" -cp \"$CLASS_PATH\" "
+                        + LZ4Factory.class.getName());
         assertThat(startOfAController()).doesNotContain(warning);
         Files.setLastModifiedTime(jar, FileTime.fromMillis(1_000_000));
         assertThat(startOfAController()).contains(warning, "tidemark cache");
@@ -111,16 +95,12 @@ class ClassArchivesScriptTest {
         return Files.copy(Path.of(jar.toURI()), installation.resolve("lib/program.jar"));
     }
 
-    private String brokerOptions(String assignment) throws Exception {
-        return withLibrary("export " + assignment + "; jvm_options broker logs; echo \"${JVM_OPTIONS[*]}\"");
-    }
-
-    /** Runs commands with lib.sh and the real Java, which counts as 17 so that it gets that kind of archive. */
+    /** Runs commands with lib.sh and the real Java. */
     private String withLibrary(String commands) throws Exception {
         Result result = ScriptsTest.run(
                 List.of(
                         "-euc",
-                        "source \"$0\"; require_java; require_class_path; JAVA_MAJOR=17; " + commands,
+                        "source \"$0\"; require_java; require_class_path; " + commands,
                         installation.resolve("bin/lib.sh").toString()),
                 Map.of("JAVA_HOME", System.getProperty("java.home")));
         assertThat(result.status()).as(result.out() + result.err()).isZero();
@@ -137,8 +117,8 @@ class ClassArchivesScriptTest {
                 java,
                 List.of(
                         "#!/bin/bash",
-                        "case \"$*\" in *-version*) echo 'openjdk version \"17.0.1\"' >&2; exit 0 ;; esac",
-                        "archive=$(sed -n 's/.*-XX:ArchiveClassesAtExit=\\([^ ]*\\).*/\\1/p' <<<\"$*\")",
+                        "case \"$*\" in *-version*) echo 'openjdk version \"25.0.1\"' >&2; exit 0 ;; esac",
+                        "archive=$(sed -n 's/.*-XX:AOTCacheOutput=\\([^ ]*\\).*/\\1/p' <<<\"$*\")",
                         "[ -n \"$archive\" ] || exit 0",
                         "cd \"$(dirname \"$archive\")\"",
                         node));

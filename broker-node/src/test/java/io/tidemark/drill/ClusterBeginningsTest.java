@@ -46,7 +46,7 @@ class ClusterBeginningsTest {
                 .formatted(root);
         standIn("ssh", "exec sh -c \"${!#}\"");
         standIn("java", JAVA.replace("REAL", System.getProperty("java.home")).replace("ROOT", root.toString()));
-        Files.writeString(root.resolve("release"), "JAVA_VERSION=\"17.0.1\"\n");
+        Files.writeString(root.resolve("release"), "JAVA_VERSION=\"25.0.1\"\n");
         Files.writeString(root.resolve("real"), "FormatMain\n");
         Path top = Files.createDirectory(root.resolve("package"));
         for (String folder : List.of("bin", "config", "docs", "lib", "broker-node", "metadata-quorum")) {

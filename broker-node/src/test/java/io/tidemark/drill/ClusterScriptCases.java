@@ -67,7 +67,7 @@ abstract class ClusterScriptCases {
                 "case \"$*\" in",
                 "  *-XshowSettings*) echo '    java.home = " + folder + "/jdk' >&2 ;;",
                 "esac",
-                "case \"$*\" in *-version*) echo 'openjdk version \"17.0.1\"' >&2; exit 0 ;; esac",
+                "case \"$*\" in *-version*) echo 'openjdk version \"25.0.1\"' >&2; exit 0 ;; esac",
                 "while [ $# -gt 0 ]; do case \"$1\" in io.tidemark.*) break ;; esac; shift; done",
                 "main=${1##*.}; shift",
                 "case \"$*\" in",
@@ -445,7 +445,7 @@ abstract class ClusterScriptCases {
         script(
                 "java",
                 "case \"$*\" in",
-                "  *-version* | *-XshowSettings*) echo 'openjdk version \"17.0.1\"' >&2 ;;",
+                "  *-version* | *-XshowSettings*) echo 'openjdk version \"25.0.1\"' >&2 ;;",
                 "  *node-102.properties) echo 'its disk is gone' >&2; echo >&2; exit 1 ;;",
                 "  *) sleep 5; : ;;",
                 "esac");
@@ -472,7 +472,7 @@ abstract class ClusterScriptCases {
     void errorNamesAFailureOfJavaItself(String failure, String reason) throws Exception {
         script(
                 "java",
-                "case \"$*\" in *-version* | *-XshowSettings*) echo 'openjdk version \"17.0.1\"' >&2; exit ;; esac",
+                "case \"$*\" in *-version* | *-XshowSettings*) echo 'openjdk version \"25.0.1\"' >&2; exit ;; esac",
                 "echo 'warning: the ports are open' >&2",
                 failure);
         environment.put("TIDEMARK_START_TIMEOUT_S", "60");
@@ -498,7 +498,7 @@ abstract class ClusterScriptCases {
                 "java",
                 "for last; do :; done",
                 "case \"$*\" in",
-                "  *-version* | *-XshowSettings*) echo 'openjdk version \"17.0.1\"' >&2; exit ;;",
+                "  *-version* | *-XshowSettings*) echo 'openjdk version \"25.0.1\"' >&2; exit ;;",
                 "esac",
                 "id=${last##*/node-}; id=${id%.properties}",
                 "[ $id = 102 ] || sleep 1",
@@ -764,7 +764,7 @@ abstract class ClusterScriptCases {
     void nodeStartsWithEmptyTemporaryFolderAndNoReserve() throws Exception {
         script(
                 "java",
-                "case \"$*\" in *-version*) echo 'openjdk version \"17.0.1\"' >&2; exit 0 ;; esac",
+                "case \"$*\" in *-version*) echo 'openjdk version \"25.0.1\"' >&2; exit 0 ;; esac",
                 "echo \"$ROCKSDB_SHAREDLIB_DIR $*\" >>'" + folder + "/asked'",
                 "exit 9");
         Path own = Files.createDirectories(data.resolve("tmp/node-1"));

@@ -20,7 +20,7 @@ class NodeVariablesTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             # variables | options | no options | warning
-            A=b | -Xmx512m -XX:+UseSerialGC -XX:GuaranteedSafepointInterval=60000 | -XX:+UseG1GC |
+            A=b | -Xmx512m -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED | -XX:+UseG1GC |
             KAFKA_HEAP_OPTS=-Xms1G -Xmx1G | -Xms1G -Xmx1G -XX:+UseSerialGC | -Xmx512m |
             KAFKA_HEAP_OPTS=-Xms6g -Xmx6g | -Xmx6g -XX:+UseG1GC -XX:MetaspaceSize=256m | -XX:+UseSerialGC -Xmn32m |
             KAFKA_HEAP_OPTS=-XX:MaxRAMPercentage=50 | -XX:+UseG1GC | -Xmx512m |
@@ -43,7 +43,7 @@ class NodeVariablesTest {
                 "#!/bin/sh\ncase \"$*\" in *-version) exec '" + System.getProperty("java.home")
                         + "/bin/java' \"$@\" ;; esac\nprintf '%s\\n' \"$@\"\n");
         assertThat(java.toFile().setExecutable(true)).isTrue();
-        Files.writeString(folder.resolve("release"), "JAVA_VERSION=\"17\"");
+        Files.writeString(folder.resolve("release"), "JAVA_VERSION=\"25\"");
         Map<String, String> environment = new HashMap<>(
                 Map.of("JAVA_HOME", folder.toString(), "LOG_DIR", folder.toString(), "TIDEMARK_CLASSPATH", "none"));
         Stream.of(variables.split(";"))

@@ -121,7 +121,7 @@ class SharedInventoryTest {
     private Path standInJdk() throws IOException {
         Path jdk = Files.createDirectories(root.resolve("jdk/bin")).getParent();
         Files.move(root.resolve("bin/java"), jdk.resolve("bin/java"));
-        Files.writeString(jdk.resolve("release"), "JAVA_VERSION=\"17.0.1\"\n");
+        Files.writeString(jdk.resolve("release"), "JAVA_VERSION=\"25.0.1\"\n");
         return jdk;
     }
 

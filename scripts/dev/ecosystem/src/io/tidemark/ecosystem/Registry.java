@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.FutureTask;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
@@ -68,7 +67,7 @@ final class Registry implements Program {
 
     private Process start(Cluster cluster, Path work) throws IOException {
         Process registry = new ProcessBuilder(
-                        newJava(),
+                        System.getProperty("java.home") + "/bin/java",
                         "-Xmx512m",
                         "-XX:+UseSerialGC",
                         "-XX:TieredStopAtLevel=1",
@@ -88,18 +87,6 @@ final class Registry implements Program {
         Runtime.getRuntime().addShutdownHook(new Thread(registry::destroyForcibly));
         ask(url + "/subjects", null);
         return registry;
-    }
-
-    private static String newJava() throws IOException {
-        if (Runtime.version().feature() >= 21) {
-            return System.getProperty("java.home") + "/bin/java";
-        }
-        try (Stream<Path> homes = Files.list(Path.of("/usr/lib/jvm"))) {
-            return homes.map(java -> java + "/bin/java")
-                    .filter(java -> java.matches(".*-(2[1-9]|[3-9]\\d)-.*"))
-                    .findFirst()
-                    .orElseThrow(() -> new IOException("Apicurio Registry needs Java 21 or later; set JAVA_HOME"));
-        }
     }
 
     /** Writes target/recorded.json, of which the tests of io.tidemark.schema have a copy. */

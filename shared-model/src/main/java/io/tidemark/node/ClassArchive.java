@@ -21,7 +21,7 @@ public final class ClassArchive {
     private static final String ROLE = "tidemark.class.archive";
 
     /** Linux names the target of a link, so a node may have mapped the archive of another role. */
-    private static final Pattern ARCHIVE = Pattern.compile("/(broker|controller|cli)(\\.jsa|-\\d+\\.aot)");
+    private static final Pattern ARCHIVE = Pattern.compile("/(broker|controller|cli)-\\d+\\.aot");
 
     private ClassArchive() {}
 

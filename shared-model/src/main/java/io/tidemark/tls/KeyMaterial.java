@@ -147,7 +147,6 @@ public record KeyMaterial(
         if (key instanceof RSAKey secret && own().getPublicKey() instanceof RSAKey shown) {
             return secret.getModulus().equals(shown.getModulus());
         }
-        // Java 17 accepts no EdDSA signature of an empty message.
         byte[] message = own().getEncoded();
         Signature signature = Signature.getInstance(SIGNATURES.getOrDefault(key.getAlgorithm(), "SHA256withRSA"));
         signature.initSign(key);

@@ -87,9 +87,7 @@ final class PemKey {
             return new PKCS8EncodedKeySpec(block);
         }
         EncryptedPrivateKeyInfo info = new EncryptedPrivateKeyInfo(block);
-        // On Java 17, only the parameters of PBES2 name its cipher.
-        String algorithm =
-                info.getAlgName().equals("PBES2") ? info.getAlgParameters().toString() : info.getAlgName();
+        String algorithm = info.getAlgName();
         Cipher cipher = Cipher.getInstance(algorithm);
         cipher.init(
                 Cipher.DECRYPT_MODE,

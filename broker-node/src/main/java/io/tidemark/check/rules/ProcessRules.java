@@ -25,7 +25,7 @@ final class ProcessRules {
     /** A broker's jars, its index and the connections of a few hundred clients. */
     private static final int OTHER_FILES = 2_000;
 
-    private static final int OLDEST_JAVA = 17;
+    private static final int OLDEST_JAVA = 25;
 
     /** Every fourth version of Java gets fixes for years, and the others for six months. */
     private static final int JAVA_CYCLE = 4;
@@ -135,7 +135,7 @@ final class ProcessRules {
                         Survey.name(node),
                         measured,
                         "This version of Java gets fixes for only six months, and Tidemark was not tested on it.",
-                        "Use Java 17 or 25, or the package that brings its own.");
+                        "Use Java 25, or the package that brings its own.");
     }
 
     private static Finding certificate(NodeProfile node, NodeProfile.Certificate certificate, long nowMs) {

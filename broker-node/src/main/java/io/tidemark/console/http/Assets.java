@@ -33,8 +33,8 @@ final class Assets {
     private static final String PREACT = "/io/tidemark/console/preact/";
     private static final String UPLOT = "/META-INF/resources/webjars/uplot/1.6.30/";
     private static final Map<String, String> LIBRARIES = Map.of(
-            "/lib/preact.js", PREACT + "preact.module.js",
-            "/lib/hooks.js", PREACT + "hooks.module.js",
+            "/lib/preact.js", PREACT + "preact.mjs",
+            "/lib/hooks.js", PREACT + "hooks.mjs",
             "/lib/uplot.js", UPLOT + "dist/uPlot.iife.min.js",
             "/lib/uplot.css", UPLOT + "dist/uPlot.min.css");
     private static final Map<String, String> TYPES =

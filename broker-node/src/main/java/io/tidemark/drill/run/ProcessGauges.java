@@ -43,9 +43,7 @@ final class ProcessGauges {
     /** Throws DrillException if this machine has no jcmd. */
     static String requireTool() {
         return Tool.find("jcmd", System.getProperty("java.home") + "/bin")
-                .orElseThrow(
-                        () -> new DrillException(
-                                "a soak needs jcmd of a JDK on the PATH; on Debian: apt-get install -y openjdk-17-jdk-headless"))
+                .orElseThrow(() -> new DrillException("a soak needs jcmd of a JDK on the PATH"))
                 .toString();
     }
 

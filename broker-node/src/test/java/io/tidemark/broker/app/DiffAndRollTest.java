@@ -75,7 +75,7 @@ class DiffAndRollTest {
                 .contains("warning: a roll is pending", "the start of node 1;", "healthy as far as the nodes tell");
 
         inventory.remove("set broker ssl.key.password=geheim");
-        assertThat(cluster(0, "roll 1")).contains("rolled 1 nodes");
+        assertThat(cluster(0, "roll 1")).contains("rolled 1 node in");
         environment.put("TIDEMARK_JVM_OPTS", "-Dof.this.shell=1");
         assertThat(cluster(0, "diff --json")).startsWith("{\"equal\":true,\"restart\":[],");
         assertThat(cluster(

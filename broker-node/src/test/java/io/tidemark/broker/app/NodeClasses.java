@@ -141,7 +141,12 @@ public final class NodeClasses {
             throw new IllegalStateException(archives.output());
         }
         // The recorded node has both roles.
-        Files.createSymbolicLink(FOLDER.resolve("archives/controller.jsa"), Path.of("broker.jsa"));
+        try (Stream<Path> recorded = Files.list(FOLDER.resolve("archives"))) {
+            for (Path archive : recorded.toList()) {
+                String name = archive.getFileName().toString().replace("broker-", "controller-");
+                Files.createSymbolicLink(archive.resolveSibling(name), archive.getFileName());
+            }
+        }
     }
 
     private static void pack(Path classes, Path jar) throws IOException {

@@ -18,8 +18,6 @@ import org.apache.kafka.clients.producer.RecordMetadata;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Six processes lose a leader under writes, and are all restarted, on platforms that other tests do not use. The check of the cluster
@@ -35,18 +33,6 @@ class OtherPlatformsTest {
 
     private final Map<String, String> environment = new HashMap<>(NodeClasses.environment());
     private final Map<Long, String> acknowledged = new HashMap<>();
-
-    @ParameterizedTest
-    @ValueSource(ints = {21, 25})
-    void newerJava(int version) throws Exception {
-        TestSoftware.require(TestSoftware.NEWER_JAVA);
-        environment.put(
-                "JAVA_HOME",
-                TestSoftware.CACHE.resolve("java-" + version + "/lib/jvm").toString());
-        // The archives of the tests fit only their own Java.
-        environment.put("CLASS_ARCHIVES", "");
-        keepsAllRecords(ProcessCluster.unformatted(data), "on Java " + version);
-    }
 
     @Test
     void ipv6() throws Exception {

@@ -97,7 +97,7 @@ class SixHostsTest {
 
         long before = process(2);
         Run rolled = succeeds("roll", "2");
-        assertThat(rolled.output()).contains("node 2 is safe to stop", "rolled 1 nodes", "restarted, healthy after");
+        assertThat(rolled.output()).contains("node 2 is safe to stop", "rolled 1 node in", "restarted, healthy after");
         long after = process(2);
         assertThat(after).isNotEqualTo(before);
 
@@ -213,10 +213,10 @@ class SixHostsTest {
         for (String role : List.of("controller", "broker")) {
             int machine = role.equals("controller") ? 2 : 5;
             long node = role.equals("controller") ? process(machine, 102) : process(2);
-            Path archive = installation(machine).getParent().resolve("current/archives/" + role + ".jsa");
-            assertThat(archive).as(deployed).isNotEmptyFile();
-            assertThat(Files.readString(Path.of("/proc/" + node + "/cmdline")))
-                    .contains("-XX:SharedArchiveFile=" + archive.toRealPath());
+            Path archives = installation(machine).resolveSibling("current/archives");
+            assertThat(Files.readString(Path.of("/proc/" + node + "/maps")))
+                    .as(deployed)
+                    .contains(archives.toRealPath() + "/" + role + "-");
         }
     }
 

@@ -92,7 +92,7 @@ class RulesTest {
                 planted("warning swap broker 1", "vm.swappiness=1", c -> c.set(1, "/process/swapBytes", GIB)),
                 planted("warning cores broker 3", "two cores", c -> c.set(3, "/process/cores", 1)),
                 planted("warning open-files broker 1", "ulimit -Hn", c -> c.set(1, "/process/mostOpenFiles", 1_024)),
-                planted("warning java controller 103", "Java 17", c -> c.set(103, "/process/java", 23)),
+                planted("warning java controller 103", "Java 25", c -> c.set(103, "/process/java", 26)),
                 planted(
                         "warning certificate broker 1",
                         "rotate",

@@ -107,7 +107,14 @@ class TwoOperatorsTest {
 
         // The children live on, as nodes and kept connections do.
         first.descendants().forEach(started::add);
+        List<ProcessHandle> holders = first.descendants()
+                .filter(child -> child.info().commandLine().orElse("").contains("bash -s"))
+                .toList();
+        assertThat(holders).isNotEmpty();
         first.destroyForcibly().waitFor();
+        await().atMost(PATIENCE)
+                .until(() -> holders.stream()
+                        .allMatch(holder -> holder.info().command().isEmpty()));
         atWork("ben", "deploy --tarball tidemark.tar.gz");
     }
 
