@@ -234,11 +234,11 @@ class ClusterStatusTest {
     /** An empty first column is the cluster's default, and an empty last one means no warning. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-              | undo.retention.ms     | 1d      | 4 | '1d' is not a valid value
+              | undo.retention.ms     | 1d      | 4 | '''1d'' is not a valid value'
               | undo.retention.ms     | 1000    | 3 | raise the level
               | undo.retention.ms     | 1000    | 4 |
             1 | undo.retention.ms     | 1000    | 4 | only the whole cluster
-              | balance.mode          | ON      | 4 | 'ON' is not a valid value
+              | balance.mode          | ON      | 4 | '''ON'' is not a valid value'
               | balance.mode          | on      | 3 | raise the level
             1 | log.dir.balance.enable | no     | 4 | for broker 1
             1 | console.read.only     | true    | 4 | only from its file
