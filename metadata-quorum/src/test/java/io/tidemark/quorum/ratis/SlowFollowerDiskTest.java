@@ -1,6 +1,7 @@
 package io.tidemark.quorum.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.tidemark.config.QuorumVoter;
 import io.tidemark.model.metadata.QuorumCommand;
@@ -14,10 +15,13 @@ import java.util.concurrent.FutureTask;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto.SnapshotChunkProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.MetadataProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.LogProtoUtils;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -159,6 +163,32 @@ class SlowFollowerDiskTest {
                 .singleElement()
                 .asString()
                 .contains("index " + shared.getIndex() + ", which counts as committed");
+    }
+
+    @Test
+    void snapshotIsRefusedWhileAnEntryWithMembersIsApplied() throws IOException {
+        long term = shared.getTerm();
+        long index = shared.getIndex() + 1;
+        LogEntryProto members = LogProtoUtils.toLogEntryProto(follower.division().getRaftConf(), term, index);
+        InstallSnapshotRequestProto part = InstallSnapshotRequestProto.newBuilder()
+                .setServerRequest(PreVote.header(
+                        follower.division(), RatisProperties.peerId(leaderId), follower.division().getId()))
+                .setLeaderTerm(term)
+                .setSnapshotChunk(SnapshotChunkProto.newBuilder()
+                        .setTermIndex(TermIndex.valueOf(term, index + 10).toProto()))
+                .build();
+
+        // The thread that applies the entry needs this lock before it has finished.
+        synchronized (follower.machine().membersFile()) {
+            send(term, shared, index, members).join();
+
+            assertThatIOException()
+                    .isThrownBy(() -> follower.peerCalls().install(part))
+                    .withMessageContaining("still applies");
+        }
+
+        awaitApplied(index);
+        assertThat(quorum.failures()).isEmpty();
     }
 
     /** The thread of Ratis' own election can overwrite the file with its older term, and a full disk empties it. */

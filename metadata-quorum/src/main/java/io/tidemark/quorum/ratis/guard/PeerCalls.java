@@ -39,6 +39,9 @@ public final class PeerCalls {
     /** The answer to the last append that may have replaced entries. */
     private CompletableFuture<?> replacement = CompletableFuture.completedFuture(null);
 
+    /** Ends with all heartbeats so far. Ratis raises the commit index for them on another thread. */
+    private CompletableFuture<?> heartbeats = CompletableFuture.completedFuture(null);
+
     /** The log may hold entries that are not synced, whatever its flush index says. */
     private volatile boolean anAppendFailed;
 
@@ -57,14 +60,16 @@ public final class PeerCalls {
 
     /**
      * A snapshot waits for the unfinished appends. Ratis would drop their writes without an answer, and a follower
-     * with an unanswered append never stands for election.
+     * with an unanswered append never stands for election. It also waits for heartbeats, so that the commit index
+     * stands still while {@link ReceivedSnapshots} works.
      */
-    InstallSnapshotReplyProto install(InstallSnapshotRequestProto request) throws IOException {
+    public InstallSnapshotReplyProto install(InstallSnapshotRequestProto request) throws IOException {
         while (true) {
             CompletableFuture<?> obstacle;
             synchronized (this) {
                 obstacle = earlierAppends();
                 if (obstacle.isDone()) {
+                    awaitEnd(heartbeats);
                     return server.installSnapshot(request);
                 }
             }
@@ -108,6 +113,7 @@ public final class PeerCalls {
                 && unfinished.isEmpty()
                 && !anAppendFailed;
         CompletableFuture<AppendEntriesReplyProto> answer = server.appendEntriesAsync(bounded(request));
+        heartbeats = CompletableFuture.allOf(heartbeats, answer);
         if (!synced || divisionOf(request).getRaftLog().getFlushIndex() < last) {
             return answer;
         }

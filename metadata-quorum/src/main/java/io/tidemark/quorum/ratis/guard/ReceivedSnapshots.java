@@ -99,6 +99,11 @@ public final class ReceivedSnapshots {
                 || !machine.installation().isOver(machine.division().getInfo().getLastAppliedIndex())) {
             throw new IOException("the metadata log still waits for its disk");
         }
+        if (machine.division().getInfo().getLastAppliedIndex() < log.getLastCommittedIndex()) {
+            // Ratis writes the members of an applied entry and those of a snapshot through one temporary file, on two
+            // threads. It closes the server if the second thread takes the file away from the first.
+            throw new IOException("the controller still applies committed entries");
+        }
         if (!part.getSnapshotChunk().getDone()) {
             return ratis.installSnapshot(checked.build());
         }
