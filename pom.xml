@@ -44,7 +44,8 @@
     <prometheus.version>1.10.0</prometheus.version>
     <guava.version>33.8.0-jre</guava.version>
     <kafka.version>4.4.0</kafka.version>
-    <zstd.version>1.6.0-3</zstd.version>
+    <!-- The latest release that calls zstd through JNI. Later ones allocate objects for every batch (UnpackerTest). -->
+    <zstd.version>1.5.7-20</zstd.version>
     <lz4.version>1.17.1</lz4.version>
     <snappy.version>1.1.10.13</snappy.version>
     <netty.version>4.2.22.Final</netty.version>

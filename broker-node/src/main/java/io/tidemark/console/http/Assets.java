@@ -37,8 +37,17 @@ final class Assets {
             "/lib/hooks.js", PREACT + "hooks.mjs",
             "/lib/uplot.js", UPLOT + "dist/uPlot.iife.min.js",
             "/lib/uplot.css", UPLOT + "dist/uPlot.min.css");
-    private static final Map<String, String> TYPES =
-            Map.of("html", "text/html", "js", "text/javascript", "css", "text/css", "svg", "image/svg+xml");
+    private static final Map<String, String> TYPES = Map.of(
+            "html",
+            "text/html",
+            "js",
+            "text/javascript",
+            "mjs",
+            "text/javascript",
+            "css",
+            "text/css",
+            "svg",
+            "image/svg+xml");
 
     private record Asset(String type, byte[] plain, byte[] packed, String tag) {}
 

@@ -24,7 +24,7 @@ class TwoOperatorsTest {
     private static final String SSH = """
             #!/bin/bash
             host=${*: -2:1} command=${*: -1}
-            [[ $host != 192.0.2.3 ]] || { echo "No route to host" >&2; exit 255; }
+            [[ $host != 198.51.100.3 ]] || { echo "No route to host" >&2; exit 255; }
             mkdir -p "$MACHINES/$host" && cd "$MACHINES/$host"
             [[ $command != *"bash -s"* ]] || exec sh -c "$command"
             : >"$HOME/at-work"
@@ -92,9 +92,9 @@ class TwoOperatorsTest {
         Files.writeString(folder.resolve("tidemark.tar.gz"), "");
         Files.writeString(folder.resolve("shop.conf"), """
                 security none
-                101 controller 192.0.2.1 19093 c
-                1 broker 192.0.2.2 19092 b
-                2 broker 192.0.2.3 19092 b
+                101 controller 198.51.100.1 19093 c
+                1 broker 198.51.100.2 19092 b
+                2 broker 198.51.100.3 19092 b
                 """);
         Process first = atWork("anna", "deploy --tarball tidemark.tar.gz");
 

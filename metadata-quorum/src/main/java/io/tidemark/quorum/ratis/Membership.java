@@ -43,7 +43,9 @@ final class Membership {
      */
     void divisionClosed() {
         if (member && !closing && ended.compareAndSet(false, true)) {
-            fatal.fatal(excluded.get().orElse("the quorum's server closed unexpectedly; check its disk, and see its log"), null);
+            fatal.fatal(
+                    excluded.get().orElse("the quorum's server closed unexpectedly; check its disk, and see its log"),
+                    null);
         }
     }
 

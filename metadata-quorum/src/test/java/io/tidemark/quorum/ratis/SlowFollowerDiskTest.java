@@ -169,10 +169,13 @@ class SlowFollowerDiskTest {
     void snapshotIsRefusedWhileAnEntryWithMembersIsApplied() throws IOException {
         long term = shared.getTerm();
         long index = shared.getIndex() + 1;
-        LogEntryProto members = LogProtoUtils.toLogEntryProto(follower.division().getRaftConf(), term, index);
+        LogEntryProto members =
+                LogProtoUtils.toLogEntryProto(follower.division().getRaftConf(), term, index);
         InstallSnapshotRequestProto part = InstallSnapshotRequestProto.newBuilder()
                 .setServerRequest(PreVote.header(
-                        follower.division(), RatisProperties.peerId(leaderId), follower.division().getId()))
+                        follower.division(),
+                        RatisProperties.peerId(leaderId),
+                        follower.division().getId()))
                 .setLeaderTerm(term)
                 .setSnapshotChunk(SnapshotChunkProto.newBuilder()
                         .setTermIndex(TermIndex.valueOf(term, index + 10).toProto()))
