@@ -1,5 +1,6 @@
 package io.tidemark.quorum.ratis.guard;
 
+import org.apache.ratis.server.protocol.TermIndex;
 import io.tidemark.node.FileLookup;
 import io.tidemark.quorum.files.Folders;
 import io.tidemark.quorum.files.KeyframeFile;
@@ -32,6 +33,9 @@ public final class ReceivedSnapshots {
 
     /** The last part of the snapshot that Ratis is installing; set and read under the lock of {@link PeerCalls}. */
     private InstallSnapshotRequestProto lastPart;
+
+    /** The last entry of the newest snapshot that has arrived, or null; under the same lock. */
+    private TermIndex newest;
 
     ReceivedSnapshots(GuardedStateMachine machine) {
         this.machine = machine;
@@ -141,5 +145,14 @@ public final class ReceivedSnapshots {
         machine.syncs().snapshotReceived();
         machine.syncs().orEnd(() -> machine.membersFile().keep(index, members));
         machine.membersFile().applied(members);
+        newest = TermIndex.valueOf(lastPart.getSnapshotChunk().getTermIndex());
+    }
+
+    /**
+     * True if a received snapshot reaches beyond that entry. Ratis drops the log at once, but loads the snapshot on
+     * another thread. Until then it takes the snapshot before that one for the end of its log, and would vote by it.
+     */
+    boolean reachBeyond(TermIndex entry) {
+        return newest != null && newest.compareTo(entry) > 0;
     }
 }

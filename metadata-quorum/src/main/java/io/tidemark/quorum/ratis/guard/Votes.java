@@ -37,6 +37,7 @@ final class Votes {
         long term = request.getCandidateTerm();
         long ownTerm = Math.max(spentTerm, division.getInfo().getCurrentTerm());
         if (binds && term <= spentTerm
+                || machine.receivedSnapshots().reachBeyond(TermIndex.valueOf(request.getCandidateLastEntry()))
                 || machine.knownCommit().isAfter(TermIndex.valueOf(request.getCandidateLastEntry()))) {
             return answer(request, false, ownTerm);
         }
