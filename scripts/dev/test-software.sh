@@ -188,7 +188,6 @@ install_chosen() {
   spare kcat || check kcat || packages+=(kcat)
   spare kafka-python || check kafka-python || packages+=(python3-kafka)
   spare confluent-kafka || check confluent-kafka || packages+=(python3-confluent-kafka)
-  spare node kafkajs oidc-provider || check node || die "missing: Node.js 26 or later with npm, from https://nodejs.org"
   spare hosts containers systemd || command -v ip >/dev/null || packages+=(iproute2)
   spare hosts python systemd || check python || packages+=(python3-minimal)
   spare sshd systemd || check sshd || packages+=(openssh-server openssh-client)
@@ -213,6 +212,7 @@ install_chosen() {
     DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends "${packages[@]}"
   fi
   spare prometheus || check prometheus || install_prometheus
+  spare node kafkajs oidc-provider || check node || die "missing: Node.js 26 or later with npm, from https://nodejs.org"
   if ! spare kafkajs && ! has_kafkajs; then
     mkdir -p "$CLIENTS"
     npm install --silent --no-audit --no-fund --no-package-lock --prefix "$CLIENTS" "kafkajs@$KAFKAJS_VERSION"

@@ -41,7 +41,11 @@ public final class SecureTool {
     @Option(names = "--exchange", description = "has the answers of those machines, and takes the files for them")
     private Path exchange;
 
-    @Option(names = "--reload-ms", required = true, description = "the nodes' ssl.reload.interval.ms")
+    @Option(
+            names = "--reload-ms",
+            required = true,
+            scope = CommandLine.ScopeType.INHERIT,
+            description = "the nodes' ssl.reload.interval.ms")
     private long reloadMs;
 
     @Option(names = "--adopt", description = "writes the secret's file if only the operator's folder has the issuers")
