@@ -18,6 +18,7 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
 import org.apache.ratis.proto.netty.NettyProtos.RaftNettyServerRequestProto;
 import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 import org.awaitility.Awaitility;
@@ -107,6 +108,9 @@ class QuorumSyncTest {
                 .setServerRequest(PreVote.header(
                         server.division(), RatisProperties.peerId(candidate), RatisProperties.peerId(voter)))
                 .setCandidateTerm(server.status().term() + 1)
+                // A candidate that lacks a received snapshot is refused before anything is stored.
+                .setCandidateLastEntry(TermIndex.valueOf(server.status().term(), Integer.MAX_VALUE)
+                        .toProto())
                 .setPreVote(preVote)
                 .build();
         if (quorum.rpc() == QuorumRpc.NETTY) {
@@ -148,7 +152,7 @@ class QuorumSyncTest {
         try (Recording recording = new Recording()) {
             recording.enable("jdk.FileForce").withoutThreshold().withoutStackTrace();
             recording.start();
-            // Java 17's recorder pools repeated paths, and only a thread that has recorded before resets that pool for
+            // Java's recorder pools repeated paths, and only a thread that has recorded before resets that pool for
             // a new recording. Without this sync, one on a new thread could be recorded without its path.
             Folders.sync(folder);
             step.take();
