@@ -74,8 +74,7 @@ public final class Console implements AutoCloseable {
         } else if (request.path().equals(List.of("login", "sso"))) {
             return signOn(request).thenApply(answer -> Response.json(200, answer));
         }
-        Caller caller = entrance.caller(request)
-                .orElseThrow(() -> new Refusal(401, "there is no session, or it has ended; log in"));
+        Caller caller = entrance.caller(request).orElseThrow(() -> new Refusal(401, entrance.whyNoSession(request)));
         Routes.Route route = routes.find(request);
         if (config.readOnly() && !route.method().equals("GET")) {
             throw new Refusal(403, "this console changes nothing, because console.read.only is set");

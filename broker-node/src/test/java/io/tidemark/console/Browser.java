@@ -63,6 +63,38 @@ public final class Browser implements AutoCloseable {
                 Map.of("features", List.of(Map.of("name", "prefers-color-scheme", "value", scheme))));
     }
 
+    Browser in(String zone) {
+        driver.executeCdpCommand("Emulation.setTimezoneOverride", Map.of("timezoneId", zone));
+        return this;
+    }
+
+    /** Logs in a user whose password is its name. */
+    Browser logIn(String user) {
+        return open("overview").type("user", user).type("password", user + "\n").shows("Log out");
+    }
+
+    /** Clicks the button with that text, and returns the lines of the file that the browser saves. */
+    List<String> download(String button, Path file) throws IOException {
+        Files.deleteIfExists(file);
+        driver.executeCdpCommand(
+                "Browser.setDownloadBehavior",
+                Map.of("behavior", "allow", "downloadPath", file.getParent().toString()));
+        click(button).eventually(() -> assertThat(file).exists());
+        return Files.readAllLines(file);
+    }
+
+    /** Returns the texts of all elements that match. */
+    List<String> texts(String selector) {
+        List<?> found = (List<?>) driver.executeScript(
+                "return [...document.querySelectorAll(arguments[0])].map(one => one.textContent)", selector);
+        return found.stream().map(String.class::cast).toList();
+    }
+
+    /** Returns the commands that the view shows, or its dialog if one is open. */
+    List<String> commands() {
+        return texts(texts("dialog").isEmpty() ? ".command code" : "dialog .command code");
+    }
+
     Browser open(String view) {
         driver.get(address + "#/" + view);
         return this;

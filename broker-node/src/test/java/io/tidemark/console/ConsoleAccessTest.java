@@ -121,6 +121,7 @@ class ConsoleAccessTest {
                             "brokers/2/partitions",
                             "balance",
                             "balance/plan",
+                            "brokers/2/retirement",
                             "racks",
                             "mirrors",
                             "history",
@@ -141,6 +142,7 @@ class ConsoleAccessTest {
                                     .get(),
                             "topics/orders",
                             "topics/orders/charts",
+                            "topics/orders/bounds?partitions=0",
                             "topics/orders/partitions",
                             "topics/orders/partitions/0"),
                     reads(

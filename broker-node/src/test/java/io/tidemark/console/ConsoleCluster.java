@@ -7,13 +7,18 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tidemark.broker.app.BrokerCluster;
 import io.tidemark.broker.app.GroupClients;
 import io.tidemark.broker.storage.log.Segment;
+import io.tidemark.cli.CliMain;
+import io.tidemark.cli.common.Terminal;
 import io.tidemark.model.metadata.BackupOrder;
 import io.tidemark.model.metadata.OwnResource;
 import io.tidemark.node.OwnAdmin;
 import io.tidemark.quorum.FreePorts;
 import io.tidemark.tls.Certificates;
 import io.tidemark.tls.TestIssuer;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintStream;
 import java.net.http.HttpClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,6 +26,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
@@ -51,15 +57,21 @@ public final class ConsoleCluster implements AutoCloseable {
 
     /** @param ofFirst further settings of broker 1 */
     public ConsoleCluster(Path root, boolean secured, Map<String, String> ofFirst) throws Exception {
+        this(root, secured, 1, (id, keys) -> keys.putAll(id == 1 ? ofFirst : Map.of()));
+    }
+
+    /** @param adjust changes the settings of each broker */
+    ConsoleCluster(Path root, boolean secured, int controllers, BiConsumer<Integer, Map<String, String>> adjust)
+            throws Exception {
         TestIssuer issuer = new TestIssuer("nodes");
         tls = TestIssuer.keys(
                 "",
                 issuer.issue("broker", "127.0.0.1").writePem(root.resolve("key.pem")),
                 issuer.writePem(root.resolve("ca.pem")));
         List<Integer> ports = FreePorts.next(8);
-        brokers = new BrokerCluster(root, 1, 3, Map.of(), id -> {
-            Map<String, String> keys = new HashMap<>(id == 1 ? ofFirst : Map.of());
-            keys.putAll(secured ? secured(ports.get(id), ports.get(4 + id)) : Map.of());
+        brokers = new BrokerCluster(root, controllers, 3, Map.of(), id -> {
+            Map<String, String> keys = new HashMap<>(secured ? secured(ports.get(id), ports.get(4 + id)) : Map.of());
+            adjust.accept(id, keys);
             return keys;
         });
         admin = GroupClients.admin(brokers);
@@ -158,6 +170,23 @@ public final class ConsoleCluster implements AutoCloseable {
                         group, Map.of(new TopicPartition(topic, partition), new OffsetAndMetadata(offset)))
                 .all()
                 .get();
+    }
+
+    /** Runs a line of a shell that begins with tidemark, as a super user. Returns the output, and then the notes. */
+    List<String> run(String line) throws IOException {
+        Process words = new ProcessBuilder("bash", "-c", "tidemark() { printf '%s\\0' \"$@\"; }; " + line).start();
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        ByteArrayOutputStream notes = new ByteArrayOutputStream();
+        Terminal terminal = new Terminal(
+                InputStream.nullInputStream(),
+                new PrintStream(out, true, UTF_8),
+                new PrintStream(notes, true, UTF_8),
+                Map.of("TIDEMARK_BOOTSTRAP", brokers.bootstrap()),
+                false,
+                false);
+        int status = CliMain.run(terminal, new String(words.getInputStream().readAllBytes(), UTF_8).split("\0"));
+        assertThat(status).as("%s: %s", line, notes).isZero();
+        return List.of(out.toString(UTF_8), notes.toString(UTF_8));
     }
 
     void noteBackup(long timeMs, long intervalMs) throws Exception {

@@ -362,7 +362,7 @@ class DailyTasksTest {
                 .type("user", "*")
                 .fits("tasks-set-quota")
                 .type("client-id", "loader\n")
-                .shows("each user", "client-id loader", "5 MB/s")
+                .shows("each user", "client-id loader", "4.8 MiB/s")
                 .fits("tasks-quotas");
         browser.click("Remove").shows("Remove this quota").click("Remove").shows("No quotas");
     }

@@ -133,18 +133,18 @@ class SchemasInConsoleTest {
             browser.open("topics/orders/records")
                     .type("contains", "4711")
                     .click("Search")
-                    .shows("Download 4 records", "could not decode 1 record", registry.json());
+                    .shows("4 records found", "could not decode 1 record", registry.json());
             browser.click(By.cssSelector("details.record summary")).shows("Avro, schema ", "\"name\": \"Änne\"");
             browser.click("number").showsIn("details.record summary", "-90210").fits("schemas");
             browser.click("schema").showsIn("pre", "timestamp-millis");
             browser.type("contains", "\"id\": 4711")
                     .click("Search")
                     .shows("No record matches", "Case and blanks count", "--registry")
-                    .shows("grep -F -e '\\\"id\\\": 4711' -e '\"id\": 4711'");
+                    .shows("--contains='\"id\": 4711'");
             browser.open("groups").shows("No groups", "if you may describe it");
             browser.look(390, "dark");
             browser.open("topics/orders/records?from=4")
-                    .shows("Download 3 records")
+                    .shows("3 records read")
                     .click(By.cssSelector("details.record summary"));
             browser.shows("79 74 69 63 73 00 00 00  ytics...", "the registry does not have it")
                     .fits("schemas-hex");

@@ -3,6 +3,7 @@ package io.tidemark.node;
 import com.google.common.base.Ascii;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
 import java.util.function.Function;
 
 /**
@@ -18,14 +19,29 @@ public record Position(long offset, Moment time) {
     public static final Position START = new Position(Long.MIN_VALUE, null);
     public static final Position END = new Position(Long.MAX_VALUE, null);
 
+    private static final DateTimeFormatter DAY_AND_TIME = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss");
+
+    /** Where a time lies among the records of all partitions in question. */
+    public enum Place {
+        BEFORE,
+        INSIDE,
+        BEHIND;
+
+        /** Each argument is true if the time has led to that end of every log. */
+        public static Place of(boolean atStart, boolean atEnd) {
+            return atEnd ? BEHIND : atStart ? BEFORE : INSIDE;
+        }
+    }
+
     /** @param refusal makes the exception for a text that is no position */
     public static Position parse(String text, ZoneId zone, Function<String, RuntimeException> refusal) {
+        String number = Amounts.withoutCommas(text);
         return switch (Ascii.toLowerCase(text)) {
             case "start", "beginning", "earliest" -> START;
             case "end", "latest" -> END;
             default ->
-                text.matches("\\d{1,18}|-[1-9]\\d{0,17}")
-                        ? new Position(Long.parseLong(text), null)
+                number.matches("\\d{1,18}|-[1-9]\\d{0,17}")
+                        ? new Position(Long.parseLong(number), null)
                         : new Position(
                                 -1,
                                 Moment.parse(
@@ -43,6 +59,18 @@ public record Position(long offset, Moment time) {
 
     public boolean isInTheFuture() {
         return time != null && time.timeMs() > System.currentTimeMillis();
+    }
+
+    /** Says which moment this time is, and whether it misses the records. This position must be a time. */
+    public String timeInWords(ZoneId zone, Place place) {
+        String remark = switch (place) {
+            case BEFORE -> ", and no record is older";
+            case INSIDE -> "";
+            case BEHIND -> ", after the newest record";
+        };
+        return "the time is "
+                + DAY_AND_TIME.format(Instant.ofEpochMilli(time.timeMs()).atZone(zone)) + " (" + zone + ")"
+                + (isInTheFuture() ? ", which lies in the future" : remark);
     }
 
     /** Returns the first place behind a time: {@code --until 10:42} includes that minute. */

@@ -48,7 +48,7 @@ public final class Rates {
     /** Reads the value of one of Kafka's quotas: a number, or a rate with a unit if the quota counts bytes. */
     public static double quota(String name, String text) {
         try {
-            return new BigDecimal(text.strip()).doubleValue();
+            return new BigDecimal(Amounts.plainBytes(text.strip())).doubleValue();
         } catch (NumberFormatException e) {
             if (name.endsWith("_byte_rate")) {
                 return (double) parse(text);

@@ -47,8 +47,9 @@ public final class WhyPage implements Page {
     /**
      * @param ofBrokers false to omit how brokers have left, and the state of this one's machine and files
      * @param ofClients false to omit the slow requests, whose causes may name clients and quotas
+     * @param zone of the times in the text; null for that of this broker
      */
-    public record Wanted(String topic, int partition, boolean ofBrokers, boolean ofClients) {}
+    public record Wanted(String topic, int partition, boolean ofBrokers, boolean ofClients, String zone) {}
 
     /** The text of the page, in the parts that need different rights: by transactional id, and by share group. */
     public record Told(String role, String text, Map<String, String> transactions, Map<String, String> shareGroups) {
@@ -109,7 +110,7 @@ public final class WhyPage implements Page {
         if ("json".equals(query.get("format"))) {
             return json(topic, partition);
         }
-        Told told = tell(new Wanted(topic, partition, true, true));
+        Told told = tell(new Wanted(topic, partition, true, true, null));
         return Answer.text(told.role().equals("unknown") ? 404 : 200, told.words(any -> true, any -> true))
                 .with(ROLE, told.role());
     }
@@ -159,6 +160,7 @@ public final class WhyPage implements Page {
                     Map.of());
         }
         Standing standing = standing(state.id());
+        ZoneId zone = wanted.zone() == null ? ZoneId.systemDefault() : ZoneId.of(wanted.zone());
         Map<String, String> transactions = new LinkedHashMap<>();
         coordinated(wanted.topic(), state)
                 .forEach(one -> transactions.put(one.id(), "  as coordinator: " + one.words() + "\n"));
@@ -173,12 +175,14 @@ public final class WhyPage implements Page {
                         name,
                         state,
                         standing,
-                        wanted.ofBrokers() ? departures.in(cluster) : new Absences(cluster, Map.of(), ZoneOffset.UTC));
+                        wanted.ofBrokers()
+                                ? departures.in(cluster, zone)
+                                : new Absences(cluster, Map.of(), ZoneOffset.UTC));
         if (standing != null && standing.tier() != null) {
             text += indented(standing.tier().words(wanted.ofBrokers()));
         }
         text += indented(losses(cluster, wanted.topic(), state)
-                .map(loss -> loss.words(ZoneId.systemDefault()))
+                .map(loss -> loss.words(zone))
                 .toList());
         if (wanted.ofBrokers()) {
             text += indented(disk.map(known -> where(known, cluster)).stream().toList())

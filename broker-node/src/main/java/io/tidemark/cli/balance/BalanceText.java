@@ -63,10 +63,11 @@ final class BalanceText {
     static String summary(BalanceReport report) {
         long running =
                 report.moves().stream().filter(BalanceReport.Move::running).count();
+        String toCopy = Quantities.bytes(report.bytesLeft()) + " to copy";
         return report.moves().isEmpty()
-                ? "no move is planned"
+                ? (report.bytesLeft() > 0 ? toCopy + " in topics that you may not describe" : "no move is planned")
                 : Text.count(running, "move") + " running and "
-                        + (report.moves().size() - running) + " next, " + Quantities.bytes(report.bytesLeft())
-                        + " to copy in about " + Quantities.time(1_000 * Math.max(1, report.secondsLeft()));
+                        + (report.moves().size() - running) + " next, " + toCopy
+                        + " in about " + Quantities.time(1_000 * Math.max(1, report.secondsLeft()));
     }
 }

@@ -75,6 +75,9 @@ public final class Retire extends ClientCommand {
             checkOthers(before);
             return;
         }
+        before.retirementWarning(id)
+                .filter(_ -> !cancel)
+                .ifPresent(warning -> terminal.note("warning: " + warning + "; --cancel ends the retirement"));
         calls.order(OwnResource.BALANCE, cancel ? OwnResource.KEEP : OwnResource.RETIRE, id);
         if (!await) {
             print(
@@ -86,7 +89,7 @@ public final class Retire extends ClientCommand {
                                             + " --wait' finishes it")));
             return;
         }
-        own(before)
+        before.broker(id)
                 .filter(broker -> broker.replicas() > 0)
                 .ifPresent(broker -> terminal.note("broker " + id + " gives away "
                         + Text.count(broker.replicas(), "replica") + "; that goes on after Ctrl-C"));
@@ -141,10 +144,6 @@ public final class Retire extends ClientCommand {
         }
     }
 
-    private Optional<BalanceReport.Broker> own(BalanceReport report) {
-        return report.brokers().stream().filter(broker -> broker.id() == id).findFirst();
-    }
-
     private boolean isDone(OwnCalls calls, boolean mayRun) throws IOException {
         BalanceReport report;
         try {
@@ -153,15 +152,13 @@ public final class Retire extends ClientCommand {
             tell("the cluster does not answer; still waiting");
             return false;
         }
-        BalanceReport.Broker broker = own(report)
+        BalanceReport.Broker broker = report.broker(id)
                 .filter(BalanceReport.Broker::retiring)
                 .orElseThrow(() ->
                         new Failure("broker " + id + " no longer retires: somebody has cancelled or finished that"));
         state = Text.count(broker.replicas(), "replica") + " left; " + BalanceText.summary(report);
         if (broker.replicas() > 0) {
-            report.obstacles().stream()
-                    .filter(obstacle -> !obstacle.contains("evened out"))
-                    .forEach(this::tell);
+            report.obstaclesToRetirement().forEach(this::tell);
             return false;
         } else if (broker.present() && !mayRun) {
             tell("broker " + id + " is empty; stop it now, so that it can be unregistered");

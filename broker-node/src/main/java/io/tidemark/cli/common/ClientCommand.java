@@ -1,7 +1,10 @@
 package io.tidemark.cli.common;
 
+import com.google.common.base.Strings;
+import com.google.common.base.Throwables;
 import io.tidemark.config.HostPort;
 import io.tidemark.config.SavedText;
+import io.tidemark.node.UserNames;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +20,7 @@ import java.util.concurrent.Callable;
 import org.apache.kafka.clients.admin.DescribeClusterResult;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.errors.SaslAuthenticationException;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -96,6 +100,16 @@ public abstract class ClientCommand implements Callable<Integer> {
         checkUsage();
         try (Cluster cluster = Cluster.connect(settings(), "with -b HOST:PORT", timeout, terminal)) {
             run(cluster);
+        } catch (RuntimeException e) {
+            boolean ofAdmin = file == null
+                    && terminal.variable("TIDEMARK_COMMAND_CONFIG") == null
+                    && Strings.nullToEmpty(terminal.variable("TIDEMARK_FOUND_LOGIN"))
+                            .endsWith("/admin.properties");
+            if (ofAdmin
+                    && Throwables.getCausalChain(e).stream().anyMatch(SaslAuthenticationException.class::isInstance)) {
+                throw new Failure("the brokers refuse the login. " + UserNames.adminRemedy());
+            }
+            throw e;
         }
         return 0;
     }

@@ -3,6 +3,7 @@ package io.tidemark.cli.group;
 import io.tidemark.cli.common.Causes;
 import io.tidemark.cli.common.ClientCommand;
 import io.tidemark.cli.common.Cluster;
+import io.tidemark.cli.common.Failure;
 import io.tidemark.cli.common.Group;
 import io.tidemark.cli.common.Logs;
 import io.tidemark.cli.common.OwnCalls;
@@ -24,6 +25,7 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
@@ -39,12 +41,21 @@ final class GroupLag extends ClientCommand {
     @Parameters(paramLabel = "GROUP", description = "else all groups that read topics")
     private List<String> names = new ArrayList<>();
 
+    @Option(
+            names = {"-t", "--topic"},
+            paramLabel = "TOPIC",
+            description = "only the lag in this topic")
+    private String only;
+
     private final LagReport report = new LagReport();
     /** False once the cluster has failed to give verdicts, so that it is not asked again for each group. */
     private boolean givesVerdicts = true;
 
     @Override
     protected void run(Cluster cluster) {
+        if (only != null && !cluster.topicNames(true).contains(only)) {
+            throw Failure.unknown("topic", only, cluster.topicNames(true));
+        }
         names.forEach(name -> add(cluster, Group.named(cluster, name)));
         if (names.isEmpty()) {
             Group.all(cluster).stream()
@@ -58,6 +69,7 @@ final class GroupLag extends ClientCommand {
         Map<TopicPartition, MemberDescription> owners = group.owners();
         Set<String> topicNames = new TreeSet<>(group.topics());
         owners.keySet().forEach(partition -> topicNames.add(partition.topic()));
+        topicNames.removeIf(topic -> only != null && !only.equals(topic));
         List<TopicDescription> topics = cluster.topics(topicNames);
         Map<TopicPartition, PartitionPace> verdicts = verdicts(cluster, group);
         Logs logs = Logs.of(cluster, topics);

@@ -12,6 +12,7 @@ import io.tidemark.cli.common.Text;
 import io.tidemark.client.GroupOffsets;
 import io.tidemark.node.Position;
 import java.io.IOException;
+import java.time.ZoneId;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -19,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
@@ -77,7 +79,8 @@ final class GroupSeek extends ClientCommand {
         Map<TopicPartition, Long> old = group.map(Group::offsets).orElse(Map.of());
         Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
         Table table = new Table("topic", "partition", "before", "after", "skipped", "repeated");
-        Offsets.at(to, cluster, partitions, IsolationLevel.READ_COMMITTED).forEach((partition, offset) -> {
+        Map<TopicPartition, Long> targets = Offsets.at(to, cluster, partitions, IsolationLevel.READ_COMMITTED);
+        targets.forEach((partition, offset) -> {
             long moved = offset - old.getOrDefault(partition, offset);
             offsets.put(partition, new OffsetAndMetadata(offset));
             table.row(
@@ -88,6 +91,12 @@ final class GroupSeek extends ClientCommand {
                     Math.max(0, moved),
                     Math.max(0, -moved));
         });
+        if (to.time() != null) {
+            Predicate<Position> reached =
+                    end -> targets.equals(Offsets.at(end, cluster, partitions, IsolationLevel.READ_COMMITTED));
+            Position.Place place = Position.Place.of(reached.test(Position.START), reached.test(Position.END));
+            terminal.note(to.timeInWords(ZoneId.systemDefault(), place));
+        }
         confirmation.require(terminal, table.lines());
         cluster.groupOffsets().set(new GroupOffsets.Change(name, ofShareGroup, offsets), terminal::note);
         print(

@@ -47,6 +47,9 @@ abstract class LossCommand extends ClientCommand {
                 loss.time(ZoneId.systemDefault())));
         print(
                 losses.stream().map(PossibleLoss::json).toList(),
-                losses.isEmpty() ? List.of("there is no notice of records that may be missing") : table.lines());
+                losses.isEmpty()
+                        ? List.of(
+                                "there is no notice of records that may be missing in the topics that you may describe")
+                        : table.lines());
     }
 }

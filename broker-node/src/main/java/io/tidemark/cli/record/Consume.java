@@ -81,6 +81,9 @@ public final class Consume extends ClientCommand {
     private boolean uncommitted;
 
     @Mixin
+    private RecordFilter filter;
+
+    @Mixin
     private RecordFormat format;
 
     @Mixin
@@ -97,6 +100,10 @@ public final class Consume extends ClientCommand {
         if (group != null && choice.isGiven()) {
             throw Failure.ofUsage(
                     "--group and --partition exclude each other, because the group assigns the partitions");
+        }
+        if (group != null && filter.isGiven()) {
+            throw Failure.ofUsage(
+                    "--group excludes --key, --header and --contains, because the group would miss the other records");
         }
         if (json && format.isChosen()) {
             throw Failure.ofUsage(
@@ -171,6 +178,9 @@ public final class Consume extends ClientCommand {
                     break;
                 }
                 Decoding.Texts decoded = decoding.of(record, terminal);
+                if (!filter.accepts(record, decoded)) {
+                    continue;
+                }
                 if (json) {
                     terminal.out().println(RecordJson.of(record, decoded));
                 } else {

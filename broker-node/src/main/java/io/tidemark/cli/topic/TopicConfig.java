@@ -8,6 +8,7 @@ import io.tidemark.cli.common.Text;
 import io.tidemark.model.metadata.Deletion;
 import io.tidemark.model.metadata.Protection;
 import io.tidemark.model.metadata.RackSettings;
+import io.tidemark.node.Amounts;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -57,7 +58,9 @@ final class TopicConfig extends ClientCommand {
         Config before = cluster.await(cluster.config(ConfigResource.Type.TOPIC, name));
         Map<String, String> changes = new TreeMap<>();
         unset.forEach(key -> changes.put(key, null));
-        settings.stream().map(Text::pair).forEach(pair -> changes.put(pair.getKey(), pair.getValue()));
+        settings.stream()
+                .map(Text::pair)
+                .forEach(pair -> changes.put(pair.getKey(), stored(pair.getKey(), pair.getValue())));
         print(changes.isEmpty() ? shown(before) : changed(cluster, before, changes));
     }
 
@@ -88,5 +91,14 @@ final class TopicConfig extends ClientCommand {
                 .incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.TOPIC, name), edits))
                 .all());
         return table;
+    }
+
+    /** Reads a time or a size with its unit, such as retention.ms=7d. */
+    static String stored(String key, String typed) {
+        try {
+            return Amounts.ofSetting(key, typed);
+        } catch (IllegalArgumentException e) {
+            throw new Failure(e.getMessage());
+        }
     }
 }

@@ -1,5 +1,6 @@
 package io.tidemark.cli.topic;
 
+import com.google.common.collect.Maps;
 import io.tidemark.cli.common.ClientCommand;
 import io.tidemark.cli.common.Cluster;
 import io.tidemark.cli.common.Failure;
@@ -49,8 +50,8 @@ final class TopicCreate extends ClientCommand {
 
     @Override
     protected void run(Cluster cluster) {
-        NewTopic topic =
-                new NewTopic(name, Optional.ofNullable(partitions), Optional.ofNullable(replicas)).configs(settings);
+        NewTopic topic = new NewTopic(name, Optional.ofNullable(partitions), Optional.ofNullable(replicas))
+                .configs(Maps.transformEntries(settings, TopicConfig::stored));
         CreateTopicsResult result = cluster.admin.createTopics(List.of(topic));
         try {
             cluster.await(result.all());

@@ -105,7 +105,8 @@ record AccessApi(KafkaCalls kafka) {
                 kafka.here(),
                 new DescribeUserScramCredentialsRequest.Builder(new DescribeUserScramCredentialsRequestData()).build(),
                 DescribeUserScramCredentialsResponseData.class);
-        KafkaCalls.check("read the users", response.errorCode(), response.errorMessage());
+        KafkaCalls.check(
+                "read the users", "the right Describe on the cluster", response.errorCode(), response.errorMessage());
         Stream<Account> accounts = response.results().stream()
                 .map(row -> new Account(
                         row.user(),
@@ -123,7 +124,11 @@ record AccessApi(KafkaCalls kafka) {
                 kafka.here(),
                 new DescribeClientQuotasRequest.Builder(ClientQuotaFilter.all()).build(),
                 DescribeClientQuotasResponseData.class);
-        KafkaCalls.check("read the quotas", response.errorCode(), response.errorMessage());
+        KafkaCalls.check(
+                "read the quotas",
+                "the right DescribeConfigs on the cluster",
+                response.errorCode(),
+                response.errorMessage());
         Stream<Quota> quotas = response.entries().stream().flatMap(entry -> {
             String entity = entry.entity().stream()
                     .map(part -> part.entityName() == null

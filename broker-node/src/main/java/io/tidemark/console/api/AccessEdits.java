@@ -7,11 +7,15 @@ import io.tidemark.console.http.Request;
 import io.tidemark.model.metadata.Acl;
 import io.tidemark.model.metadata.ScramKeys;
 import io.tidemark.model.metadata.ScramUser;
+import io.tidemark.node.AclRules;
+import io.tidemark.node.KafkaAcls;
 import io.tidemark.node.Rates;
 import io.tidemark.node.ScramSecrets;
+import io.tidemark.node.UserNames;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.kafka.common.acl.AccessControlEntryFilter;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
@@ -63,11 +67,15 @@ record AccessEdits(KafkaCalls kafka) {
 
     Done addAcl(User user, Request request) {
         AclBinding acl = request.json(AccessApi.Rule.class).binding();
+        AclRules.flaw(KafkaAcls.of(acl)).ifPresent(flaw -> {
+            throw Refusal.badInput("the ACL would never match: " + flaw);
+        });
         CreateAclsRequestData data =
                 new CreateAclsRequestData().setCreations(List.of(CreateAclsRequest.aclCreation(acl)));
         kafka.change(user, kafka.here(), new CreateAclsRequest.Builder(data).build(), CreateAclsResponseData.class)
                 .results()
-                .forEach(row -> KafkaCalls.check("add the ACL", row.errorCode(), row.errorMessage()));
+                .forEach(row -> KafkaCalls.check(
+                        "add the ACL", "the right Alter on the cluster", row.errorCode(), row.errorMessage()));
         return new Done("added the ACL for " + acl.entry().principal());
     }
 
@@ -87,7 +95,7 @@ record AccessEdits(KafkaCalls kafka) {
                         user, kafka.here(), new DeleteAclsRequest.Builder(data).build(), DeleteAclsResponseData.class)
                 .filterResults()
                 .get(0);
-        KafkaCalls.check("remove ACLs", result.errorCode(), result.errorMessage());
+        KafkaCalls.check("remove ACLs", "the right Alter on the cluster", result.errorCode(), result.errorMessage());
         return result.matchingAcls().size();
     }
 
@@ -98,7 +106,10 @@ record AccessEdits(KafkaCalls kafka) {
         String name = AccessApi.given("name", wanted.name());
         String password = AccessApi.given("password", wanted.password());
         boolean exists = !credentials(user, name).isEmpty();
-        if (exists && !name.equals(wanted.confirm())) {
+        Optional<String> flaw = UserNames.flaw(name);
+        if (!exists && flaw.isPresent()) {
+            throw Refusal.badInput(flaw.get());
+        } else if (exists && !name.equals(wanted.confirm())) {
             throw new Refusal(409, "the user " + name + " exists; to replace its password, confirm its name");
         }
         for (byte mechanism : List.of(ScramUser.SHA_256, ScramUser.SHA_512)) {
@@ -112,7 +123,9 @@ record AccessEdits(KafkaCalls kafka) {
                             new ScramUser(name, mechanism), password, salt, ScramKeys.MIN_ITERATIONS));
             alter(user, new AlterUserScramCredentialsRequestData().setUpsertions(List.of(row)));
         }
-        return new Done((exists ? "replaced the password of " : "added the user ") + name);
+        return new Done((exists ? "replaced the password of " : "added the user ")
+                + name
+                + (exists && name.equals(UserNames.ADMIN) ? ". " + UserNames.adminRemedy() : ""));
     }
 
     /** Removes the ACLs first: that also stops the user's open connections, and a failed call can be repeated. */
@@ -176,7 +189,11 @@ record AccessEdits(KafkaCalls kafka) {
                         new AlterClientQuotasRequest.Builder(List.of(change), false).build(),
                         AlterClientQuotasResponseData.class)
                 .entries()
-                .forEach(row -> KafkaCalls.check("change the quota", row.errorCode(), row.errorMessage()));
+                .forEach(row -> KafkaCalls.check(
+                        "change the quota",
+                        "the right AlterConfigs on the cluster",
+                        row.errorCode(),
+                        row.errorMessage()));
         return new Done((quota.value() == null ? "removed" : "set") + " the quota " + quota.name());
     }
 }

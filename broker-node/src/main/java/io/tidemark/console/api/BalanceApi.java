@@ -4,6 +4,7 @@ import com.google.common.collect.Maps;
 import io.tidemark.broker.health.BrokerReport;
 import io.tidemark.console.cluster.OwnResources;
 import io.tidemark.console.cluster.User;
+import io.tidemark.console.http.Refusal;
 import io.tidemark.console.http.Request;
 import io.tidemark.model.metadata.BalanceReport;
 import io.tidemark.model.metadata.OwnResource;
@@ -16,7 +17,18 @@ import org.apache.kafka.common.acl.AclOperation;
  * retirement of a broker, which moves all replicas off it.
  */
 record BalanceApi(Sources sources) {
-    record Balance(Rows<Diagnosis.Line> moves) {}
+    /** @param hidden the number of moves in topics that the user may not describe */
+    record Balance(Rows<Diagnosis.Line> moves, int hidden) {}
+
+    /**
+     * The state of one broker's retirement.
+     *
+     * @param replicas and {@code bytes}: what the broker still has
+     * @param running the number of moves away from it that are under way
+     * @param warning says what the cluster loses with this broker; else null
+     */
+    record Retirement(
+            boolean retiring, int replicas, long bytes, long running, List<String> obstacles, String warning) {}
 
     /** As in {@link BalanceReport}. */
     record Plan(
@@ -30,14 +42,16 @@ record BalanceApi(Sources sources) {
     Balance balance(User user, Request request) {
         user.needOnCluster(AclOperation.DESCRIBE);
         Diagnosis diagnosis = new Diagnosis(user.image(), sources.absences(user, request), user.topicsOf(user.image()));
-        return new Balance(Rows.of(
-                request,
-                diagnosis.moves(Maps.transformValues(sources.reports().take().answers(), BrokerReport::facts))));
+        return new Balance(
+                Rows.of(
+                        request,
+                        diagnosis.moves(
+                                Maps.transformValues(sources.reports().take().answers(), BrokerReport::facts))),
+                Placement.Counts.moving(user.hiddenIn(user.image())));
     }
 
     Plan plan(User user, Request request) {
-        BalanceReport report = new OwnResources(sources.kafka())
-                .read(user, OwnResource.BALANCE, BalanceReport.class, "ask the balancer");
+        BalanceReport report = report(user);
         return new Plan(
                 report.mode(),
                 report.bytesLeft(),
@@ -45,6 +59,28 @@ record BalanceApi(Sources sources) {
                 report.pinned(),
                 report.obstacles(),
                 Rows.of(request, report.moves()));
+    }
+
+    private BalanceReport report(User user) {
+        return new OwnResources(sources.kafka())
+                .read(user, OwnResource.BALANCE, BalanceReport.class, "ask the balancer");
+    }
+
+    Retirement retirement(User user, Request request) {
+        int id = (int) request.numberAt(1, "the broker", Integer.MAX_VALUE);
+        BalanceReport report = report(user);
+        BalanceReport.Broker broker =
+                report.broker(id).orElseThrow(() -> new Refusal(404, "broker " + id + " is not registered"));
+        return new Retirement(
+                broker.retiring(),
+                broker.replicas(),
+                broker.bytes(),
+                user.image().topics().values().stream()
+                        .flatMap(topic -> topic.partitions().stream())
+                        .filter(state -> state.removing().contains(id))
+                        .count(),
+                report.obstaclesToRetirement(),
+                report.retirementWarning(id).orElse(null));
     }
 
     Done retire(User user, Request request) {

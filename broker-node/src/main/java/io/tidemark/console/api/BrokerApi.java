@@ -96,14 +96,14 @@ record BrokerApi(Sources sources) {
         return new Nodes(rows, sources.controllers().members(), user.image().level());
     }
 
-    /** Says what the loss of each rack would cost the topics that the user may see. */
+    /** Says what the loss of each rack would cost. It covers all topics, and names those that the user may see. */
     RackForecast racks(User user, Request request) {
         user.needOnCluster(AclOperation.DESCRIBE);
         Map<Integer, Boolean> live = sources.controllers().members().stream()
                 .collect(Collectors.toMap(
                         ControllerWatch.Member::id,
                         member -> Set.of("active", "follower").contains(member.state())));
-        return RackForecast.of(user.image(), user.topicsOf(user.image()), live);
+        return RackForecast.of(user.image(), user.image().topics().values(), live, user::topic);
     }
 
     /** Lists the partitions with a replica on one broker: first those with a problem, then those that it leads. */

@@ -9,6 +9,7 @@ import io.tidemark.console.cluster.ControllerWatch;
 import io.tidemark.console.cluster.Survey;
 import io.tidemark.console.cluster.User;
 import io.tidemark.console.http.Request;
+import io.tidemark.model.Quantities;
 import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.LastBackup;
 import io.tidemark.model.metadata.TopicState;
@@ -34,6 +35,8 @@ record ClusterApi(Sources sources) {
 
     /**
      * @param operator true if the user may describe the cluster, and so see brokers and the history
+     * @param moreLines the number of problems and warnings that the lists have no room for
+     * @param hiddenTopics as in {@link Status}
      * @param lastBackup null before the first backup, and for other users
      */
     record Overview(
@@ -47,12 +50,18 @@ record ClusterApi(Sources sources) {
             int groups,
             boolean allGroupsKnown,
             GroupApi.Row furthestBehind,
-            LastBackup lastBackup) {}
+            LastBackup lastBackup,
+            int moreLines,
+            int hiddenTopics) {}
 
-    /** @param doubt why all pages may be out of date; null while a controller is active */
-    record Status(String doubt) {}
+    /**
+     * @param doubt why all pages may be out of date; null while a controller is active
+     * @param hiddenTopics the number of topics that an operator may not describe
+     */
+    record Status(String doubt, int hiddenTopics) {}
 
-    record Found(List<String> topics, List<String> groups) {}
+    /** @param more the number of further names that match */
+    record Found(List<String> topics, List<String> groups, int more) {}
 
     Overview overview(User user, Request request) {
         sources.controllers().send();
@@ -68,9 +77,14 @@ record ClusterApi(Sources sources) {
         problems.addAll(diagnosis.ofPartitions());
         if (user.seesCluster()) {
             problems.addAll(diagnosis.ofBrokers());
-            warnings.addAll(diagnosis.ofRacks(sources.controllers().members().stream()
+            List<Integer> controllers = sources.controllers().members().stream()
                     .map(ControllerWatch.Member::id)
-                    .toList()));
+                    .toList();
+            warnings.addAll(diagnosis.ofRacks(controllers));
+            List<TopicState> hidden = user.hiddenIn(user.image());
+            Placement.Counts.of(hidden).ofHiddenTopics().ifPresent(problems::add);
+            warnings.addAll(
+                    ofHidden(user, new Diagnosis(user.image(), sources.absences(user, request), hidden), controllers));
             BackupStatus backups = new BackupStatus(user.image(), System.currentTimeMillis());
             backups.warnings().forEach(text -> warnings.add(Line.of(text, false, null)));
             reports.silent().forEach((broker, why) -> problems.add(Line.of(why, false, broker)));
@@ -99,15 +113,36 @@ record ClusterApi(Sources sources) {
                 groups.size(),
                 GroupApi.whyMissing(user, lag).isEmpty(),
                 Iterables.getFirst(groups, null),
-                user.seesCluster() ? user.image().backups().last() : null);
+                user.seesCluster() ? user.image().backups().last() : null,
+                Math.max(0, problems.size() - MOST_LINES) + Math.max(0, warnings.size() - MOST_LINES),
+                user.hiddenIn(user.image()).size());
     }
 
     Status status(User user, Request request) {
-        return new Status(ofControllers(user).stream()
-                .filter(Line::severe)
-                .map(Line::text)
-                .findFirst()
-                .orElse(null));
+        return new Status(
+                ofControllers(user).stream()
+                        .filter(Line::severe)
+                        .map(Line::text)
+                        .findFirst()
+                        .orElse(null),
+                user.hiddenIn(user.image()).size());
+    }
+
+    /** Returns the warnings about the topics that an operator may not describe, without their names. */
+    private static List<Line> ofHidden(User user, Diagnosis hidden, List<Integer> controllers) {
+        List<Line> lines = new ArrayList<>();
+        if (!hidden.partitions().isEmpty() && !hidden.ofRacks(controllers).isEmpty()) {
+            lines.add(Line.of("topics that you may not describe would not survive the loss of a rack", false, null));
+        }
+        int notices = LossApi.hiddenFrom(user);
+        if (notices > 0) {
+            lines.add(Line.of(
+                    "records may be missing in topics that you may not describe (" + Quantities.count(notices, "notice")
+                            + ")",
+                    false,
+                    null));
+        }
+        return lines;
     }
 
     private List<Line> ofControllers(User user) {
@@ -148,12 +183,18 @@ record ClusterApi(Sources sources) {
 
     /** {@code find}: the names that contain a text, the shortest first. */
     Found find(User user, Request request) {
-        Function<Stream<String>, List<String>> matching =
-                names -> Rows.matching(request, names.sorted(Comparator.comparingInt(String::length)), name -> name)
-                        .rows();
+        Function<Stream<String>, Rows<String>> matching =
+                names -> Rows.matching(request, names.sorted(Comparator.comparingInt(String::length)), name -> name);
+        Rows<String> topics =
+                matching.apply(user.topicsOf(user.image()).stream().map(TopicState::name));
+        Rows<String> groups = matching.apply(
+                GroupApi.rows(user, sources.lag().take(), null).stream().map(GroupApi.Row::name));
         return new Found(
-                matching.apply(user.topicsOf(user.image()).stream().map(TopicState::name)),
-                matching.apply(
-                        GroupApi.rows(user, sources.lag().take(), null).stream().map(GroupApi.Row::name)));
+                topics.rows(),
+                groups.rows(),
+                topics.total()
+                        - topics.rows().size()
+                        + groups.total()
+                        - groups.rows().size());
     }
 }

@@ -11,6 +11,7 @@ import io.tidemark.console.http.Request;
 import io.tidemark.model.metadata.Acl;
 import io.tidemark.model.metadata.AclFilter;
 import io.tidemark.model.metadata.OwnResource;
+import io.tidemark.node.AclRules;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -101,7 +102,7 @@ record DecisionApi(Backend backend) {
                 .sorted(Comparator.comparing(DecisionApi::allows).thenComparing(Acl::toString))
                 .toList();
         for (Acl acl : own) {
-            if (List.of(host, Acl.WILDCARD).contains(acl.host())) {
+            if (List.of(host, Acl.WILDCARD).contains(AclRules.withPlainHost(acl).host())) {
                 return new Decision(
                         allows(acl),
                         allows(acl)

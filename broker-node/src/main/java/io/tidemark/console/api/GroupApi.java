@@ -43,6 +43,10 @@ record GroupApi(Sources sources) {
                     .thenComparingDouble(lag -> lag.records() == null ? 0.5 : lag.records())
                     .reversed());
 
+    private static final Comparator<Behind> MOST_RECORDS_FIRST =
+            Comparator.nullsLast(Comparator.comparingDouble((Behind lag) -> lag.records() == null ? 0.5 : lag.records())
+                    .reversed());
+
     /**
      * The lag of a group or of one partition; see {@link GroupLag.Sum}.
      *
@@ -137,8 +141,11 @@ record GroupApi(Sources sources) {
         }
         Survey.Result<LagSampler.Sample> samples = sources.lag().take();
         List<Row> rows = new ArrayList<>(rows(user, samples, topic));
-        if ("progress".equals(request.text("sort", null))) {
-            rows.sort(Comparator.comparing(Row::progress, WORST_FIRST));
+        switch (request.text("sort", "lag")) {
+            case "progress" -> rows.sort(Comparator.comparing(Row::progress, WORST_FIRST));
+            case "name" -> rows.sort(Comparator.comparing(Row::name));
+            case "records" -> rows.sort(Comparator.comparing(Row::lag, MOST_RECORDS_FIRST));
+            default -> {}
         }
         return new Listing(Rows.matching(request, rows.stream(), Row::name), whyMissing(user, samples));
     }
@@ -168,7 +175,7 @@ record GroupApi(Sources sources) {
         for (LagSampler.Sample sample : samples.answers().values()) {
             for (GroupLag group : sample.groups()) {
                 if (user.sees(ResourceType.GROUP, group.id())) {
-                    rows.put(group.id(), row(user, group, only == null ? user::topic : only::equals));
+                    rows.put(group.id(), row(user, group, only));
                 } else if (listsAll) {
                     rows.put(group.id(), new Row(group.id(), group.type(), group.state(), List.of(), 0, null, null));
                 }
@@ -180,19 +187,24 @@ record GroupApi(Sources sources) {
                 .toList();
     }
 
-    private static Row row(User user, GroupLag group, Predicate<String> shown) {
+    /** @param only a topic, or null for all */
+    private static Row row(User user, GroupLag group, String only) {
+        Predicate<String> shown = only == null ? user::topic : only::equals;
         List<String> topics = group.topics().stream()
                 .map(GroupLag.OfTopic::topic)
                 .filter(shown)
                 .toList();
         int named = Math.min(NAMED_TOPICS, topics.size());
+        // The lag in the other topics is unknown to this user, so the sum is a lower bound.
+        boolean partial = only == null && topics.size() < group.topics().size();
+        GroupLag.Sum sum = group.sum(shown).plus(partial ? GroupLag.Sum.UNKNOWN : GroupLag.Sum.NONE);
         return new Row(
                 group.id(),
                 group.type(),
                 group.state(),
                 topics.subList(0, named),
                 topics.size() - named,
-                topics.isEmpty() && group.known() ? null : Behind.of(group.sum(shown)),
+                topics.isEmpty() && group.known() ? null : Behind.of(sum),
                 group.worst(shown)
                         .map(topic -> Progress.of(user, topic.topic(), topic.worst()))
                         .orElse(null));
@@ -258,14 +270,16 @@ record GroupApi(Sources sources) {
         Comparator<Partition> byLag =
                 Comparator.comparing(Partition::lag, FURTHEST_FIRST).thenComparing(byName);
         rows.sort(
-                switch (request.oneOf("sort", "lag", "name", "progress")) {
+                switch (request.oneOf("sort", "lag", "name", "progress", "records")) {
+                    case "records" ->
+                        Comparator.comparing(Partition::lag, MOST_RECORDS_FIRST).thenComparing(byName);
                     case "lag" -> byLag;
                     case "name" -> byName;
                     default ->
                         Comparator.comparing(Partition::progress, WORST_FIRST).thenComparing(byLag);
                 });
         return new Detail(
-                row(user, group, user::topic),
+                row(user, group, null),
                 Groups.coordinatorIn(user.image(), group.id()),
                 sample.atMs(),
                 members.map(List::size).orElse(null),

@@ -7,10 +7,12 @@ import io.tidemark.console.cluster.User;
 import io.tidemark.console.http.Refusal;
 import io.tidemark.console.http.Request;
 import io.tidemark.model.MonoTime;
+import io.tidemark.node.Amounts;
 import io.tidemark.node.Moment;
 import io.tidemark.node.MonoClock;
 import io.tidemark.quorum.inspect.EventSearch;
 import io.tidemark.quorum.inspect.HistoryOutline;
+import io.tidemark.quorum.inspect.Outage;
 import java.io.IOException;
 import java.time.ZonedDateTime;
 import java.util.List;
@@ -48,7 +50,8 @@ record HistoryApi(Past past) {
             long toMs,
             double read,
             List<HistoryOutline.Turn> turns,
-            long[] changes) {}
+            long[] changes,
+            List<Outage> outages) {}
 
     EventSearch.Found events(User user, Request request) {
         EventSearch search = search(user, request);
@@ -77,7 +80,8 @@ record HistoryApi(Past past) {
                     toMs,
                     read,
                     outline.turns(fromMs, toMs),
-                    user.seesEverything() ? outline.changes(fromMs, toMs, PARTS) : new long[0]);
+                    user.seesEverything() ? outline.changes(fromMs, toMs, PARTS) : new long[0],
+                    outline.outages(fromMs, toMs));
         });
     }
 
@@ -86,15 +90,15 @@ record HistoryApi(Past past) {
         user.needOnCluster(AclOperation.DESCRIBE);
         String topic = request.text("topic", null);
         if (topic == null) {
-            return new EventSearch(user, null, -1);
+            return new EventSearch(user, null, -1, request.zone());
         }
         user.need(AclOperation.DESCRIBE, ResourceType.TOPIC, topic);
-        return new EventSearch(user, topic, (int) request.number("partition", -1, Integer.MAX_VALUE));
+        return new EventSearch(user, topic, (int) request.number("partition", -1, Integer.MAX_VALUE), request.zone());
     }
 
     /** Returns the time that the parameter {@code at} names; nothing for an index, and for the present. */
     static Optional<Long> time(Request request) {
-        String at = request.text("at", "now").strip();
+        String at = Amounts.withoutCommas(request.text("at", "now").strip());
         if (Ascii.equalsIgnoreCase(at, "now") || at.matches("\\d+")) {
             return Optional.empty();
         }
@@ -120,7 +124,8 @@ record HistoryApi(Past past) {
         if (timeMs.isPresent()) {
             return reading.window().indexAt(timeMs.get());
         }
-        return Objects.requireNonNullElse(Longs.tryParse(request.text("at", "").strip()), Long.MAX_VALUE);
+        return Objects.requireNonNullElse(
+                Longs.tryParse(Amounts.withoutCommas(request.text("at", "").strip())), Long.MAX_VALUE);
     }
 
     private static BooleanSupplier within(long ms) {

@@ -17,14 +17,25 @@ record LossApi(OwnResources own) {
     /** As in {@link PossibleLoss}. */
     record Row(String topic, int partition, String firstOffset, String lastOffset, long timeMs, long index) {}
 
-    /** @param index that of the newest notice, also if the filter or the page leaves it out; 0 without one */
-    record Losses(int total, int offset, List<Row> rows, long index, boolean mayDismiss) {}
+    /**
+     * @param index that of the newest notice, also if the filter or the page leaves it out; 0 without one
+     * @param hidden see {@link #hiddenFrom}
+     */
+    record Losses(int total, int offset, List<Row> rows, long index, boolean mayDismiss, int hidden) {}
 
     /** @param topic null for all topics; {@code partition} likewise */
     record Dismissal(Long index, String topic, Integer partition) {}
 
     static List<PossibleLoss> visibleTo(User user) {
         return PossibleLoss.visibleIn(user.image(), mayDismiss(user), user::topic);
+    }
+
+    /** Returns the number of notices that an operator may not read; 0 for other users. */
+    static int hiddenFrom(User user) {
+        return user.seesCluster()
+                ? PossibleLoss.visibleIn(user.image(), true, _ -> true).size()
+                        - visibleTo(user).size()
+                : 0;
     }
 
     private static boolean mayDismiss(User user) {
@@ -42,7 +53,7 @@ record LossApi(OwnResources own) {
                         loss.timeMs(),
                         loss.index()));
         long newest = all.stream().mapToLong(PossibleLoss::index).max().orElse(0);
-        return new Losses(page.total(), page.offset(), page.rows(), newest, mayDismiss(user));
+        return new Losses(page.total(), page.offset(), page.rows(), newest, mayDismiss(user), hiddenFrom(user));
     }
 
     Done dismiss(User user, Request request) {

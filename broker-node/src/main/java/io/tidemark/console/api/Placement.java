@@ -3,11 +3,14 @@ package io.tidemark.console.api;
 import com.google.common.collect.EnumMultiset;
 import com.google.common.collect.Multiset;
 import io.tidemark.console.http.Refusal;
+import io.tidemark.model.Quantities;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.TopicState;
 import io.tidemark.quorum.status.ClusterStatus;
+import io.tidemark.quorum.status.Diagnosis;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
@@ -43,6 +46,27 @@ public record Placement(
 
     /** Counts partitions. Each is in one of the groups at most. */
     public record Counts(int all, int offline, int underMinIsr, int underReplicated, int moving) {
+        /** Returns a problem without names if some of these partitions are not in sync. */
+        Optional<Diagnosis.Line> ofHiddenTopics() {
+            return offline + underMinIsr + underReplicated == 0
+                    ? Optional.empty()
+                    : Optional.of(Diagnosis.Line.of(
+                            "in topics that you may not describe, " + offline + " of "
+                                    + Quantities.count(all, "partition")
+                                    + " have no leader, " + underMinIsr + " are under min ISR, and " + underReplicated
+                                    + " are under-replicated",
+                            offline + underMinIsr > 0,
+                            null));
+        }
+
+        /** Unlike the component of that name, this also counts the partitions that are not in sync. */
+        static int moving(Collection<TopicState> topics) {
+            return (int) topics.stream()
+                    .flatMap(topic -> topic.partitions().stream())
+                    .filter(PartitionState::reassigning)
+                    .count();
+        }
+
         static Counts of(Collection<TopicState> topics) {
             Multiset<Health> found = EnumMultiset.create(Health.class);
             topics.forEach(topic -> topic.partitions().forEach(state -> found.add(Health.of(state))));

@@ -1,7 +1,5 @@
 package io.tidemark.console.api;
 
-import com.google.common.cache.Cache;
-import com.google.common.cache.CacheBuilder;
 import com.google.common.collect.LinkedHashMultimap;
 import com.google.common.collect.Maps;
 import com.google.common.collect.SetMultimap;
@@ -14,7 +12,6 @@ import io.tidemark.console.http.Response;
 import io.tidemark.console.records.Filter;
 import io.tidemark.console.records.Scan;
 import io.tidemark.console.records.Shown;
-import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.TopicState;
 import io.tidemark.node.Position;
@@ -24,26 +21,22 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.UUID;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.acl.AclOperation;
 
 /**
  * Serves {@code /api/v1/topics/T/records}: searches a topic one page at a time with a {@link Scan}, and downloads
- * single values. The offsets at which a search continues stay in this broker's memory, and the browser gets their id as
- * a cursor.
+ * single values.
  */
 final class RecordApi {
-    private static final int CURSOR_BYTES = 8 << 20;
+    private static final int PAGE = 50;
+    private static final int LONGEST_PAGE = 5_000;
 
     /** For the newest records, this many are read from all partitions together, and at least one page from each of few. */
     private static final int NEWEST_READ = 5_000;
 
     /** The time to search for a text grows with its length. */
     private static final int LONGEST_CONTAINS = 200;
-
-    private static final long UNKNOWN = -1;
 
     /**
      * @param cursor continues behind this page, also with records that arrive later
@@ -52,6 +45,10 @@ final class RecordApi {
      * @param problems of the partitions that could not be read in full
      * @param undecoded the number of records that were searched only as bytes, although they seem to have a schema
      * @param undecodedWhy the reason for one of these, or null
+     * @param omitted the number of matches or offsets that a page of the newest records has passed over
+     * @param depth the number of offsets before the end of each partition at which the search has begun; else 0
+     * @param held the number of offsets that open transactions keep from a search of the committed records
+     * @param time the first page's words about the time at which the search has begun; else null
      */
     record Page(
             List<Shown> records,
@@ -61,18 +58,21 @@ final class RecordApi {
             long pauseMs,
             List<String> problems,
             long undecoded,
-            String undecodedWhy) {}
+            String undecodedWhy,
+            long omitted,
+            long depth,
+            long held,
+            Understood time) {}
 
-    /** The offsets of thousands of partitions would not fit into an address, so the broker keeps them. */
-    private record Cursor(TopicId topic, long[] offsets) {}
+    /** The log start offset and the last stable offset of a partition. */
+    record Bound(int partition, String start, String stable) {}
+
+    /** @param rows without the partitions whose leaders do not answer */
+    record Bounds(List<Bound> rows) {}
 
     private final KafkaCalls kafka;
     private final Optional<SchemaRegistry> registry;
-    private final Cache<String, Cursor> cursors = CacheBuilder.newBuilder()
-            .concurrencyLevel(1)
-            .maximumWeight(CURSOR_BYTES)
-            .weigher((String id, Cursor cursor) -> 256 + Long.BYTES * cursor.offsets().length)
-            .build();
+    private final Cursors cursors = new Cursors();
 
     RecordApi(KafkaCalls kafka, Optional<SchemaRegistry> registry) {
         this.registry = registry;
@@ -89,60 +89,80 @@ final class RecordApi {
                 Filter.of(request.text("key", null), request.text("header", null), request.text("contains", null));
         String from = request.text("from", filter.equals(Filter.NONE) ? "newest" : "start")
                 .strip();
-        boolean newest = from.equals("newest");
-        Position start = newest
-                ? new Position(-Math.max(2, Math.min(100, NEWEST_READ / partitions.size())), null)
-                : Position.parse(from, request.zone(), Refusal::badInput);
+        boolean newest = from.equals("newest") || from.equals("last");
+        boolean committed = request.oneOf("committed", "false", "true").equals("true");
+        int most = (int) Math.max(1, request.number("limit", PAGE, LONGEST_PAGE));
+        int deepest = Math.clamp(NEWEST_READ / partitions.size(), 2, 100);
+        // The last offset of a partition may be the marker of a transaction.
+        int depth = from.equals("last") && filter.equals(Filter.NONE)
+                ? Math.max(2, Math.ceilDiv(PAGE, partitions.size()))
+                : deepest;
+        Position start = newest ? new Position(-depth, null) : Position.parse(from, request.zone(), Refusal::badInput);
         if (request.text("contains", "").length() > LONGEST_CONTAINS) {
             throw Refusal.badInput("contains may have " + LONGEST_CONTAINS + " characters at most");
         }
         SetMultimap<String, Integer> problems = LinkedHashMultimap.create();
         OffsetLookup lookup = new OffsetLookup(kafka, user, topic, (partition, why) -> problems.put(why, partition));
-        Map<Integer, Long> positions = resume(request.text("cursor", null), topic);
-        Map<Integer, Long> ends = lookup.ends(partitions, IsolationLevel.READ_UNCOMMITTED);
-        positions.putAll(lookup.at(start, Maps.filterKeys(ends, partition -> !positions.containsKey(partition))));
-
-        if (newest && filter.equals(Filter.NONE)) {
-            // A browser that tails a busy topic skips the records that would leave its page at once.
-            positions.replaceAll(
-                    (partition, next) -> Math.max(next, ends.getOrDefault(partition, 0L) + start.offset()));
+        Cursors.Cursor cursor = cursors.read(topic, request.text("cursor", null));
+        Map<Integer, Long> positions = cursor.positions();
+        boolean first = positions.isEmpty();
+        if (committed) {
+            List<Integer> open = partitions.stream()
+                    .filter(one -> !cursor.ends().containsKey(one))
+                    .toList();
+            cursor.ends().putAll(lookup.ends(open, IsolationLevel.READ_COMMITTED));
         }
-        Scan scan = new Scan(lookup, filter, newest, registry);
+        Map<Integer, Long> present = lookup.ends(partitions, IsolationLevel.READ_UNCOMMITTED);
+        Map<Integer, Long> ends = committed ? cursor.ends() : present;
+        positions.putAll(lookup.at(start, Maps.filterKeys(ends, partition -> !positions.containsKey(partition))));
+        Understood time = first ? Understood.of(start, request.zone(), Map.of(lookup, positions)) : null;
+        // A browser that tails a busy topic skips the records that would leave its page at once.
+        long skipped = newest && filter.equals(Filter.NONE) ? skip(positions, ends, deepest) : 0;
+        Scan scan = new Scan(lookup, filter, new Scan.Choice(newest, committed, most), registry);
         scan.read(positions, ends);
         return new Page(
                 scan.page(),
-                keep(topic, positions),
+                cursors.write(topic, cursor),
                 scan.scanned(),
                 scan.left(),
                 user.pauseMs(),
                 sentences(topic, problems),
                 scan.undecoded(),
-                scan.undecodedWhy());
+                scan.undecodedWhy(),
+                scan.omitted() + skipped,
+                newest ? depth : 0,
+                first ? distance(ends, present) : 0,
+                time);
     }
 
-    private Map<Integer, Long> resume(String id, TopicState topic) {
-        Cursor cursor = id == null ? new Cursor(topic.id(), new long[0]) : cursors.getIfPresent(id);
-        if (cursor == null || !cursor.topic().equals(topic.id())) {
-            throw new Refusal(410, "this broker no longer knows the cursor; begin the search again");
-        }
-        Map<Integer, Long> positions = new TreeMap<>();
-        for (int partition = 0; partition < cursor.offsets().length; partition++) {
-            positions.put(partition, cursor.offsets()[partition]);
-        }
-        positions.values().removeIf(offset -> offset == UNKNOWN);
-        return positions;
+    /** Moves each position to at most that many offsets before its end, and returns how far they have moved. */
+    private static long skip(Map<Integer, Long> positions, Map<Integer, Long> ends, int depth) {
+        Map<Integer, Long> before = Map.copyOf(positions);
+        positions.replaceAll((partition, next) -> Math.max(next, ends.getOrDefault(partition, 0L) - depth));
+        return distance(before, positions);
     }
 
-    private String keep(TopicState topic, Map<Integer, Long> positions) {
-        String id = UUID.randomUUID().toString();
-        cursors.put(
-                id,
-                new Cursor(
-                        topic.id(),
-                        Placement.numbers(topic).stream()
-                                .mapToLong(partition -> positions.getOrDefault(partition, UNKNOWN))
-                                .toArray()));
-        return id;
+    private static long distance(Map<Integer, Long> from, Map<Integer, Long> to) {
+        return from.entrySet().stream()
+                .mapToLong(one -> Math.max(0, to.getOrDefault(one.getKey(), 0L) - one.getValue()))
+                .sum();
+    }
+
+    /** Tells a browser which of the records that it shows have been deleted, or decided. */
+    Bounds bounds(User user, Request request) {
+        TopicState topic = user.needTopic(AclOperation.DESCRIBE, request.path().get(1));
+        List<Integer> partitions = request.numbers("partitions", Integer.MAX_VALUE).stream()
+                .map(number -> Placement.find(topic, number).id().partition())
+                .distinct()
+                .toList();
+        OffsetLookup lookup = new OffsetLookup(kafka, user, topic, (_, _) -> {});
+        Map<Integer, Long> starts = lookup.starts(partitions);
+        return new Bounds(lookup.ends(starts.keySet(), IsolationLevel.READ_COMMITTED).entrySet().stream()
+                .map(stable -> new Bound(
+                        stable.getKey(),
+                        starts.get(stable.getKey()).toString(),
+                        stable.getValue().toString()))
+                .toList());
     }
 
     private static List<String> sentences(TopicState topic, SetMultimap<String, Integer> problems) {

@@ -37,9 +37,10 @@ public final class Routes {
     }
 
     private final List<Route> routes = new ArrayList<>();
+    private final Sources sources;
 
     public Routes(Backend backend, Past past) {
-        Sources sources = new Sources(backend);
+        sources = new Sources(backend);
         ClusterApi cluster = new ClusterApi(sources);
         ChartApi charts = new ChartApi(sources);
         SettingsApi settings = new SettingsApi(sources.kafka());
@@ -57,7 +58,8 @@ public final class Routes {
 
         BalanceApi balance = new BalanceApi(sources);
         get("balance", Kind.PAGE, balance::balance);
-        get("balance/plan", Kind.HISTORY, balance::plan);
+        get("balance/plan", Kind.HISTORY, namingControllers(balance::plan));
+        get("brokers/*/retirement", Kind.HISTORY, namingControllers(balance::retirement));
         change("POST", "brokers/*/retirement", balance::retire);
         change("DELETE", "brokers/*/retirement", balance::keep);
 
@@ -78,6 +80,7 @@ public final class Routes {
         get("topics/*/partitions", Kind.PAGE, topics::partitions);
         get("topics/*/partitions/*", Kind.PAGE, topics::why);
         get("topics/*/settings", Kind.PAGE, settings::ofTopic);
+        get("topics/*/bounds", Kind.PAGE, records::bounds);
         get("topics/*/records", Kind.SCAN, records::page);
         get("topics/*/records/*/*", Kind.SCAN, records::download);
         get("topics/*/records/*/*/schemas", Kind.SCAN, records::schemas);
@@ -122,7 +125,24 @@ public final class Routes {
     }
 
     private void change(String method, String path, BiFunction<User, Request, Object> handler) {
-        routes.add(new Route(method, path, Kind.CHANGE, handler));
+        routes.add(new Route(method, path, Kind.CHANGE, namingControllers(handler)));
+    }
+
+    /** A broker that waits for the controllers seems silent, so the refusal names them if none is active. */
+    private BiFunction<User, Request, Object> namingControllers(BiFunction<User, Request, Object> handler) {
+        return (user, request) -> {
+            try {
+                return handler.apply(user, request);
+            } catch (Refusal e) {
+                if (e.status() != 503 || sources.controllers().hasActive()) {
+                    throw e;
+                }
+                String silent = "^broker " + sources.kafka().here() + " does not answer in time(; )?";
+                String rest = e.getMessage().replaceFirst(silent, "");
+                throw Refusal.unavailable("there is no active controller, so start the controllers"
+                        + (rest.isEmpty() ? "" : "; " + rest));
+            }
+        };
     }
 
     public List<Route> all() {

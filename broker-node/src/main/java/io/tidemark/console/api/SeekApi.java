@@ -18,6 +18,7 @@ import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -51,8 +52,14 @@ record SeekApi(Sources sources) {
      */
     record Seek(String to, String topic, Integer partition, Long from, String confirm) {}
 
-    /** @param skipped and {@code repeated}: offsets that the group does not read, or reads again, where it had an offset */
-    record Effect(int partitions, long skipped, long repeated, int withoutOffset) {}
+    /**
+     * @param skipped and {@code repeated}: offsets that the group does not read, or reads again, where it had an offset
+     * @param time null unless the group moves to a time
+     * @param hiddenTopics the number of the group's topics that stay, because the user may not describe them
+     */
+    record Effect(int partitions, long skipped, long repeated, int withoutOffset, Understood time, int hiddenTopics) {}
+
+    private record Plan(List<Move> moves, Understood time, int hiddenTopics) {}
 
     /** @param from negative if the group has no offset */
     private record Move(TopicState topic, int partition, long from, long to) {}
@@ -72,7 +79,8 @@ record SeekApi(Sources sources) {
         GroupApi groups = new GroupApi(sources);
         GroupLag group = groups.sample(user, request, true).groups().get(0);
         Done.confirm(group.id(), seek.confirm());
-        List<Move> moves = plan(user, group, seek, request.zone());
+        Plan plan = plan(user, group, seek, request.zone());
+        List<Move> moves = plan.moves();
         int size = OffsetBatches.offsetsPerRequest(
                 group.id(), moves.stream().map(move -> move.topic().name()));
         int done = 0;
@@ -90,11 +98,11 @@ record SeekApi(Sources sources) {
                             done + " of " + moves.size() + " offsets were set, and then: " + e.getMessage());
         }
         sources.lag().forget();
-        return effect(moves);
+        return effect(plan);
     }
 
     /** Checks all rights and finds all offsets first, so that a refusal changes nothing. */
-    private List<Move> plan(User user, GroupLag group, Seek seek, ZoneId zone) {
+    private Plan plan(User user, GroupLag group, Seek seek, ZoneId zone) {
         user.need(AclOperation.READ, ResourceType.GROUP, group.id());
         GroupApi.needNoMembers(group);
         if (seek.partition() != null && seek.topic() == null) {
@@ -104,11 +112,17 @@ record SeekApi(Sources sources) {
         Map<String, List<GroupLag.OfPartition>> committed = new TreeMap<>();
         group.topics().forEach(topic -> committed.put(topic.topic(), topic.partitions()));
         List<Move> moves = new ArrayList<>();
-        for (String name : seek.topic() == null ? Sets.filter(committed.keySet(), user::topic) : Set.of(seek.topic())) {
+        Map<OffsetLookup, Map<Integer, Long>> found = new IdentityHashMap<>();
+        Set<String> names = seek.topic() == null ? Sets.filter(committed.keySet(), user::topic) : Set.of(seek.topic());
+        for (String name : names) {
             TopicState topic = user.needTopic(AclOperation.READ, name);
             Map<Integer, Long> before = new HashMap<>();
             committed.getOrDefault(name, List.of()).forEach(row -> before.put(row.partition(), row.committed()));
-            targets(user, topic, seek.partition(), to)
+            OffsetLookup lookup = new OffsetLookup(sources.kafka(), user, topic, (partition, why) -> {
+                throw Refusal.unavailable(topic.name() + "-" + partition + ": " + why);
+            });
+            found.put(lookup, targets(lookup, seek.partition(), to));
+            found.get(lookup)
                     .forEach((partition, offset) ->
                             moves.add(new Move(topic, partition, before.getOrDefault(partition, -1L), offset)));
         }
@@ -118,13 +132,12 @@ record SeekApi(Sources sources) {
             throw new Refusal(
                     409, "nothing was changed: the group " + group.id() + " is no longer at the offset " + seek.from());
         }
-        return moves;
+        return new Plan(
+                moves, Understood.of(to, zone, found), seek.topic() == null ? committed.size() - names.size() : 0);
     }
 
-    private Map<Integer, Long> targets(User user, TopicState topic, Integer only, Position to) {
-        OffsetLookup lookup = new OffsetLookup(sources.kafka(), user, topic, (partition, why) -> {
-            throw Refusal.unavailable(topic.name() + "-" + partition + ": " + why);
-        });
+    private static Map<Integer, Long> targets(OffsetLookup lookup, Integer only, Position to) {
+        TopicState topic = lookup.topic();
         Map<Integer, Long> ends = lookup.ends(
                 only == null
                         ? Placement.numbers(topic)
@@ -186,7 +199,8 @@ record SeekApi(Sources sources) {
         }
     }
 
-    private static Effect effect(List<Move> moves) {
+    private static Effect effect(Plan plan) {
+        List<Move> moves = plan.moves();
         List<Move> known = moves.stream().filter(move -> move.from() >= 0).toList();
         return new Effect(
                 moves.size(),
@@ -196,6 +210,8 @@ record SeekApi(Sources sources) {
                 known.stream()
                         .mapToLong(move -> Math.max(0, move.from() - move.to()))
                         .sum(),
-                moves.size() - known.size());
+                moves.size() - known.size(),
+                plan.time(),
+                plan.hiddenTopics());
     }
 }

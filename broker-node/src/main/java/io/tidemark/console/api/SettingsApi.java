@@ -8,6 +8,7 @@ import io.tidemark.console.http.Refusal;
 import io.tidemark.console.http.Request;
 import io.tidemark.model.metadata.BrokerKeys;
 import io.tidemark.model.metadata.Protection;
+import io.tidemark.node.Amounts;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -146,10 +147,12 @@ record SettingsApi(KafkaCalls kafka) {
 
     Done change(User user, Request request) {
         String topic = TopicChanges.fitting(request.path().get(1));
-        Change change = request.json(Change.class);
-        if (change.name() == null) {
+        Change typed = request.json(Change.class);
+        if (typed.name() == null) {
             throw Refusal.badInput("the setting needs a name");
-        } else if (!topic.equals(change.confirm()) && RecordLoss.isPossible(change.name(), change.value(), Map.of())) {
+        }
+        Change change = new Change(typed.name(), stored(typed.name(), typed.value()), typed.confirm());
+        if (!topic.equals(change.confirm()) && RecordLoss.isPossible(change.name(), change.value(), Map.of())) {
             // A user who may not change the topic learns that first.
             user.needTopic(AclOperation.ALTER_CONFIGS, topic);
             if (RecordLoss.isPossible(change.name(), change.value(), current(user, request))) {
@@ -174,8 +177,21 @@ record SettingsApi(KafkaCalls kafka) {
                         new IncrementalAlterConfigsRequest.Builder(data).build(),
                         IncrementalAlterConfigsResponseData.class)
                 .responses()
-                .forEach(row -> KafkaCalls.check("change the topic " + topic, row.errorCode(), row.errorMessage()));
+                .forEach(row -> KafkaCalls.check(
+                        "change the topic " + topic,
+                        "the right AlterConfigs on it",
+                        row.errorCode(),
+                        row.errorMessage()));
         return new Done(topic + " has "
                 + (change.value() == null ? "the default of " + change.name() : change.name() + "=" + change.value()));
+    }
+
+    /** Reads a time or a size with its unit. Throws a Refusal if it cannot. */
+    static String stored(String key, String typed) {
+        try {
+            return Amounts.ofSetting(key, TopicChanges.fitting(typed));
+        } catch (IllegalArgumentException e) {
+            throw Refusal.badInput(e.getMessage());
+        }
     }
 }

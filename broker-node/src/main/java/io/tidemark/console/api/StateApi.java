@@ -16,6 +16,7 @@ import io.tidemark.model.metadata.TopicState;
 import io.tidemark.quorum.inspect.EventSearch;
 import io.tidemark.quorum.inspect.HistoryEvent;
 import io.tidemark.quorum.inspect.HistoryWindow;
+import io.tidemark.quorum.inspect.Outage;
 import io.tidemark.quorum.status.ClusterStatus.Partition;
 import io.tidemark.quorum.status.Diagnosis;
 import java.util.ArrayList;
@@ -44,6 +45,7 @@ record StateApi(Past past) {
     /**
      * @param event the last one up to this moment; null if there is none nearby
      * @param map one partition for each column of the picture: the worst of those for which the column stands
+     * @param outage says that no controller was active at this moment, so that the state is an earlier one; else null
      */
     record State(
             long index,
@@ -54,7 +56,8 @@ record StateApi(Past past) {
             Placement.Counts counts,
             List<Row> map,
             Rows<Row> partitions,
-            Rows<Setting> settings) {}
+            Rows<Setting> settings,
+            String outage) {}
 
     State at(User user, Request request) {
         EventSearch search = HistoryApi.search(user, request);
@@ -78,6 +81,10 @@ record StateApi(Past past) {
                     : Stream.ofNullable(image.topic(search.topic())).toList();
             Absences absences = reading.outline().absences(image, request.zone());
             Diagnosis diagnosis = new Diagnosis(image, absences, topics);
+            List<TopicState> hidden = search.topic() == null ? user.hiddenIn(image) : List.of();
+            List<Diagnosis.Line> problems = new ArrayList<>(diagnosis.ofPartitions());
+            Placement.Counts.of(hidden).ofHiddenTopics().ifPresent(problems::add);
+            Optional<Outage> outage = timeMs.isPresent() ? window.outageAt(timeMs.get(), index) : Optional.empty();
             if (request.text("at", null) != null) {
                 past.sliderMoved();
             }
@@ -85,13 +92,18 @@ record StateApi(Past past) {
                     index,
                     timeMs.orElse(image.timestampMs()),
                     event,
-                    diagnosis.ofPartitions(),
-                    BrokerApi.standings(image, absences, topics, user.caller().listener()),
+                    problems,
+                    BrokerApi.standings(
+                            image,
+                            absences,
+                            Lists.newArrayList(Iterables.concat(topics, hidden)),
+                            user.caller().listener()),
                     Placement.Counts.of(topics),
                     map(diagnosis.partitions(), before),
                     Rows.of(request, notableFirst(diagnosis.partitions(), before, search.partition()))
                             .map(one -> row(one, before)),
-                    settings(search, image, before));
+                    settings(search, image, before),
+                    outage.map(one -> one.words(request.zone())).orElse(null));
         });
     }
 

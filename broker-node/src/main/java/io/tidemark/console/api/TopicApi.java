@@ -136,7 +136,8 @@ record TopicApi(Sources sources) {
                         topic.name(),
                         state.id().partition(),
                         user.seesCluster(),
-                        user.seesCluster() && user.seesEverything()));
+                        user.seesCluster() && user.seesEverything(),
+                        request.zone().getId()));
         List<Explanation> brokers = new ArrayList<>();
         told.answers()
                 .forEach((broker, answer) -> brokers.add(new Explanation(

@@ -15,6 +15,7 @@ import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.internals.Topic;
@@ -29,6 +30,7 @@ import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
 import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.requests.CreateTopicsRequest;
@@ -43,6 +45,9 @@ import org.apache.kafka.common.utils.Utils;
 record TopicChanges(KafkaCalls kafka) {
     /** A string of the protocol has 32 KB at most, and an error message may repeat several texts. */
     private static final int LONGEST_TEXT = 10_000;
+
+    private static final String MAY_BE_WRITTEN =
+            "; the record may have been written, so look for it before you write it again";
 
     /** A number that is null has the cluster's default. */
     record NewTopic(String name, Integer partitions, Short replicas, Map<String, String> settings) {}
@@ -67,13 +72,18 @@ record TopicChanges(KafkaCalls kafka) {
                 .setReplicationFactor(Objects.requireNonNullElse(wanted.replicas(), (short) -1));
         orEmpty(wanted.settings())
                 .forEach((key, value) -> topic.configs()
-                        .add(new CreatableTopicConfig().setName(fitting(key)).setValue(fitting(value))));
+                        .add(new CreatableTopicConfig()
+                                .setName(fitting(key))
+                                .setValue(SettingsApi.stored(key, value))));
         CreateTopicsRequestData data = new CreateTopicsRequestData().setTimeoutMs(KafkaCalls.CHANGE_MS);
         data.topics().add(topic);
         kafka.change(user, kafka.here(), new CreateTopicsRequest.Builder(data).build(), CreateTopicsResponseData.class)
                 .topics()
-                .forEach(
-                        row -> KafkaCalls.check("create the topic " + row.name(), row.errorCode(), row.errorMessage()));
+                .forEach(row -> KafkaCalls.check(
+                        "create the topic " + row.name(),
+                        "the right Create on it, or on the cluster",
+                        row.errorCode(),
+                        row.errorMessage()));
         return new Done("created the topic " + wanted.name());
     }
 
@@ -89,7 +99,8 @@ record TopicChanges(KafkaCalls kafka) {
                 .setTimeoutMs(KafkaCalls.CHANGE_MS);
         kafka.change(user, kafka.here(), new DeleteTopicsRequest.Builder(data).build(), DeleteTopicsResponseData.class)
                 .responses()
-                .forEach(row -> KafkaCalls.check("delete the topic " + name, row.errorCode(), row.errorMessage()));
+                .forEach(row -> KafkaCalls.check(
+                        "delete the topic " + name, "the right Delete on it", row.errorCode(), row.errorMessage()));
         return new Done("deleted the topic " + name);
     }
 
@@ -120,13 +131,13 @@ record TopicChanges(KafkaCalls kafka) {
                         .setTopicId(KafkaIds.uuid(topic.id()))
                         .setPartitionData(List.of(
                                 new PartitionProduceData().setIndex(partition).setRecords(batch))));
-        PartitionProduceResponse row = kafka.change(
-                        user, state.leader(), ProduceRequest.builder(data).build(), ProduceResponseData.class)
-                .responses()
-                .iterator()
-                .next()
-                .partitionResponses()
-                .get(0);
+        PartitionProduceResponse row = produce(user, state.leader(), data);
+        Errors error = Errors.forCode(row.errorCode());
+        // Only this retriable error is certain to come before the append.
+        if (error.exception() instanceof RetriableException && error != Errors.NOT_ENOUGH_REPLICAS) {
+            throw Refusal.unavailable(topic.name() + "-" + partition + " has not confirmed the record ("
+                    + KafkaCalls.words(error) + ")" + MAY_BE_WRITTEN);
+        }
         KafkaCalls.check(
                 deed,
                 row.errorCode(),
@@ -134,6 +145,16 @@ record TopicChanges(KafkaCalls kafka) {
                         ? row.errorMessage()
                         : row.recordErrors().get(0).batchIndexErrorMessage());
         return new Written(partition, Long.toString(row.baseOffset()));
+    }
+
+    private PartitionProduceResponse produce(User user, int leader, ProduceRequestData data) {
+        return kafka.change(
+                        user, leader, ProduceRequest.builder(data).build(), ProduceResponseData.class, MAY_BE_WRITTEN)
+                .responses()
+                .iterator()
+                .next()
+                .partitionResponses()
+                .getFirst();
     }
 
     /** Throws a Refusal if Kafka's protocol cannot carry the text. */

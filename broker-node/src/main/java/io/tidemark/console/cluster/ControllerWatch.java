@@ -52,6 +52,10 @@ public final class ControllerWatch {
         return question.isDone() ? question : answer;
     }
 
+    public boolean hasActive() {
+        return members().stream().anyMatch(member -> member.state().equals("active"));
+    }
+
     public List<Member> members() {
         QuorumQuery.MembersAnswer known = send().join();
         if (known == null) {

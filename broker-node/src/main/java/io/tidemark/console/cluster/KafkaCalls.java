@@ -52,10 +52,15 @@ public final class KafkaCalls {
 
     /** Like {@link #read}, with a longer timeout. */
     public <R> R change(User user, int broker, AbstractRequest request, Class<R> type) {
+        return change(user, broker, request, type, "; the change may still take effect");
+    }
+
+    /** @param doubt ends the message if there is no response */
+    public <R> R change(User user, int broker, AbstractRequest request, Class<R> type, String doubt) {
         try {
             return type.cast(call(user, broker, request, CHANGE_MS + READ_MS).data());
         } catch (IOException e) {
-            throw Refusal.unavailable(e.getMessage() + "; the change may still take effect");
+            throw Refusal.unavailable(e.getMessage() + doubt);
         }
     }
 
@@ -85,11 +90,14 @@ public final class KafkaCalls {
      * @param message the response's error message; may be null
      */
     public static void check(String deed, short code, String message) {
+        check(deed, "an ACL for that", code, message);
+    }
+
+    /** @param right that the request needs, as it follows the word needs in the message */
+    public static void check(String deed, String right, short code, String message) {
         Errors error = Errors.forCode(code);
         if (error.exception() instanceof AuthorizationException) {
-            throw new Refusal(
-                    403,
-                    "cannot " + deed + ": this user needs an ACL for that (docs/reference/console-api.md names it)");
+            throw new Refusal(403, "cannot " + deed + ": this user needs " + right);
         }
         int status = switch (error) {
             case UNKNOWN_TOPIC_OR_PARTITION, UNKNOWN_TOPIC_ID, GROUP_ID_NOT_FOUND -> 404;

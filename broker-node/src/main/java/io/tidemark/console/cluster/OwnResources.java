@@ -37,7 +37,7 @@ public record OwnResources(KafkaCalls kafka) {
                         DescribeConfigsResponseData.class)
                 .results()
                 .get(0);
-        KafkaCalls.check(deed, result.errorCode(), result.errorMessage());
+        KafkaCalls.check(deed, right(resource, "Describe"), result.errorCode(), result.errorMessage());
         try {
             return Mappers.strict()
                     .readValue(
@@ -63,6 +63,16 @@ public record OwnResources(KafkaCalls kafka) {
                         new IncrementalAlterConfigsRequest.Builder(data).build(),
                         IncrementalAlterConfigsResponseData.class)
                 .responses()
-                .forEach(row -> KafkaCalls.check(deed, row.errorCode(), row.errorMessage()));
+                .forEach(row -> KafkaCalls.check(deed, right(resource, "Alter"), row.errorCode(), row.errorMessage()));
+    }
+
+    private static String right(String resource, String onCluster) {
+        return switch (resource) {
+            case OwnResource.DELETED ->
+                "the right Create on the topic, and more unless it has deleted that itself (docs/reference/access.md#deleted-topics)";
+            case OwnResource.MIRROR ->
+                "the right Describe on the cluster and on all topics, groups and transactional ids, or Alter on the cluster";
+            default -> "the right " + onCluster + " on the cluster";
+        };
     }
 }

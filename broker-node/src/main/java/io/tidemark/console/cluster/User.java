@@ -112,6 +112,15 @@ public final class User implements Sight {
                 .toList();
     }
 
+    /** Returns the topics that {@link #topicsOf} leaves out, if the user may describe the cluster and so know of them. */
+    public List<TopicState> hiddenIn(ClusterImage state) {
+        return seesCluster()
+                ? state.topics().values().stream()
+                        .filter(topic -> !topic(topic.name()))
+                        .toList()
+                : List.of();
+    }
+
     /** Throws a Refusal unless the user has the right. */
     public void need(AclOperation operation, ResourceType type, String name) {
         if (!rights.may(operation, type, name)) {

@@ -1,7 +1,9 @@
 package io.tidemark.console.http;
 
+import com.google.common.base.Splitter;
 import com.google.common.primitives.Longs;
 import io.tidemark.model.metadata.Requester;
+import io.tidemark.node.Amounts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.time.DateTimeException;
@@ -39,13 +41,22 @@ public record Request(
         return text == null ? otherwise : parse(name, text, most);
     }
 
+    /** Reads numbers with commas between them. */
+    public List<Long> numbers(String name, long most) {
+        return Splitter.on(',')
+                .omitEmptyStrings()
+                .splitToStream(text(name, ""))
+                .map(text -> parse(name, text, most))
+                .toList();
+    }
+
     /** Reads a segment of the path. */
     public long numberAt(int segment, String name, long most) {
         return parse(name, path.get(segment), most);
     }
 
     private static long parse(String name, String text, long most) {
-        Long number = Longs.tryParse(text);
+        Long number = Longs.tryParse(Amounts.withoutCommas(text));
         if (number == null || number < 0 || number > most) {
             throw Refusal.badInput(name + " must be a number from 0 to " + most + ", not '" + text + "'");
         }

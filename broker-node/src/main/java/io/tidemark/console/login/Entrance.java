@@ -83,6 +83,11 @@ public final class Entrance {
                 SecurityProtocol.forName(listener.protocol().name())));
     }
 
+    /** Says why {@link #caller} has returned nothing. */
+    public String whyNoSession(Request request) {
+        return sessions.whyEnded(request.token());
+    }
+
     private KafkaPrincipal withoutLogin(ListenerSecurity rules, Request request) {
         if (request.tls()
                 .map(rules::node)

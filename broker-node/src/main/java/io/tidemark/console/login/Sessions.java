@@ -66,6 +66,14 @@ final class Sessions {
                 .map(Session::principal);
     }
 
+    /** Says why {@link #find} has found no session. */
+    String whyEnded(String token) {
+        return open.getIfPresent(key(token)) != null
+                ? "the session has ended, because its password was replaced, or its token or login has expired; log in"
+                : "there is no such session: it ends after " + IDLE.toMinutes() + " minutes in the background, after "
+                        + LONGEST.toHours() + " hours, and with a restart of this broker; log in";
+    }
+
     void end(String token) {
         open.invalidate(key(token));
     }

@@ -45,12 +45,25 @@ public final class Scan {
     /** The texts of the schemas of one record; null for a part without one. */
     public record Schemas(String key, String value) {}
 
+    /**
+     * Says which of the matching records a page gets.
+     *
+     * @param newest true to keep the newest records, and drop the others for good
+     * @param committed true to pass over aborted records
+     * @param most the number of records of a full page
+     */
+    public record Choice(boolean newest, boolean committed, int most) {
+        private static final Choice ONE = new Choice(false, false, 1);
+    }
+
     /** The progress in one partition: the offsets from {@code next} up to {@code end}, exclusive, are left. */
     private static final class Place {
         final int partition;
         final long end;
         long next;
         long rank = Long.MIN_VALUE;
+        long scanned;
+        long undecoded;
 
         /** Only read_committed reveals aborted records, so the scan uses it up to the last stable offset. */
         boolean stable = true;
@@ -73,30 +86,28 @@ public final class Scan {
 
     private final OffsetLookup source;
     private final Filter filter;
-    private final boolean newest;
+    private final Choice choice;
     private final Budget budget = new Budget();
     private final BufferSupplier buffers = BufferSupplier.create();
     private final Map<Integer, Place> places = new LinkedHashMap<>();
     private final Hits hits;
     private final Decoder decoder;
     private int keptOfValue = RecordStream.SHOWN_BYTES;
-    private long scanned;
-    private long undecoded;
+    private long omitted;
     private String undecodedWhy;
     private boolean spent;
 
-    /** @param newest true to keep the newest records, and drop the others for good */
-    public Scan(OffsetLookup source, Filter filter, boolean newest, Optional<SchemaRegistry> registry) {
+    public Scan(OffsetLookup source, Filter filter, Choice choice, Optional<SchemaRegistry> registry) {
         this.decoder = new Decoder(registry, MOST_NEW_SCHEMAS);
         this.source = source;
         this.filter = filter;
-        this.newest = newest;
-        this.hits = new Hits(newest);
+        this.choice = choice;
+        this.hits = new Hits(choice.newest(), choice.most());
     }
 
     /** Returns the whole value of one record; nothing if there is no such record, or it has no value. */
     public static Optional<byte[]> value(OffsetLookup source, int partition, long offset) {
-        Scan scan = new Scan(source, Filter.NONE, false, Optional.empty());
+        Scan scan = new Scan(source, Filter.NONE, Choice.ONE, Optional.empty());
         scan.keptOfValue = MOST_DOWNLOAD_BYTES;
         Optional<RecordStream.Bytes> value = scan.one(partition, offset).map(RecordStream.Parsed::value);
         if (value.isPresent() && value.get().size() > MOST_DOWNLOAD_BYTES) {
@@ -110,7 +121,7 @@ public final class Scan {
             OffsetLookup source, int partition, long offset, Optional<SchemaRegistry> registry) {
         Function<RecordStream.Bytes, String> text =
                 field -> RecordStream.Bytes.decoded(field).schema();
-        return new Scan(source, Filter.NONE, false, registry)
+        return new Scan(source, Filter.NONE, Choice.ONE, registry)
                 .one(partition, offset)
                 .map(record -> new Schemas(text.apply(record.key()), text.apply(record.value())));
     }
@@ -213,7 +224,8 @@ public final class Scan {
         String name = "the batch at offset " + batch.baseOffset();
         try {
             batch.ensureValid();
-            if (!batch.isControlBatch() && batch.countOrNull() > 0 && !takeRecords(place, batch, transaction)) {
+            boolean wanted = !batch.isControlBatch() && !(choice.committed() && "aborted".equals(transaction));
+            if (wanted && batch.countOrNull() > 0 && !takeRecords(place, batch, transaction)) {
                 return;
             }
         } catch (Budget.Spent e) {
@@ -237,17 +249,10 @@ public final class Scan {
                 if (record == null) {
                     return true;
                 }
-                place.rank = newest ? record.timestampMs() : Math.max(place.rank, record.timestampMs());
+                place.rank = choice.newest() ? record.timestampMs() : Math.max(place.rank, record.timestampMs());
                 place.next = Math.min(place.end, record.offset() + 1);
-                scanned++;
-                Hits.Hit hit = new Hits.Hit(place.partition, place.rank, transaction, record);
-                if (hits.endsBefore(hit)) {
-                    postpone(hit);
-                } else if (record.matches() && record.offset() < place.end) {
-                    hits.add(hit, this::postpone);
-                } else if (record.problem() != null) {
-                    undecoded++;
-                    undecodedWhy = record.problem();
+                if (record.offset() < place.end) {
+                    judge(place, record, transaction);
                 }
                 // Decoding can take long even for a small batch.
                 spent = record.namesSchema() && !budget.lasts();
@@ -256,13 +261,30 @@ public final class Scan {
         }
     }
 
-    private void postpone(Hits.Hit hit) {
-        if (!newest) {
-            Place place = places.get(hit.partition());
-            place.next = Math.min(place.next, hit.record().offset());
-            place.paused = true;
-            scanned--;
+    private void judge(Place place, RecordStream.Parsed record, String transaction) {
+        Hits.Counts before = new Hits.Counts(place.scanned++, place.undecoded);
+        Hits.Hit hit = new Hits.Hit(place.partition, place.rank, transaction, record, before);
+        if (record.matches() && !hits.endsBefore(hit)) {
+            hits.add(hit, this::displace);
+        } else if (record.matches() || !choice.newest() && hits.endsBefore(hit)) {
+            displace(hit);
+        } else if (record.problem() != null) {
+            place.undecoded++;
+            undecodedWhy = record.problem();
         }
+    }
+
+    /** Leaves a record to the next page, which also tests and counts all records behind it. */
+    private void displace(Hits.Hit hit) {
+        if (choice.newest()) {
+            omitted++;
+            return;
+        }
+        Place place = places.get(hit.partition());
+        place.next = Math.min(place.next, hit.record().offset());
+        place.scanned = Math.min(place.scanned, hit.before().scanned());
+        place.undecoded = Math.min(place.undecoded, hit.before().undecoded());
+        place.paused = true;
     }
 
     private void fail(Place place, String reason) {
@@ -276,12 +298,17 @@ public final class Scan {
 
     /** The number of records that were tested. */
     public long scanned() {
-        return scanned;
+        return places.values().stream().mapToLong(place -> place.scanned).sum();
+    }
+
+    /** The number of matching records for which a page of the newest ones had no room. */
+    public long omitted() {
+        return omitted;
     }
 
     /** The number of records that did not match, and that could not be decoded. */
     public long undecoded() {
-        return undecoded;
+        return places.values().stream().mapToLong(place -> place.undecoded).sum();
     }
 
     /** The reason for the last of the {@link #undecoded} records, or null. */

@@ -2,6 +2,7 @@ package io.tidemark.tools.secure;
 
 import io.tidemark.config.HostPort;
 import io.tidemark.node.ClusterCommand;
+import io.tidemark.node.UserNames;
 import io.tidemark.tls.Issued;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -146,6 +147,12 @@ record SecurityStatus(
         try (Admin admin = keyring.folder().operator()) {
             Users all = new Users(keyring, admin);
             users.addAll(all.list());
+            problems.addAll(all.idleAcls());
+            ClientFiles ofAdmin = keyring.folder().user(Users.ADMIN);
+            if (ofAdmin.hasPassword() && Login.refusesPassword(ofAdmin.java())) {
+                problems.add("the brokers refuse the password in " + ofAdmin.passwordFile() + ". "
+                        + UserNames.adminRemedy());
+            }
             for (String name : all.impostors()) {
                 problems.add("the reserved name " + name + " has a password; to delete it, run: "
                         + ClusterCommand.of("secure"));

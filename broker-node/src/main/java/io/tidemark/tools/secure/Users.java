@@ -2,7 +2,10 @@ package io.tidemark.tools.secure;
 
 import com.google.common.base.Splitter;
 import io.tidemark.config.HostPort;
+import io.tidemark.node.AclRules;
 import io.tidemark.node.ClusterCommand;
+import io.tidemark.node.KafkaAcls;
+import io.tidemark.node.UserNames;
 import io.tidemark.tls.SecretFile;
 import java.io.IOException;
 import java.math.BigDecimal;
@@ -38,10 +41,9 @@ import org.apache.kafka.common.resource.ResourcePatternFilter;
 /** Treats a user's password or certificate, ACLs, quotas and files as one object (U7.2). */
 final class Users {
     /** The first administrator, a super user. */
-    static final String ADMIN = "admin";
+    static final String ADMIN = UserNames.ADMIN;
 
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._@-]{0,63}");
-    private static final Pattern RESERVED = Pattern.compile("(controller|broker|operator)-.*|ANONYMOUS|nobody");
     private static final String USER = "User:";
     private static final String SUBJECT = "CN=";
     private static final int ITERATIONS = 4_096;
@@ -82,9 +84,9 @@ final class Users {
             throw new SecureException(
                     "'" + name + "' cannot be a user's name: use up to 64 letters, digits and . _ @ -");
         }
-        if (RESERVED.matcher(name).matches()) {
-            throw new SecureException("the name " + name + " is reserved for nodes, operators or strangers");
-        }
+        UserNames.flaw(name).ifPresent(flaw -> {
+            throw new SecureException(flaw);
+        });
     }
 
     /**
@@ -95,6 +97,11 @@ final class Users {
      */
     String add(String name, Rights rights, boolean certificate, boolean renew) throws IOException {
         checkName(name);
+        for (AclBinding acl : rights.acls(USER + name)) {
+            AclRules.flaw(KafkaAcls.of(acl)).ifPresent(flaw -> {
+                throw new SecureException("nothing was changed, because a right would never match: " + flaw);
+            });
+        }
         ClientFiles files = folder.user(name);
         List<ScramMechanism> mechanisms = credentials().getOrDefault(name, List.of());
         boolean known = !mechanisms.isEmpty();
@@ -241,7 +248,16 @@ final class Users {
      */
     List<String> impostors() {
         return credentials().keySet().stream()
-                .filter(RESERVED.asMatchPredicate())
+                .filter(UserNames::isReserved)
+                .sorted()
+                .toList();
+    }
+
+    /** Returns a sentence for each stored ACL that can never match. Kafka's tools create such ACLs without a word. */
+    List<String> idleAcls() {
+        return Requests.answer(admin.describeAcls(AclBindingFilter.ANY).values()).stream()
+                .map(KafkaAcls::of)
+                .flatMap(acl -> AclRules.flaw(acl).map(flaw -> "the ACL " + acl + " never matches: " + flaw).stream())
                 .sorted()
                 .toList();
     }

@@ -6,7 +6,7 @@ import { Session } from "./parts/dialog.js";
 import { h, visible } from "./parts/dom.js";
 import { Badge, Empty, Failed, Notice, Tabs, loaded } from "./parts/frame.js";
 import { useRoute } from "./parts/route.js";
-import { ZONE } from "./parts/words.js";
+import { ZONE, count } from "./parts/words.js";
 import { Access } from "./views/access.js";
 import { Broker, Brokers } from "./views/brokers.js";
 import { Find } from "./views/find.js";
@@ -49,10 +49,18 @@ function View({ path: [section, name, ...rest] }) {
   return view ? h(view, { name, rest }) : h(Empty, { title: "The console has no such page" });
 }
 
-/** Warns that no controller is active. The overview lists that among its problems. */
+/** Warns that pages are incomplete, or out of date. The overview lists the missing controller among its problems. */
 function Doubt({ shown }) {
   const { data } = useApi(["cluster", "status"], {}, () => 5000);
-  return shown && data?.doubt && h(Notice, { tone: "bad" }, data.doubt);
+  return [
+    shown && data?.doubt && h(Notice, { tone: "bad" }, data.doubt),
+    data?.hiddenTopics > 0 &&
+      h(
+        Notice,
+        { tone: "plain" },
+        `You may not describe ${count(data.hiddenTopics, "topic")}. Lists and totals leave them out.`,
+      ),
+  ];
 }
 
 function switchTheme() {

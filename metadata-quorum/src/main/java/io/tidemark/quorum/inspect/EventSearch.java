@@ -8,8 +8,10 @@ import io.tidemark.model.metadata.HiddenName;
 import io.tidemark.model.metadata.MetadataEntry;
 import io.tidemark.model.metadata.MetadataRecord;
 import java.io.IOException;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
@@ -20,8 +22,9 @@ import java.util.regex.Pattern;
  *
  * @param topic null for the whole cluster
  * @param partition -1 for all of the topic
+ * @param zone of the times in sentences
  */
-public record EventSearch(Sight sight, String topic, int partition) {
+public record EventSearch(Sight sight, String topic, int partition, ZoneId zone) {
     /** A partition in the reason of an entry, under its topic's name. */
     private static final Pattern PARTITION = Pattern.compile("(?<![\\w.-])~?([\\w.-]{1,249})-\\d+(?![\\w-])");
 
@@ -53,12 +56,28 @@ public record EventSearch(Sight sight, String topic, int partition) {
                 }
                 if (step.effective() && (forward ? at >= next : at <= next)) {
                     names.asOf(step.after());
-                    event(step, names).ifPresent(events::add);
+                    withOutage(event(step, names), at, stretch.outages.floorEntry(at))
+                            .ifPresent(events::add);
                 }
             }
             next = forward ? stretch.last + 1 : stretch.first - 1;
         }
         return new Found(events, null);
+    }
+
+    /** @param last the latest outage up to this entry, with the index of the entry that has ended it; or null */
+    private Optional<HistoryEvent> withOutage(Optional<HistoryEvent> event, long index, Map.Entry<Long, Outage> last) {
+        if (last == null) {
+            return event;
+        }
+        Outage outage = last.getValue();
+        Optional<HistoryEvent> explained = event.map(one -> one.withCause(outage.explain(one.cause(), one.timeMs())));
+        return last.getKey() < index
+                ? explained
+                : Optional.of(explained
+                        .map(one -> one.withCause(outage.words(zone) + "; " + one.cause()))
+                        .orElse(new HistoryEvent(
+                                index, outage.toMs(), "Outage", "bad", outage.words(zone), 0, List.of())));
     }
 
     private Optional<HistoryEvent> event(Timeline.Step step, TopicNames names) {
@@ -74,14 +93,7 @@ public record EventSearch(Sight sight, String topic, int partition) {
                 new MetadataEntry(entry.basedOn(), entry.timestampMs(), entry.cause(), kept, entry.reply());
         return Optional.ofNullable(
                         HistoryEvent.of(new Timeline.Step(step.raw(), seen, step.before(), step.after()), names))
-                .map(event -> new HistoryEvent(
-                        event.index(),
-                        event.timeMs(),
-                        event.kind(),
-                        event.tone(),
-                        withoutHidden(event.cause(), step.before(), names),
-                        event.partitions(),
-                        event.changes()));
+                .map(event -> event.withCause(withoutHidden(event.cause(), step.before(), names)));
     }
 
     private String withoutHidden(String cause, ClusterImage image, TopicNames names) {

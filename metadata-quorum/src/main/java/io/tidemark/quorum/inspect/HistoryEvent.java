@@ -24,6 +24,10 @@ public record HistoryEvent(
     /** @param words such as {@code leader 3 -> 1, ISR [3, 1, 2] -> [1, 2]} */
     public record Change(String topic, int partition, String words) {}
 
+    HistoryEvent withCause(String other) {
+        return new HistoryEvent(index, timeMs, kind, tone, other, partitions, changes);
+    }
+
     /** Returns null if the entry changed nothing of interest. */
     static HistoryEvent of(Timeline.Step step, TopicNames names) {
         EventWords words = new EventWords(step, null, names);

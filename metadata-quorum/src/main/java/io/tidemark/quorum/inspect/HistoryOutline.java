@@ -1,5 +1,6 @@
 package io.tidemark.quorum.inspect;
 
+import com.google.common.collect.EvictingQueue;
 import com.google.common.collect.Sets;
 import io.tidemark.model.codec.RecordCodec;
 import io.tidemark.model.metadata.Absences;
@@ -20,6 +21,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Queue;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
@@ -59,8 +61,12 @@ public final class HistoryOutline {
     /** Has only the brokers; null before the first entry and in a gap. */
     private ClusterImage brokers;
 
-    /** The last entry that took effect. */
+    /** The last entry that took effect, and its time. */
     private long tip;
+
+    private long lastMs;
+    private final Outage.Watch watch = new Outage.Watch();
+    private final Queue<Outage> outages = EvictingQueue.create(MOST_TURNS);
 
     /** Reads on while {@code goOn} allows it. Returns the share of the log that has been read, from 0 to 1. */
     public double advance(MetadataSource source, HistoryWindow window, BooleanSupplier goOn) throws IOException {
@@ -77,9 +83,11 @@ public final class HistoryOutline {
                 if (raw.index() != next) {
                     adopt(raw.index() - 1, window.at(raw.index() - 1));
                 }
+                long beforeMs = lastMs;
                 if (raw.isMetadata() && brokers != null) {
                     meet(raw.index(), RecordCodec.decode(raw.data()));
                 }
+                watch.meet(raw, beforeMs, lastMs).ifPresent(outages::add);
                 next = raw.index() + 1;
                 return next % LEAST_ENTRIES != 0 || goOn.getAsBoolean();
             });
@@ -93,6 +101,7 @@ public final class HistoryOutline {
         departures.clear();
         if (image != null) {
             tip = image.tip();
+            lastMs = image.timestampMs();
             noteTurns(index, image.timestampMs());
         }
     }
@@ -102,6 +111,7 @@ public final class HistoryOutline {
             return;
         }
         tip = index;
+        lastMs = entry.timestampMs();
         firstMs = firstMs == 0 ? entry.timestampMs() : firstMs;
         List<MetadataRecord> ofBrokers = new ArrayList<>();
         long changed = 0;
@@ -171,6 +181,13 @@ public final class HistoryOutline {
         }
         within.addAll(0, earlier.values());
         return within;
+    }
+
+    /** Returns the outages that reach into that time. */
+    public List<Outage> outages(long fromMs, long toMs) {
+        return outages.stream()
+                .filter(one -> one.toMs() > fromMs && one.fromMs() < toMs)
+                .toList();
     }
 
     /** Counts the changes of partitions in each of that many equal parts of the time. */

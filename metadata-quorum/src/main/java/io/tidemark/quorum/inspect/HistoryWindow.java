@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
@@ -37,6 +38,11 @@ public final class HistoryWindow {
         long last;
         private ClusterImage after;
         private final List<RawEntry> entries = new ArrayList<>();
+        private final Outage.Watch watch = new Outage.Watch();
+
+        /** By the index of the entry that ends each. */
+        final NavigableMap<Long, Outage> outages = new TreeMap<>();
+
         private long bytes;
         private int records;
         private long partitions;
@@ -51,6 +57,7 @@ public final class HistoryWindow {
         }
 
         private void add(RawEntry raw) {
+            long beforeMs = after.timestampMs();
             if (raw.isMetadata()) {
                 MetadataEntry entry = RecordCodec.decode(raw.data());
                 after = after.apply(raw.index(), entry);
@@ -58,12 +65,13 @@ public final class HistoryWindow {
                 records += entry.records().size();
                 bytes += raw.data().length + ENTRY_BYTES;
             }
+            watch.meet(raw, beforeMs, after.timestampMs()).ifPresent(outage -> outages.put(raw.index(), outage));
             last = raw.index();
         }
 
         /** False in an idle cluster, whose entries only mark the time. */
         boolean hasRecords() {
-            return records > 0;
+            return records > 0 || !outages.isEmpty();
         }
 
         private boolean full() {
@@ -111,6 +119,14 @@ public final class HistoryWindow {
                     : keyframe != null && keyframe.index() == index ? keyframe.load() : null;
         }
         return within(stretch, index);
+    }
+
+    /** Returns the outage in which that time lies. {@code index} is the result of {@link #indexAt} for it. */
+    public Optional<Outage> outageAt(long timeMs, long index) throws IOException {
+        return Optional.ofNullable(holding(index + 1))
+                .flatMap(stretch -> stretch.outages.values().stream()
+                        .filter(one -> one.covers(timeMs))
+                        .findFirst());
     }
 
     /** Returns the state before an entry that {@link EventSearch} has just found. */

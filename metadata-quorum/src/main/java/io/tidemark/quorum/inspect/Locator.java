@@ -3,6 +3,7 @@ package io.tidemark.quorum.inspect;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.quorum.files.MetadataSource;
 import java.io.IOException;
+import java.util.Optional;
 
 /** Finds the state at a point of a source's log. */
 final class Locator {
@@ -10,8 +11,11 @@ final class Locator {
     private final Output output;
     private final Timeline timeline;
 
-    /** @param index of the last entry in the state, which can be one of Ratis itself */
-    record Located(ClusterImage image, long index, long term) {}
+    /**
+     * @param index of the last entry in the state, which can be one of Ratis itself
+     * @param outage the one in which the wanted time lies; else null
+     */
+    record Located(ClusterImage image, long index, long term, Outage outage) {}
 
     Locator(MetadataSource source, Output output) throws IOException {
         this.source = source;
@@ -33,7 +37,7 @@ final class Locator {
         if (found.index > committed) {
             output.remark("note: entries after index " + committed + " may not be committed");
         }
-        return new Located(found.image, found.index, found.term);
+        return new Located(found.image, found.index, found.term, found.outage);
     }
 
     private IOException unknown(Found found) throws IOException {
@@ -53,6 +57,8 @@ final class Locator {
         private long index = -1;
         private long term;
         private boolean missing;
+        private final Outage.Watch outages = new Outage.Watch();
+        private Outage outage;
 
         Found(Point wanted) {
             this.wanted = wanted;
@@ -69,7 +75,9 @@ final class Locator {
         @Override
         public boolean step(Timeline.Step step) {
             output.progress(step.raw().index());
+            Optional<Outage> ended = outages.meet(step);
             if (wanted.isTime() && step.entry() != null && step.entry().timestampMs() > wanted.timeMs()) {
+                outage = ended.filter(one -> one.covers(wanted.timeMs())).orElse(null);
                 return false;
             }
             image = step.after();

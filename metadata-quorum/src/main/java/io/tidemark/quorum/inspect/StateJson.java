@@ -27,6 +27,15 @@ final class StateJson {
         row.put("tip", image.tip());
         row.put("timestampMs", image.timestampMs());
         row.put("time", Instant.ofEpochMilli(image.timestampMs()).toString());
+        if (located.outage() != null) {
+            row.put(
+                    "outage",
+                    new TreeMap<>(Map.of(
+                            "fromMs",
+                            located.outage().fromMs(),
+                            "toMs",
+                            located.outage().toMs())));
+        }
         row.put("historyId", String.format("%016x", image.historyId()));
         row.put("level", image.level());
         row.put("featureLevels", new TreeMap<>(image.featureLevels()));

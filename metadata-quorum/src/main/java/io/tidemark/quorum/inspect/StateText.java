@@ -21,6 +21,11 @@ final class StateText {
     static List<String> lines(Locator.Located located, StateSelection selection, Output output) {
         ClusterImage image = located.image();
         List<String> lines = new ArrayList<>();
+        if (located.outage() != null) {
+            lines.add(
+                    output.style().bold(located.outage().words(output.moments().zone())));
+            lines.add("this is the last state before that time:");
+        }
         lines.add(output.style()
                 .bold("state at index " + located.index() + " (term " + located.term() + "), "
                         + (image.tip() < 0

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -54,6 +55,12 @@ final class WhyCommand implements Callable<Integer> {
 
     private String day = "";
     private int told;
+    private int toldOutages;
+
+    private final Outage.Watch outages = new Outage.Watch();
+
+    /** The last outage so far, or null. */
+    private Outage outage;
 
     @Override
     public Integer call() throws IOException {
@@ -102,6 +109,11 @@ final class WhyCommand implements Callable<Integer> {
                         && end.isTime()
                         && step.entry() != null
                         && step.entry().timestampMs() > end.timeMs();
+                Optional<Outage> ended = outages.meet(step);
+                if (ended.isPresent()) {
+                    outage = ended.get();
+                    tellOutage(step.raw().index(), output);
+                }
                 return !over && story.step(step);
             }
 
@@ -117,6 +129,16 @@ final class WhyCommand implements Callable<Integer> {
         };
     }
 
+    /** An outage counts if any part of it lies in the requested time. */
+    private void tellOutage(long index, Output output) {
+        if (begin == null || (begin.isTime() ? outage.toMs() >= begin.timeMs() : index >= begin.index())) {
+            told++;
+            toldOutages++;
+            String words = outage.words(output.moments().zone());
+            print(new Story.Sentence(index, outage.fromMs(), words, null, null, null), output);
+        }
+    }
+
     private boolean tell(Story.Sentence sentence, Output output) {
         boolean early = begin != null
                 && (begin.isTime() ? sentence.timeMs() < begin.timeMs() : sentence.index() < begin.index());
@@ -129,8 +151,9 @@ final class WhyCommand implements Callable<Integer> {
     }
 
     private boolean print(Story.Sentence sentence, Output output) {
+        String text = outage == null ? sentence.text() : outage.explain(sentence.text(), sentence.timeMs());
         if (output.json()) {
-            output.quick(json(sentence));
+            output.quick(json(sentence, text));
             return true;
         }
         String today = output.moments().day(sentence.timeMs());
@@ -138,16 +161,16 @@ final class WhyCommand implements Callable<Integer> {
             day = today;
             output.quick(output.style().bold(day + " (" + output.moments().zone() + ")"));
         }
-        return output.line(output.moments().time(sentence.timeMs()) + " " + sentence.text()
+        return output.line(output.moments().time(sentence.timeMs()) + " " + text
                 + output.style().dim(" [" + sentence.index() + "]"));
     }
 
-    private String json(Story.Sentence sentence) {
+    private String json(Story.Sentence sentence, String text) {
         Map<String, Object> row = new LinkedHashMap<>();
         row.put("index", sentence.index());
         row.put("timestampMs", sentence.timeMs());
         row.put("time", Instant.ofEpochMilli(sentence.timeMs()).toString());
-        row.put("text", sentence.text());
+        row.put("text", text);
         row.put("cause", sentence.cause() == null ? null : EntryJson.cause(sentence.cause(), story.names()));
         row.put("before", RecordFields.of(sentence.before()));
         row.put("after", RecordFields.of(sentence.after()));
@@ -156,7 +179,7 @@ final class WhyCommand implements Callable<Integer> {
 
     private int conclude(Output output) {
         boolean ofPartition = named.partition() >= 0;
-        if (told == 0 && ofPartition && story.partition() == null) {
+        if (told == toldOutages && ofPartition && story.partition() == null) {
             output.remark("tidemark metadata: " + story.conclusion());
             return 1;
         }
@@ -173,7 +196,8 @@ final class WhyCommand implements Callable<Integer> {
                 print(earlier, output);
             }
         }
-        output.quick((end == null ? "now: " : "then: ") + story.conclusion());
+        boolean silent = end != null && end.isTime() && outage != null && outage.covers(end.timeMs());
+        output.quick((silent ? "before that: " : end == null ? "now: " : "then: ") + story.conclusion());
         return output.status();
     }
 }

@@ -2,6 +2,7 @@ package io.tidemark.quorum.ratis;
 
 import io.tidemark.model.metadata.Acl;
 import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.node.AclRules;
 import io.tidemark.tls.NodeIdentity;
 import io.tidemark.tls.NodeRights;
 import java.util.List;
@@ -67,7 +68,9 @@ final class ClusterAction implements NodeRights.Acls {
                             && (acl.operation() == AclOperation.CLUSTER_ACTION.code()
                                     || acl.operation() == AclOperation.ALL.code())
                             && (acl.host().equals(Acl.WILDCARD)
-                                    || (host == null ? !denies : acl.host().equals(host)));
+                                    || (host == null
+                                            ? !denies
+                                            : AclRules.withPlainHost(acl).host().equals(host)));
             if (applies && denies) {
                 return Optional.of(false);
             }

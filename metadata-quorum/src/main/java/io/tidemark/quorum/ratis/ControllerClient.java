@@ -5,6 +5,7 @@ import io.tidemark.config.QuorumVoter;
 import io.tidemark.model.codec.AnswerParts;
 import io.tidemark.model.codec.QueryCodec;
 import io.tidemark.model.metadata.QuorumQuery;
+import io.tidemark.node.SocketErrors;
 import io.tidemark.tls.NodeIdentity;
 import io.tidemark.tls.Operator;
 import java.io.Closeable;
@@ -135,7 +136,7 @@ public final class ControllerClient implements Closeable {
             root = root.getCause();
         }
         String text = root.getMessage() == null ? root.toString() : root.getMessage();
-        return text.lines().findFirst().orElse(root.toString());
+        return SocketErrors.plain(text).lines().findFirst().orElse(root.toString());
     }
 
     @Override

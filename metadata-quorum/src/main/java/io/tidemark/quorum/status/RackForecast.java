@@ -63,12 +63,18 @@ public record RackForecast(List<Row> racks, List<String> notes) {
         return notes.isEmpty() && racks.stream().allMatch(row -> row.risks().isEmpty());
     }
 
-    /**
-     * @param topics those that the reader may see
-     * @param controllers the members of the quorum, each with true if it is live
-     */
+    /** @param controllers the members of the quorum, each with true if it is live */
     public static RackForecast of(
             ClusterImage image, Collection<TopicState> topics, Map<Integer, Boolean> controllers) {
+        return of(image, topics, controllers, _ -> true);
+    }
+
+    /** @param named accepts the topics whose names the reader may see; the others count too */
+    public static RackForecast of(
+            ClusterImage image,
+            Collection<TopicState> topics,
+            Map<Integer, Boolean> controllers,
+            Predicate<String> named) {
         Map<String, Loss> losses = new TreeMap<>(Comparator.comparing(image.racks()::key));
         Map<Integer, Loss> ofBrokers = new HashMap<>();
         List<Integer> unplaced = new ArrayList<>();
@@ -106,7 +112,10 @@ public record RackForecast(List<Row> racks, List<String> notes) {
                         + " every loss; set their broker.rack"
                         + (image.level() < MetadataLevel.RACKS ? ", and raise the metadata level" : ""));
         return new RackForecast(
-                losses.values().stream().map(loss -> loss.row(controllers)).toList(), notes);
+                losses.values().stream()
+                        .map(loss -> loss.row(controllers, named))
+                        .toList(),
+                notes);
     }
 
     /** Collects the costs of losing one rack. */
@@ -145,14 +154,17 @@ public record RackForecast(List<Row> racks, List<String> notes) {
             }
         }
 
-        Row row(Map<Integer, Boolean> members) {
+        Row row(Map<Integer, Boolean> members, Predicate<String> named) {
             List<Risk> risks = new ArrayList<>();
             costs.forEach((cost, topics) -> {
+                List<String> names = topics.keySet().stream().filter(named).toList();
                 int more = topics.size() - 1;
-                String text = cost.headline + " in " + topics.firstKey()
-                        + (more == 0 ? "" : " and " + Quantities.count(more, "more topic")) + ": "
-                        + cost.words(rack, topics.firstEntry().getValue());
-                risks.add(new Risk(cost.losesRecords, cost.lasting, List.copyOf(topics.keySet()), text));
+                String where = names.isEmpty()
+                        ? Quantities.count(topics.size(), "topic") + " that you may not describe"
+                        : names.getFirst() + (more == 0 ? "" : " and " + Quantities.count(more, "more topic"));
+                PartitionState example = topics.get(names.isEmpty() ? topics.firstKey() : names.getFirst());
+                String text = cost.headline + " in " + where + ": " + cost.words(rack, example);
+                risks.add(new Risk(cost.losesRecords, cost.lasting, names, text));
             });
             ofControllers(members).ifPresent(risks::add);
             boolean losesNow = costs.containsKey(RackCost.ALL_REPLICAS) || costs.containsKey(RackCost.ONLY_COPIES);

@@ -24,6 +24,7 @@ import io.tidemark.quorum.files.DirectorySource;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -127,13 +128,13 @@ class HistoryWindowTest {
         }
         try (DirectorySource source = new DirectorySource(directory, finding -> {})) {
             HistoryWindow window = new HistoryWindow(source, BYTES);
-            assertThat(new EventSearch(new Only("salaries"), "salaries", -1)
+            assertThat(new EventSearch(new Only("salaries"), "salaries", -1, ZoneOffset.UTC)
                             .from(window, 0, true, 99, () -> true)
                             .toString())
                     .contains(
                             "salaries (1 partition) created, still hidden",
                             "salaries (1 partition) restored from a backup");
-            assertThat(new EventSearch(new Only("orders"), null, -1)
+            assertThat(new EventSearch(new Only("orders"), null, -1, ZoneOffset.UTC)
                             .from(window, 0, true, 99, () -> true)
                             .toString())
                     .doesNotContain("salaries", "Backup");
@@ -170,11 +171,11 @@ class HistoryWindowTest {
                 .contains("pointer salaries-1", "localStart 0 -> 40");
         assertThat(Tool.run("why", "--dir", directory, "salaries-1").out()).contains("adopted newer records");
         try (DirectorySource source = new DirectorySource(directory, finding -> {})) {
-            assertThat(new EventSearch(new Only("orders"), null, -1)
+            assertThat(new EventSearch(new Only("orders"), null, -1, ZoneOffset.UTC)
                             .from(new HistoryWindow(source, BYTES), 0, true, 99, () -> true)
                             .toString())
                     .doesNotContain("salaries");
-            assertThat(new EventSearch(new Only("salaries"), "salaries", -1)
+            assertThat(new EventSearch(new Only("salaries"), "salaries", -1, ZoneOffset.UTC)
                             .from(new HistoryWindow(source, BYTES), 0, true, 99, () -> true)
                             .toString())
                     .contains("AdoptPointers")
@@ -200,7 +201,7 @@ class HistoryWindowTest {
         }
         try (DirectorySource source = new DirectorySource(directory, finding -> {})) {
             for (String seen : List.of("orders", "salaries")) {
-                String events = new EventSearch(new Only(seen), null, -1)
+                String events = new EventSearch(new Only(seen), null, -1, ZoneOffset.UTC)
                         .from(new HistoryWindow(source, BYTES), 0, true, 99, () -> true)
                         .toString();
                 assertThat(events).contains(seen.equals("salaries") ? "with ~salaries-0" : "with another partition");
@@ -243,8 +244,8 @@ class HistoryWindowTest {
             HistoryWindow window = new HistoryWindow(source, BYTES);
             List<HistoryEvent> events = new ArrayList<>();
             for (Long next = forward ? 0 : Long.MAX_VALUE; next != null; ) {
-                EventSearch.Found found =
-                        new EventSearch(new Only("orders"), null, -1).from(window, next, forward, 7, () -> false);
+                EventSearch.Found found = new EventSearch(new Only("orders"), null, -1, ZoneOffset.UTC)
+                        .from(window, next, forward, 7, () -> false);
                 events.addAll(found.events());
                 next = found.next();
             }
@@ -282,11 +283,11 @@ class HistoryWindowTest {
         }
         try (DirectorySource source = new DirectorySource(directory, finding -> {})) {
             HistoryWindow window = new HistoryWindow(source, BYTES);
-            assertThat(new EventSearch(new Only("salaries"), "salaries", -1)
+            assertThat(new EventSearch(new Only("salaries"), "salaries", -1, ZoneOffset.UTC)
                             .from(window, 0, true, 99, () -> true)
                             .toString())
                     .contains("created copies", "made topics writable");
-            assertThat(new EventSearch(new Only("orders"), null, -1)
+            assertThat(new EventSearch(new Only("orders"), null, -1, ZoneOffset.UTC)
                             .from(window, 0, true, 99, () -> true)
                             .toString())
                     .contains("set the mirror old to forced")

@@ -1,6 +1,7 @@
 package io.tidemark.model.metadata;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
@@ -39,6 +40,29 @@ public record BalanceReport(
 
     /** @param topic its name, after {@link #DELETED} if it is deleted */
     public record Move(String topic, int partition, int from, int to, String why, long bytesLeft, boolean running) {}
+
+    public Optional<Broker> broker(int id) {
+        return brokers.stream().filter(broker -> broker.id() == id).findFirst();
+    }
+
+    /** Leaves out the obstacles that concern only an even load. */
+    public List<String> obstaclesToRetirement() {
+        return obstacles.stream()
+                .filter(obstacle -> !obstacle.contains("evened out"))
+                .toList();
+    }
+
+    /** Warns if no other broker would stay in the rack of this one. */
+    public Optional<String> retirementWarning(int id) {
+        return broker(id)
+                .map(Broker::rack)
+                .filter(rack -> !rack.isEmpty()
+                        && brokers.stream()
+                                .noneMatch(other -> other.id() != id && !other.retiring() && rack.equals(other.rack())))
+                .map(
+                        rack -> "broker " + id + " is the last one that stays in " + rack
+                                + ". Without it, no record has a copy there, and the loss of another rack may lose records or stop writes");
+    }
 
     /** Returns the report without the names of the topics that a client may not describe. */
     public BalanceReport visibleTo(Predicate<String> mayDescribe) {

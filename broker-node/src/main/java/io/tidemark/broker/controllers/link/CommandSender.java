@@ -7,6 +7,7 @@ import io.tidemark.model.codec.RefusalText;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumReply.Answer;
+import io.tidemark.node.SocketErrors;
 import io.tidemark.node.Threads;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -237,7 +238,8 @@ final class CommandSender implements AutoCloseable {
 
         void unknown(Throwable cause) {
             result.completeExceptionally(new OutcomeUnknownException(
-                    kind + ": no answer from the controllers" + (cause == null ? "" : ": " + cause.getMessage()),
+                    kind + ": no answer from the controllers"
+                            + (cause == null ? "" : ": " + SocketErrors.plain(cause.getMessage())),
                     cause));
         }
     }

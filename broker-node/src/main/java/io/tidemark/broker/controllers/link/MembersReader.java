@@ -13,6 +13,7 @@ import io.tidemark.model.metadata.QuorumQuery.Members;
 import io.tidemark.model.metadata.QuorumQuery.MembersAnswer;
 import io.tidemark.node.ClusterClock;
 import io.tidemark.node.OtherClusterException;
+import io.tidemark.node.SocketErrors;
 import io.tidemark.node.Threads;
 import java.util.List;
 import java.util.Map;
@@ -272,7 +273,7 @@ final class MembersReader implements AutoCloseable {
                     .filter(SSLException.class::isInstance)
                     .findFirst()
                     .map(tls -> "the TLS handshake failed: " + tls.getMessage())
-                    .orElse(problem.getMessage());
+                    .orElse(SocketErrors.plain(problem.getMessage()));
             TimeoutException late = new TimeoutException("no active controller answered: " + reason);
             late.initCause(problem);
             result.completeExceptionally(late);

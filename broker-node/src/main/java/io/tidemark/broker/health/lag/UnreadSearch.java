@@ -14,9 +14,11 @@ import io.tidemark.broker.storage.log.SliceBatches;
 import io.tidemark.model.Lag;
 import io.tidemark.model.metadata.ErrorCode;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Finds the first record that a group has not read in one partition, for {@link LeaderAnswer}. It skips transaction
@@ -140,8 +142,12 @@ final class UnreadSearch implements ReadSink {
             // The read has just had this one header in memory, on the reader pool if it was cold.
             scan(slice, new AbortedInSlice(aborted)).run();
         } else {
-            host.directory().workers().readers().execute(() -> loop.post(scan(slice, new AbortedInSlice(aborted))));
+            onReaders(() -> scan(slice, new AbortedInSlice(aborted)));
         }
+    }
+
+    private void onReaders(Supplier<Runnable> work) {
+        host.directory().workers().readers().execute(() -> loop.post(work.get()));
     }
 
     /** Searches the batch headers, releases the slice, and returns the next step for the loop. */
@@ -152,7 +158,11 @@ final class UnreadSearch implements ReadSink {
                 BatchHeader header = batch.header();
                 if (aborted.leavesRecordsIn(header)) {
                     offset = Math.max(offset, header.baseOffset());
-                    return () -> found(header.maxTimestamp());
+                    if (RecordTime.isInHeader(header)) {
+                        return () -> found(header.maxTimestamp());
+                    }
+                    FileSlice whole = SliceBatches.cut(slice, List.of(batch)).getFirst();
+                    return () -> onReaders(() -> open(whole, header));
                 }
                 offset = header.nextOffset();
             }
@@ -161,6 +171,20 @@ final class UnreadSearch implements ReadSink {
             return () -> then.accept(null);
         } finally {
             slice.release();
+        }
+    }
+
+    /** Reads the timestamp of the record itself, releases the batch, and returns the next step for the loop. */
+    private Runnable open(FileSlice batch, BatchHeader header) {
+        try {
+            ByteBuffer bytes = ByteBuffer.allocate(header.sizeInBytes());
+            batch.copyTo(bytes);
+            long timestampMs = RecordTime.at(offset, header, bytes.flip());
+            return () -> found(timestampMs);
+        } catch (IOException truncated) {
+            return () -> then.accept(null);
+        } finally {
+            batch.release();
         }
     }
 

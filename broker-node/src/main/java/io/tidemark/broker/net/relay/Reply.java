@@ -1,6 +1,7 @@
 package io.tidemark.broker.net.relay;
 
 import com.google.common.base.Suppliers;
+import io.tidemark.node.SocketErrors;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -49,7 +50,8 @@ public final class Reply<T> {
         try {
             return outcome.get(patienceMs - ageMs(), TimeUnit.MILLISECONDS).get();
         } catch (ExecutionException e) {
-            throw new IOException(silent + ": " + e.getCause().getMessage(), e);
+            throw new IOException(
+                    silent + ": " + SocketErrors.plain(e.getCause().getMessage()), e);
         } catch (TimeoutException e) {
             throw new IOException(silent + " in time", e);
         } catch (InterruptedException e) {

@@ -1,6 +1,7 @@
 package io.tidemark.broker.security.access;
 
 import io.tidemark.model.metadata.Acl;
+import io.tidemark.node.AclRules;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.UUID;
@@ -38,7 +39,8 @@ final class AclFeed {
             return false;
         }
         Map<Acl, Uuid> wanted = new HashMap<>();
-        acls.forEach((id, acl) -> wanted.put(acl, new Uuid(id.getMostSignificantBits(), id.getLeastSignificantBits())));
+        acls.forEach((id, acl) -> wanted.put(
+                AclRules.withPlainHost(acl), new Uuid(id.getMostSignificantBits(), id.getLeastSignificantBits())));
         if (followed == null) {
             loadFirst(wanted);
         } else {

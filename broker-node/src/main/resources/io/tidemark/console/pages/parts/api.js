@@ -9,13 +9,28 @@ const PATIENCE_MS = 30000;
 /** Data counts as out of date if a poll takes this long. */
 const LATE_MS = 5000;
 const TOKEN = "tidemark-token";
+const ENDED = "tidemark-ended";
 
 /** Makes all views load their data now. */
 export const reload = () => dispatchEvent(new Event("reload-data"));
 
-export function setToken(token) {
+export const pause = (ms) => new Promise((done) => setTimeout(done, ms));
+
+/** Says why the last session has ended, unless the user has logged out. */
+export const whyLoggedOut = () => sessionStorage.getItem(ENDED);
+
+export function setToken(token, why = "") {
+  sessionStorage.setItem(ENDED, why);
   sessionStorage.setItem(TOKEN, token);
   dispatchEvent(new Event("session-changed"));
+}
+
+/** A change whose answer is lost may have been made. */
+function doubt(path, method) {
+  if (method === "POST" && path.at(-1) === "records") {
+    return "; the record may have been written, so look for it before you write it again";
+  }
+  return method === "GET" || path[0] === "login" ? "" : "; the change may still take effect";
 }
 
 /** Throws an Error with the server's sentence and its `status`. */
@@ -33,24 +48,29 @@ export async function send(path, parameters, method = "GET", body = undefined) {
     body: JSON.stringify(body),
     signal: AbortSignal.timeout(PATIENCE_MS),
   }).catch(() => {
-    throw new Error("this broker does not answer; every other broker serves the same console");
+    throw new Error(`this broker does not answer${doubt(path, method)}; every other broker serves the same console`);
   });
   if (response.ok) {
     return response;
   }
-  if (response.status === 401 && path[0] !== "login") {
-    setToken("");
-  }
+  // Without a sentence, the answer comes from a proxy, or from the server before it has read the request.
   const otherwise =
-    response.status === 413 ? "the console takes 128 KB at most" : `the server answers with ${response.status}`;
+    response.status === 413
+      ? "the console takes 128 KiB at most"
+      : `the server answers with ${response.status}${response.status >= 500 ? doubt(path, method) : ""}`;
   const { error } = await response.json().catch(() => ({ error: otherwise }));
+  if (response.status === 401 && path[0] !== "login" && token === sessionStorage.getItem(TOKEN)) {
+    setToken("", token ? error : (whyLoggedOut() ?? ""));
+  }
   throw Object.assign(new Error(error), { status: response.status });
 }
 
 export const get = async (path, parameters) => (await send(path, parameters)).json();
 
 export async function change(method, path, body) {
-  const answer = await (await send(path, {}, method, body)).json();
+  const answer = await (await send(path, {}, method, body)).json().catch(() => {
+    throw new Error(`the answer of this broker is incomplete${doubt(path, method)}`);
+  });
   reload();
   return answer;
 }
@@ -60,13 +80,13 @@ export const told = async (...call) => (await change(...call)).message;
 
 /**
  * Loads a path, and again while the page is visible. One request is on its way at a time, and the last data stays until
- * the next arrives. `pause` returns the time to the next request from the data, or null for none.
+ * the next arrives. `interval` returns the time to the next request from the data, or null for none.
  */
-export function useApi(path, parameters = {}, pause = () => POLL_MS) {
+export function useApi(path, parameters = {}, interval = () => POLL_MS) {
   const wanted = address(path, parameters);
   const [state, setState] = useState({});
   const own = useRef({}).current;
-  Object.assign(own, { path, parameters, pause, wanted });
+  Object.assign(own, { path, parameters, interval, wanted });
 
   async function load() {
     clearTimeout(own.timer);
@@ -87,7 +107,7 @@ export function useApi(path, parameters = {}, pause = () => POLL_MS) {
     try {
       const data = await get(own.path, own.parameters);
       setState({ data, loaded });
-      wait = own.pause(data);
+      wait = own.interval(data);
     } catch (error) {
       // Old data is better than none while a broker is away, but not after a refusal.
       const refused = error.status < 500 && error.status !== 429;

@@ -13,6 +13,7 @@ const PERIODS = [
   ["3h", "3 h"],
   ["24h", "24 h"],
 ];
+const ROUND_BYTES = Array.from({ length: 50 }, (none, power) => 2 ** power);
 const ROUND_SECONDS = [
   5,
   15,
@@ -161,8 +162,8 @@ export const TrafficCharts = ({ path, broker }) =>
   h(Charts, {
     title: "Traffic",
     path,
-    first: { title: "Written", words: rate, least: 1000 },
-    second: { title: "Read", words: rate, least: 1000 },
+    first: { title: "Written", words: rate, least: 1024, steps: ROUND_BYTES },
+    second: { title: "Read", words: rate, least: 1024, steps: ROUND_BYTES },
     lines: ofBrokers(broker),
   });
 
@@ -183,7 +184,7 @@ export const ProcessCharts = ({ broker }) => [
     path: ["charts"],
     of: "process",
     first: { title: "Processor (100 % is one core)", words: inUnit(" %", 100), least: 0.1 },
-    second: { title: "Heap in use", words: bytes, least: 1000 },
+    second: { title: "Heap in use", words: bytes, least: 1024, steps: ROUND_BYTES },
     lines: ofBrokers(broker),
   }),
   h(Charts, {

@@ -100,4 +100,11 @@ export function pairs(text) {
   return Object.fromEntries(found);
 }
 
-export const optionalNumber = (text) => (text === "" ? null : Number(text));
+/** Reads a whole number, also as the console prints it: 1,500. Returns null for an empty field. */
+export function optionalNumber(text) {
+  const typed = String(text).trim();
+  if (!/^(\d{0,9}|[1-9]\d{0,2}(,\d{3}){1,2})$/.test(typed)) {
+    throw new Error(`“${typed}” is no whole number, such as 12 or 1,500`);
+  }
+  return typed === "" ? null : Number(typed.replaceAll(",", ""));
+}

@@ -102,6 +102,9 @@ export const Field = ({ label, hint, tag = "input", ...props }) =>
     hint && h("small", null, hint),
   );
 
+/** A field for `optionalNumber`. A browser's own field for numbers would refuse 1,500. */
+export const NumberField = (props) => h(Field, { inputmode: "numeric", ...props });
+
 /** A field with a choice. `words` makes the label of an option. */
 export const Select = ({ options, words = plain, chosen, ...props }) =>
   h(
@@ -116,14 +119,19 @@ export const submits = (then) => (event) => {
   then(Object.fromEntries(new FormData(event.target)));
 };
 
-/** The command that shows the same as the view. */
-export function Command({ text }) {
+/** Says which moment the broker has taken a typed time for. */
+export const Understood = ({ time }) =>
+  time && h(Notice, { tone: time.doubtful ? "warn" : "plain" }, `${time.words.replace(/^t/, "T")}.`);
+
+/** The command that shows the same as the view, or as its part `about`. */
+export function Command({ text, about }) {
   const [copied, setCopied] = useState();
   const copy = () => navigator.clipboard.writeText(`tidemark ${text}`).then(() => setCopied(text));
   return h(
     "div.command",
     null,
     h("code", null, `tidemark ${text}`),
+    about && h("span", null, `(${about})`),
     navigator.clipboard && h("button.quiet", { onClick: copy }, copied === text ? "Copied" : "Copy"),
   );
 }

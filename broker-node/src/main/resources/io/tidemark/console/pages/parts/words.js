@@ -15,9 +15,11 @@ export function bytes(value) {
   if (value == null || value < 0) {
     return UNKNOWN;
   }
-  const power = Math.min(5, Math.floor(Math.log10(Math.max(1, value)) / 3));
-  const scaled = value / 1000 ** power;
-  return `${Number(scaled.toFixed(power > 0 && scaled < 100 ? 1 : 0))} ${["B", "kB", "MB", "GB", "TB", "PB"][power]}`;
+  // Fields read every unit as a power of 1,024, so a size that is typed back means the same.
+  const power = Math.min(5, Math.floor(Math.log2(Math.max(1, value)) / 10));
+  const scaled = value / 1024 ** power;
+  const unit = ["B", "KiB", "MiB", "GiB", "TiB", "PiB"][power];
+  return `${Number(scaled.toFixed(power > 0 && scaled < 100 ? 1 : 0))} ${unit}`;
 }
 
 export const rate = (value) => (value == null ? UNKNOWN : `${bytes(value)}/s`);
@@ -31,7 +33,7 @@ export function duration(seconds) {
     [3600, "h"],
     [60, "min"],
   ].find(([one]) => seconds >= 2 * one) ?? [1, "s"];
-  return `${number(Number((seconds / size).toFixed(seconds < 10 * size ? 1 : 0)))} ${unit}`;
+  return `${Number((seconds / size).toFixed(seconds < 10 * size ? 1 : 0))} ${unit}`;
 }
 
 export function day(ms) {
@@ -60,6 +62,9 @@ export const plain = (name) =>
     .replaceAll("_", " ")
     .toLowerCase()
     .replace("isr", "ISR");
+
+/** Returns a typed position in a form that means the same in a shell of any time zone. */
+export const anywhere = (typed, time) => (time && !typed.startsWith("-") ? time.instant : typed);
 
 /** Quotes a word for a shell. */
 export const quoted = (word) => (/^[\w.:=@/+-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);

@@ -36,7 +36,7 @@ const LISTS = [
   {
     label: "ACLs",
     path: ["access"],
-    command: "kafka acls --list",
+    commands: ["kafka acls --list"],
     may: (rights) => rights.mayChange && rights.enforced,
     add: AddAcl,
     change: RemoveAcl,
@@ -59,7 +59,7 @@ const LISTS = [
   {
     label: "Users",
     path: ["access", "users"],
-    command: "cluster user list",
+    commands: ["cluster user list"],
     may: (rights) => rights.mayChange,
     add: AddUser,
     change: ChangeUser,
@@ -73,7 +73,9 @@ const LISTS = [
   {
     label: "Quotas",
     path: ["access", "quotas"],
-    command: "kafka configs --describe --entity-type users",
+    commands: ["users", "clients", "users --entity-type clients", "ips"].map(
+      (types) => `kafka configs --describe --entity-type ${types}`,
+    ),
     may: (rights) => rights.mayChangeQuotas,
     add: SetQuota,
     change: RemoveQuota,
@@ -129,7 +131,7 @@ function Check() {
   ];
 }
 
-function List({ label, path, command, empty, columns, may, add, change }) {
+function List({ label, path, commands, empty, columns, may, add, change }) {
   const { data: rights = {} } = useApi(["access"], { limit: 0 }, () => null);
   const actions = may(rights) ? [["", (row) => h(change, { row, ...rights }), "actions"]] : [];
   return [
@@ -143,7 +145,7 @@ function List({ label, path, command, empty, columns, may, add, change }) {
       ),
     ),
     h("p.muted", null, "Principals in the brokers' super.users may do everything, without an ACL."),
-    h(Command, { text: command }),
+    commands.map((text) => h(Command, { text })),
   ];
 }
 

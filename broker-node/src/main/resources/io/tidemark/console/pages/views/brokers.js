@@ -7,9 +7,10 @@ import { RoleLegend, nodeTone, partitionLink } from "../parts/health.js";
 import { link } from "../parts/route.js";
 import { Table, paging } from "../parts/table.js";
 import { UNKNOWN, bytes, count, duration, number, quoted, rate, time } from "../parts/words.js";
-import { Balance, Balancer, Retirement } from "./balance.js";
+import { Balance, Balancer } from "./balance.js";
 import { PLACEMENT } from "./partitions.js";
 import { Racks } from "./racks.js";
+import { Retirement, RetirementProgress } from "./retirement.js";
 import { Settings } from "./settings.js";
 
 const state = ({ broker, load }) =>
@@ -160,7 +161,11 @@ const BrokerPartitions = ({ broker }) =>
       h(Table, {
         page,
         columns: [["Partition", partitionLink, "name"], ...PLACEMENT],
-        empty: h(Empty, { title: "No partitions on this broker" }),
+        empty: h(Empty, {
+          title: broker.replicas
+            ? `Its ${count(broker.replicas, "replica")} are in topics that you may not describe`
+            : "No partitions on this broker",
+        }),
       }),
     ),
   );
@@ -185,6 +190,7 @@ export function Broker({ name, rest: [tab = "status"] }) {
       { name: `broker ${name}`, parents: [["Brokers", ["brokers"]]], badges: row && [state(row), retires(row)] },
       row && h(Retirement, { id: name, retiring: row.retiring }),
     ),
+    row?.retiring && h(RetirementProgress, { id: name }),
     h(Tabs, { label: "Views of the broker", tabs, chosen: tab }),
     loaded(result, () => (row ? h(TABS.get(tab) ?? Status, row) : h(Empty, { title: "No such broker is registered" }))),
     h(Command, {

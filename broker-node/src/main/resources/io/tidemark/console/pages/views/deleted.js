@@ -1,14 +1,30 @@
 // The restorable deleted topics, on the page of topics.
+import { useState } from "preact/hooks";
 import { change, useApi } from "../parts/api.js";
 import { Action } from "../parts/dialog.js";
 import { h } from "../parts/dom.js";
 import { Card, Command, Field, Notice } from "../parts/frame.js";
 import { go, route } from "../parts/route.js";
 import { Table } from "../parts/table.js";
-import { count, duration, number, time } from "../parts/words.js";
+import { count, duration, named, number, quoted, time } from "../parts/words.js";
 
 const LONGEST_NAME = 249;
 const SUFFIX = "-restored";
+
+function NewName({ topic, first, command }) {
+  const [name, setName] = useState(first);
+  return [
+    h(Field, {
+      label: "Name",
+      name: "name",
+      required: true,
+      defaultValue: first,
+      hint: topic.nameTaken && "Another topic has its old name.",
+      onInput: ({ target }) => setName(target.value.trim()),
+    }),
+    command(name === topic.name ? "" : `--as=${quoted(name)} `),
+  ];
+}
 
 function Restore({ topic, replace }) {
   async function act({ name = topic.name, confirm }) {
@@ -17,8 +33,7 @@ function Restore({ topic, replace }) {
     return message;
   }
   const otherName = topic.name.slice(0, LONGEST_NAME - SUFFIX.length) + SUFFIX;
-  const option = replace ? " --replace" : topic.nameTaken ? ` --as=${otherName}` : "";
-  const command = h(Command, { text: `topic restore ${topic.id}${option}` });
+  const command = (option) => h(Command, { text: `topic restore ${option}${named(topic.id)}` });
   const lost =
     topic.lostPartitions.length > 0 &&
     h(
@@ -32,21 +47,14 @@ function Restore({ topic, replace }) {
         { label: "Replace", title: `Replace ${topic.name}`, verb: "Replace topic", confirm: topic.name, act },
         h("p", null, "This deletes the topic that has the name now. That one can be restored in turn."),
         lost,
-        command,
+        command("--replace "),
       )
     : h(
         Action,
         { label: "Restore", title: `Restore ${topic.name}`, verb: "Restore topic", act },
         h("p", null, "The topic comes back with its records, its settings and the offsets of its groups."),
         lost,
-        h(Field, {
-          label: "Name",
-          name: "name",
-          required: true,
-          defaultValue: topic.nameTaken ? otherName : topic.name,
-          hint: topic.nameTaken && "Another topic has its old name.",
-        }),
-        command,
+        h(NewName, { topic, first: topic.nameTaken ? otherName : topic.name, command }),
       );
 }
 

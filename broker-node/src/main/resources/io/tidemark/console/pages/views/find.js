@@ -63,6 +63,7 @@ function Results({ close }) {
             ),
           ),
     ),
+    named.data?.more > 0 && h("small", null, `and ${named.data.more} more; type more of the name`),
   );
 }
 

@@ -2,7 +2,7 @@
 import { told } from "../parts/api.js";
 import { Action } from "../parts/dialog.js";
 import { h } from "../parts/dom.js";
-import { Field, Select } from "../parts/frame.js";
+import { Field, Notice, Select } from "../parts/frame.js";
 import { route } from "../parts/route.js";
 import { plain } from "../parts/words.js";
 
@@ -119,6 +119,8 @@ export const ChangeUser = ({ row: { name }, enforced }) => [
       act: (fields) => told("POST", ["access", "users"], { ...fields, name }),
     },
     password(),
+    name === "admin" &&
+      h(Notice, null, "If the command tidemark logs in as admin, then run: tidemark cluster user add admin"),
   ),
   h(
     Action,

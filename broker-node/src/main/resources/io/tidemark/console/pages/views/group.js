@@ -57,7 +57,7 @@ const committed = (row) =>
 const PARTITIONS = [
   ["Partition", partitionLink, "name", "name"],
   ["Lag in time", lagTime, "number", "lag"],
-  ["Lag in records", lagRecords, "number"],
+  ["Lag in records", lagRecords, "number", "records"],
   ["Trend", trend, null, "progress"],
   ["Committed", committed, "number"],
   ["End", (row) => number(row.end), "number"],
@@ -97,7 +97,10 @@ export function Group({ name }) {
     members.length > 0 &&
     h(
       Card,
-      { title: memberCount > members.length ? `The first ${members.length} members` : "Members" },
+      {
+        title:
+          memberCount > members.length ? `The first ${members.length} of ${number(memberCount)} members` : "Members",
+      },
       h(Table, { page: members, columns: MEMBERS.toSpliced(-1, 0, ...more) }),
     );
   return [

@@ -41,7 +41,7 @@ export function trend({ lag, progress }) {
     return UNKNOWN;
   }
   if (lag.lost > 0) {
-    return h(Badge, { tone: "bad" }, `up to ${number(lag.lost)} lost to retention`);
+    return h(Badge, { tone: "bad" }, `up to ${number(lag.lost)} deleted unread`);
   }
   if (TROUBLE[progress?.state]) {
     return h(Badge, { tone: TROUBLE[progress.state] }, plain(progress.state));
@@ -55,11 +55,11 @@ export function trend({ lag, progress }) {
 }
 
 const COLUMNS = [
-  ["Group", (group) => [groupLink(group), h("small", null, group.type)], "name"],
+  ["Group", (group) => [groupLink(group), h("small", null, group.type)], "name", "name"],
   ["State", groupState],
-  ["Lag in time", lagTime, "number"],
-  ["Lag in records", lagRecords, "number"],
-  ["Trend", trend],
+  ["Lag in time", lagTime, "number", "lag"],
+  ["Lag in records", lagRecords, "number", "records"],
+  ["Trend", trend, null, "progress"],
   ["Progress", ({ progress }) => (progress?.words ? worstPartition(progress) : UNKNOWN), "long"],
   [
     "Topics",
@@ -71,16 +71,16 @@ const COLUMNS = [
   ],
 ];
 
-/** Groups that need attention come first, and then the one that is furthest behind. */
+/** The group that is furthest behind comes first, until the user chooses another column. */
 export function GroupTable({ topic }) {
   const empty = h(
     Empty,
     { title: topic ? "No group reads this topic" : "No groups" },
     "A group appears here once it has committed an offset, if you may describe it.",
   );
-  return loaded(useApi(["groups"], { ...paging(), sort: "progress", topic }), ({ groups, problems }) => [
+  return loaded(useApi(["groups"], { ...paging(), topic }), ({ groups, problems }) => [
     problems.length > 0 && h(Notice, null, `Groups may be missing: ${problems.join("; ")}`),
-    h(Table, { page: groups, columns: COLUMNS, empty }),
+    h(Table, { page: groups, columns: COLUMNS, sorted: "lag", empty }),
   ]);
 }
 

@@ -113,6 +113,9 @@ function Slider({ filter, state, events }) {
   );
 }
 
+/** The log has no entry in an outage. */
+const pointOf = ({ outage, timeMs, index }) => (outage ? new Date(timeMs).toISOString() : Math.max(0, index));
+
 function Travel({ filter }) {
   const { at } = route().query;
   const state = useApi(["state"], { ...paging(), ...filter, at }, () => (at == null ? POLL_MS : null));
@@ -162,7 +165,7 @@ function Travel({ filter }) {
       ),
     ),
     h(Command, {
-      text: `metadata show${at && state.data ? ` --at ${Math.max(0, state.data.index)}` : ""}${filter.topic ? ` --topic ${quoted(filter.topic)}` : ""}`,
+      text: `metadata show${at && state.data ? ` --at ${pointOf(state.data)}` : ""}${filter.topic ? ` --topic=${quoted(filter.topic)}` : ""}${filter.partition ? ` --partition=${quoted(filter.partition)}` : ""}`,
     }),
   ];
 }

@@ -37,7 +37,7 @@ const details = ({ request, slow, causes, slowest }, since) =>
     h(Table, {
       page: slowest.slice(0, EXAMPLES),
       columns: [
-        ["Slowest at", (one) => time(one.timeMs)],
+        [`The ${Math.min(EXAMPLES, slowest.length)} slowest, at`, (one) => time(one.timeMs)],
         ["Client", ({ client }) => h("a", { href: link(["latency"], { client, since }) }, client), "name"],
         ["Partition", (one) => (one.topic ? partitionLink(one) : UNKNOWN), "name"],
         ["Stages", (one) => one.text, "wide"],

@@ -1,6 +1,6 @@
 // The login form, for single sign-on, a password or an OAuth token.
 import { useEffect, useState } from "preact/hooks";
-import { get, send, setToken } from "../parts/api.js";
+import { get, send, setToken, whyLoggedOut } from "../parts/api.js";
 import { h } from "../parts/dom.js";
 import { Choice, Field, Notice, submits } from "../parts/frame.js";
 
@@ -76,6 +76,7 @@ export function Login({ methods, obstacle }) {
       { onSubmit: submits(logIn) },
       h("h1.brand", null, h("img", { src: "mark.svg", alt: "" }), "tidemark"),
       h("p.muted", null, "Log in as your Kafka clients do. The same ACLs apply here."),
+      whyLoggedOut() && h(Notice, null, whyLoggedOut()),
       obstacle
         ? h(Notice, null, obstacle)
         : [

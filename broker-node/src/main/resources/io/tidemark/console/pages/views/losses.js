@@ -5,7 +5,7 @@ import { h } from "../parts/dom.js";
 import { Card, Command, Empty, Filter, Title, loaded } from "../parts/frame.js";
 import { partitionLink } from "../parts/health.js";
 import { Table, paging } from "../parts/table.js";
-import { number, time } from "../parts/words.js";
+import { count, number, time } from "../parts/words.js";
 
 const dismiss = (label, of, { index, topic, partition }) =>
   h(
@@ -43,7 +43,9 @@ export function Losses() {
         h(Table, {
           page,
           columns: mayDismiss ? COLUMNS : COLUMNS.slice(0, -1),
-          empty: h(Empty, { title: "No notices" }),
+          empty: h(Empty, {
+            title: page.hidden ? `${count(page.hidden, "notice")} in topics that you may not describe` : "No notices",
+          }),
         }),
       ),
     ),

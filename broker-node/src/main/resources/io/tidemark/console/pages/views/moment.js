@@ -1,6 +1,6 @@
 // Shows replicas and settings at the moment that the history page has selected.
 import { h } from "../parts/dom.js";
-import { Badge, Card, Choice, Empty } from "../parts/frame.js";
+import { Badge, Card, Choice, Empty, Notice } from "../parts/frame.js";
 import { Problems, RoleLegend, health, healthOfMany, nodeTone, partitionLink, role } from "../parts/health.js";
 import { adjust, route } from "../parts/route.js";
 import { Table } from "../parts/table.js";
@@ -83,6 +83,22 @@ const SETTINGS = [
 export function Moment({ state }) {
   const { event, problems, partitions, settings, counts } = state;
   const { show = "partitions" } = route().query;
+  if (state.outage) {
+    return h(
+      Card,
+      null,
+      h(
+        Notice,
+        { tone: "bad" },
+        `At this moment ${state.outage}. The log knows nothing about the brokers in that time.`,
+      ),
+      h(
+        "div.pager",
+        null,
+        h("button", { onClick: () => adjust({ at: state.index }) }, "Show the last state before it"),
+      ),
+    );
+  }
   const options = [
     ["partitions", `Partitions (${number(partitions.total)})`],
     ["settings", `Settings (${number(settings.total)})`],
@@ -121,12 +137,17 @@ export function Moment({ state }) {
               columns: SETTINGS,
               empty: h(Empty, { title: "All settings had their defaults" }),
             }),
-            settings.total > settings.rows.length && h("div.pager", null, "Name a topic to see the others."),
+            settings.total > settings.rows.length &&
+              h(
+                "div.pager",
+                null,
+                `The first ${settings.rows.length} of ${number(settings.total)}. Name a topic to see the others.`,
+              ),
           ]
         : h(Table, {
             page: partitions,
             columns: PARTITIONS,
-            empty: h(Empty, { title: "No partitions at this moment" }),
+            empty: h(Empty, { title: "No partitions at this moment that you may describe" }),
           }),
     ),
   ];

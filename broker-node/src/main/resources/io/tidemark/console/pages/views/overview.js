@@ -34,14 +34,15 @@ function backupFigures(last) {
 }
 
 function headline(operator, warnings) {
-  if (warnings.length > 0) {
-    return `${operator ? "The cluster has" : "Your topics have"} ${count(warnings.length, "warning")}. `;
+  if (warnings > 0) {
+    return `${operator ? "The cluster has" : "Your topics have"} ${count(warnings, "warning")}. `;
   }
   return operator ? "The cluster is healthy. " : "Your topics are healthy. ";
 }
 
 export function Overview() {
   const result = useApi(["cluster"]);
+  const { moreLines, hiddenTopics } = result.data ?? {};
   return [
     h(Title, { name: "Overview" }),
     loaded(
@@ -52,11 +53,14 @@ export function Overview() {
           h(
             Notice,
             { tone: warnings.length ? "warn" : "good" },
-            h("strong", null, headline(operator, warnings)),
+            h("strong", null, headline(operator, warnings.length + moreLines)),
             `${count(readyBrokers, "broker")} in service, and `,
-            topics ? "all replicas in sync." : ["no topics yet. ", h("a", { href: link(["topics"]) }, "Create one")],
+            topics || hiddenTopics
+              ? "all replicas in sync."
+              : ["no topics yet. ", h("a", { href: link(["topics"]) }, "Create one")],
           ),
         h(Problems, { lines: [...problems, ...warnings], linked: true }),
+        moreLines > 0 && h(Notice, null, `The list leaves out ${number(moreLines)} more problems and warnings.`),
         operator && h(SlowNotice),
         h(Figures, {
           items: [

@@ -8,12 +8,12 @@ import { bytes, exactTime, number } from "../parts/words.js";
 
 const PREVIEW_CHARACTERS = 300;
 
-const bytesOf = (field) =>
+export const bytesOf = (field) =>
   field.hex
     ? Uint8Array.from(field.hex.match(/../g), (pair) => parseInt(pair, 16))
     : new TextEncoder().encode(field.text);
 const hexOf = (some) => Array.from(some, (byte) => byte.toString(16).padStart(2, "0"));
-const charactersOf = (some) => Array.from(some, (byte) => String.fromCharCode(byte)).join("");
+export const charactersOf = (some) => Array.from(some, (byte) => String.fromCharCode(byte)).join("");
 
 /** Reads the bytes as Kafka's serializers write a short, an int or a long. */
 const numberOf = (field) =>
@@ -31,38 +31,13 @@ function hexDump(field) {
 }
 
 const pathOf = (topic, record) => ["topics", topic, "records", record.partition, record.offset];
-const wholeValue = async (topic, record) => new Uint8Array(await (await send(pathOf(topic, record))).arrayBuffer());
+export const wholeValue = async (topic, record) =>
+  new Uint8Array(await (await send(pathOf(topic, record))).arrayBuffer());
 
-function save(download, parts) {
+export function save(download, parts) {
   const href = URL.createObjectURL(new Blob(parts, { type: "application/octet-stream" }));
   Object.assign(document.createElement("a"), { href, download }).click();
   URL.revokeObjectURL(href);
-}
-
-/** Saves records byte for byte, as the lines that `tidemark produce --json` takes. */
-export async function saveRecords(topic, records) {
-  const part = (name, field, whole) =>
-    whole || field?.hex
-      ? { [`${name}Base64`]: btoa(charactersOf(whole || bytesOf(field))) }
-      : { [name]: field && field.text };
-  const lines = [];
-  for (const record of records.toSorted((a, b) => a.partition - b.partition || a.offset - b.offset)) {
-    const { partition, offset, timestampMs, key, value, headers } = record;
-    if (key?.cut || record.moreHeaders || headers.some((header) => header.value?.cut)) {
-      throw new Error(`the key or the headers at offset ${offset} are cut here; use 'tidemark consume --json'`);
-    }
-    const line = {
-      topic,
-      partition,
-      offset,
-      timestamp: timestampMs < 0 ? null : timestampMs,
-      ...part("key", key),
-      ...part("value", value, value?.cut && (await wholeValue(topic, record))),
-      headers: headers.map((header) => ({ key: header.name, ...part("value", header.value) })),
-    };
-    lines.push(`${JSON.stringify(line)}\n`);
-  }
-  save(`${topic}.jsonl`, lines);
 }
 
 /** Indents JSON token by token, because parsing would round large numbers. Returns null for other text. */
@@ -144,7 +119,7 @@ function Content({ label, field, path, children }) {
           "small",
           null,
           bytes(field.size),
-          field.cut && !(form === "JSON" && field.json) && ", cut at 64 KB",
+          field.cut && !(form === "JSON" && field.json) && ", cut at 64 KiB",
           field.format && `, ${field.format}, schema ${field.schemaId ?? field.schemaGuid}`,
         ),
       ),

@@ -1,110 +1,54 @@
 // Searches and tails the records of a topic.
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
-import { POLL_MS, get } from "../parts/api.js";
 import { h } from "../parts/dom.js";
-import { Card, Command, Empty, Failed, Field, Loading, Notice, submits } from "../parts/frame.js";
+import { Card, Command, Empty, Failed, Field, Loading, Notice, Understood, submits } from "../parts/frame.js";
 import { adjust, route } from "../parts/route.js";
-import { count, number, quoted } from "../parts/words.js";
-import { Record, saveRecords } from "./record.js";
+import { anywhere, count, named, number, quoted } from "../parts/words.js";
+import { Download } from "./download.js";
+import { Record } from "./record.js";
+import { useSearch } from "./search.js";
 
-const PAGE = 50;
-const MOST_KEPT = 500;
+const MOST_PROBLEMS = 5;
 
-/** Searches until a page is full or the topic ends. With `follow` it goes on after each pause. */
-function useSearch(topic, search, follow) {
-  const [state, setState] = useState({ records: [], scanned: 0, undecoded: 0, problems: [], busy: true });
-  const own = useRef({ state }).current;
-  const publish = (changes) => setState((own.state = { ...own.state, ...changes }));
-  const newest = search.from === "newest";
-  own.follow = follow;
-
-  async function run() {
-    const turn = (own.turn = {});
-    clearTimeout(own.timer);
-    try {
-      for (let found = 0, goesOn = true, problems = []; goesOn;) {
-        const page = await get(["topics", topic, "records"], { ...search, cursor: own.state.cursor });
-        if (own.turn !== turn) {
-          return;
-        }
-        const { records, scanned, undecoded, undecodedWhy } = own.state;
-        found += page.records.length;
-        goesOn = (page.left > 0 || page.pauseMs > 0) && (newest || found < PAGE);
-        publish({
-          ...page,
-          records: newest
-            ? [...page.records, ...records].sort((a, b) => b.timestampMs - a.timestampMs).slice(0, PAGE)
-            : [...records, ...page.records].slice(-MOST_KEPT),
-          problems: [...new Set([...problems, ...page.problems])].slice(-5),
-          scanned: scanned + page.scanned,
-          undecoded: undecoded + page.undecoded,
-          undecodedWhy: page.undecodedWhy ?? undecodedWhy,
-          error: null,
-          busy: goesOn,
-        });
-        if (page.pauseMs > 0) {
-          await new Promise((done) => setTimeout(done, page.pauseMs));
-        } else {
-          problems = own.state.problems;
-        }
-      }
-    } catch (error) {
-      publish({ error, busy: false });
-    }
-    if (own.turn === turn) {
-      later();
-    }
+/** Says which part of the topic the list stands for. */
+function progress({ records, scanned, left, problems, skipped, cut, depth }, newest, filtered, follow) {
+  const whole = problems.length + skipped.length === 0;
+  const rest = left > 0 ? `up to ${number(left)} left` : whole ? "up to the end" : "but not all of the topic";
+  const found = count(records.length + cut, "record");
+  const shown = cut > 0 ? `; the list shows only the ${newest ? "newest" : "last"} ${number(records.length)}` : "";
+  if (newest) {
+    const range = `the last ${count(depth, "offset")} of each partition${follow ? ", or later" : ""}`;
+    return `${found} ${filtered ? "found in only" : "in"} ${range}${whole ? "" : `, ${rest}`}${shown}`;
   }
-
-  function later() {
-    own.timer = setTimeout(() => (own.follow && !document.hidden ? run() : later()), POLL_MS);
-  }
-
-  function stop() {
-    own.turn = null;
-    clearTimeout(own.timer);
-    publish({ busy: false });
-  }
-
-  function more() {
-    publish({ busy: true, error: null });
-    run();
-  }
-
-  useLayoutEffect(() => {
-    run();
-    addEventListener("reload-data", run);
-    return () => {
-      removeEventListener("reload-data", run);
-      stop();
-    };
-  }, []);
-  return { ...state, stop, more };
+  return `${filtered ? `${found} found, ` : ""}${count(scanned, "record")} read, ${rest}${shown}`;
 }
 
-function Results({ topic, search, follow, filtered, setDecodes }) {
-  const { records, scanned, left, problems, cursor, busy, error, stop, more, undecoded, undecodedWhy } = useSearch(
-    topic,
-    search,
-    follow,
-  );
-  const [unsaved, setUnsaved] = useState();
+function Results({ topic, search, follow, filtered, setLearned }) {
+  const state = useSearch(topic, search, follow);
+  const { records, scanned, left, cursor, busy, error, stop, more, undecoded, undecodedWhy, time, depth } = state;
+  const problems = [...state.skipped, ...state.problems];
   const decodes = records.some((record) => record.key?.format || record.value?.format);
+  const transactions = records.some((record) => record.transaction);
   // A search without a match says nothing about schemas, so the command keeps its --registry.
-  useLayoutEffect(() => setDecodes((before) => (records.length ? decodes : before)), [records]);
+  useLayoutEffect(
+    () => setLearned((old) => ({ time, depth, transactions, decodes: records.length ? decodes : old.decodes })),
+    [records],
+  );
   if (!cursor) {
     return error ? h(Failed, { error, retry: more }) : h(Loading);
   }
-  const valid = records.filter((record) => record.transaction !== "aborted");
-  const download = () => saveRecords(topic, valid).then(setUnsaved, setUnsaved);
-  const passed = undecoded > 0 && `The search could not decode ${count(undecoded, "record")} (${undecodedWhy})`;
-  const rest = left > 0 ? `up to ${number(left)} left` : problems.length ? "but not all partitions" : "up to the end";
-  const progress =
-    search.from === "newest" && !filtered
-      ? `The newest ${count(records.length, "record")}`
-      : `${search.from === "newest" ? "Only the newest " : ""}${count(scanned, "record")} read, ${rest}`;
+  const newest = search.from === "newest";
+  const committed = records.filter((record) => !["aborted", "undecided"].includes(record.transaction));
+  const notices = [
+    state.restarted && "The broker has lost the place of this search, so it has begun again",
+    ...problems.slice(0, MOST_PROBLEMS),
+    problems.length > MOST_PROBLEMS && `and ${count(problems.length - MOST_PROBLEMS, "more problem")}`,
+    undecoded > 0 && `The search could not decode ${count(undecoded, "record")} (${undecodedWhy})`,
+    error?.message,
+  ];
   return [
-    [...problems, passed, error?.message].filter(Boolean).map((text) => h(Notice, null, text)),
+    h(Understood, { time }),
+    notices.filter(Boolean).map((text) => h(Notice, null, text)),
     records.length > 0 &&
       h(
         "div.record.head",
@@ -132,47 +76,46 @@ function Results({ topic, search, follow, filtered, setDecodes }) {
                 ? 'Case and blanks count. Write a field of Avro or Protobuf as "id":4711 or "name":"Anna".'
                 : "“Follow” shows new records as they arrive.",
           )),
-    unsaved && h(Notice, { tone: "bad" }, unsaved.message),
     (scanned > 0 || left > 0 || problems.length > 0) &&
       h(
         "div.pager",
         null,
-        h("span", { role: "status" }, progress),
-        valid.length > 0 && h("button", { onClick: download }, `Download ${count(valid.length, "record")}`),
+        h("span", { role: "status" }, progress(state, newest, filtered, follow)),
+        (committed.length > 0 || (!newest && left > 0)) &&
+          h(Download, {
+            topic,
+            search: { ...search, from: time?.instant ?? search.from },
+            records: newest && committed,
+          }),
         busy
           ? h("button", { onClick: stop }, "Stop")
-          : (left > 0 || problems.length > 0) && h("button", { onClick: more }, "More"),
+          : (left > 0 || state.problems.length > 0) && h("button", { onClick: more }, "More"),
       ),
   ];
 }
 
-/** `consume --json` escapes the quotes in a text, but not those of a decoded value, so both forms must match. */
-function grep(text) {
-  const escaped = JSON.stringify(text).slice(1, -1);
-  return `| grep -F ${escaped === text ? "--" : `-e ${quoted(escaped)} -e`} ${quoted(text)}`;
-}
-
-function command(topic, { from, partition, key, contains, header }, follow, decodes) {
-  const start = from === "newest" ? `-${PAGE}` : from;
-  return [
-    `consume ${quoted(topic)} --from ${quoted(start)}`,
-    partition && `-p ${quoted(partition)}`,
-    !follow && "--until end",
+/** The list has the records of open and aborted transactions too, and its download has not. */
+function commands(topic, { from, partition, ...filter }, follow, { time, depth, decodes, transactions }) {
+  const words = [
+    `consume --from=${quoted(from === "newest" ? `-${depth}` : anywhere(from, time))}`,
+    partition && `-p ${quoted(partition.replaceAll(",", ""))}`,
+    ...Object.entries(filter).map(([name, text]) => text && `--${name}=${quoted(text)}`),
     decodes && '--registry "$REGISTRY_URL"',
     "--json",
-    key && `| jq -c --arg key ${quoted(key)} 'select(.key == $key)'`,
-    ...[contains, header?.split("=").at(-1)].map((text) => text && grep(text)),
-  ]
-    .filter(Boolean)
-    .join(" ");
+  ];
+  const text = (...more) => [...words, ...more, named(topic)].filter(Boolean).join(" ");
+  return [
+    h(Command, { text: text("--uncommitted", !follow && "--until end"), about: transactions && "the list" }),
+    transactions && h(Command, { text: text("--until end"), about: "the download" }),
+  ];
 }
 
 export function Records({ topic }) {
   const { from, partition, key, header, contains, follow } = route().query;
   const [attempt, setAttempt] = useState(0);
-  const [decodes, setDecodes] = useState(false);
+  const [learned, setLearned] = useState({});
   const filtered = Boolean(key || header || contains);
-  const search = { from: from ?? (filtered && !follow ? "start" : "newest"), partition, key, header, contains };
+  const search = { from: from ?? (filtered ? "start" : "newest"), partition, key, header, contains };
   const field = (label, name, placeholder) =>
     h(Field, { label, name, placeholder, list: name === "from" ? "starts" : undefined });
   const form = useRef();
@@ -215,8 +158,8 @@ export function Records({ topic }) {
           ),
         ),
       ),
-      h(Results, { key: given + attempt, topic, search, follow, filtered, setDecodes }),
+      h(Results, { key: given + attempt, topic, search, follow, filtered, setLearned }),
     ),
-    h(Command, { text: command(topic, search, follow, decodes) }),
+    learned.depth != null && commands(topic, search, follow, learned),
   ];
 }

@@ -3,26 +3,33 @@ import { useState } from "preact/hooks";
 import { change, useApi } from "../parts/api.js";
 import { Action, optionalNumber } from "../parts/dialog.js";
 import { h } from "../parts/dom.js";
-import { Command, Field, Notice, loaded } from "../parts/frame.js";
-import { count, named, number, quoted } from "../parts/words.js";
+import { Command, Field, Notice, Understood, loaded } from "../parts/frame.js";
+import { anywhere, count, named, number, quoted } from "../parts/words.js";
 import { Record } from "./record.js";
 
-const effect = ({ partitions, skipped, repeated, withoutOffset }) =>
+const effect = ({ partitions, skipped, repeated, withoutOffset, hiddenTopics }) =>
   `in ${count(partitions, "partition")}, it skips ${count(skipped, "record")} and reads ${number(repeated)} again` +
-  (withoutOffset ? ` (not counting ${count(withoutOffset, "partition")} without an offset)` : "");
+  (withoutOffset ? ` (not counting ${count(withoutOffset, "partition")} without an offset)` : "") +
+  (hiddenTopics ? `; it stays in ${count(hiddenTopics, "topic")} that you may not describe` : "");
 
 /** Says what a move would do, or why it is impossible. `words` replaces the count. */
 function Preview({ group, to, topic, partition, words }) {
-  const { data, error } = useApi(["groups", group.name, "seek"], { to, topic, partition });
-  const place = (topic && ` --topic=${quoted(topic)}`) + (partition === "" ? "" : ` --partition=${partition}`);
+  const { data: last, error, busy } = useApi(["groups", group.name, "seek"], { to, topic, partition });
+  const data = busy ? null : last;
+  const place =
+    (topic && ` --topic=${quoted(topic)}`) +
+    (partition === "" ? "" : ` --partition=${quoted(String(partition).replaceAll(",", ""))}`);
   return [
+    h(Understood, { time: data?.time }),
     h(
       Notice,
       { tone: error ? "warn" : "plain" },
       error?.message ?? (data ? (words ?? `After this move, ${effect(data)}.`) : "Counting…"),
     ),
     group.type === "share" && h("small", null, "All later records are delivered again, also acknowledged ones."),
-    h(Command, { text: `group seek --to ${quoted(to)}${place} ${named(group.name)}` }),
+    // Until the broker has answered, a time would mean something else in a shell of another zone.
+    (data || !to.includes(":")) &&
+      h(Command, { text: `group seek --to=${quoted(anywhere(to, data?.time))}${place} ${named(group.name)}` }),
   ];
 }
 
@@ -47,7 +54,7 @@ function SeekFields({ group, row }) {
       "div.fields",
       null,
       field("Topic", "topic", "onChange", { placeholder: "all of the group" }),
-      field("Partition", "partition", "onInput", { placeholder: "all of the topic", type: "number", min: 0 }),
+      field("Partition", "partition", "onInput", { placeholder: "all of the topic", inputmode: "numeric" }),
     ),
     h(Preview, { group, ...seek }),
   ];
@@ -70,14 +77,20 @@ export function Seek({ group, row }) {
 
 const behind = (offset) => String(BigInt(offset) + 1n);
 
-/** The committed offset may be a transaction marker or a gap of compaction, so this looks for the next record. */
+/** The committed offset may be a marker, an aborted record or a gap, so this looks for the next committed record. */
 function NextRecord({ group, topic, partition, committed }) {
-  const result = useApi(["topics", topic, "records"], { partition, from: committed }, () => null);
-  return loaded(result, ({ records: [record], problems }) => {
+  const result = useApi(
+    ["topics", topic, "records"],
+    { partition, from: committed, committed: true, limit: 1 },
+    () => null,
+  );
+  return loaded(result, ({ records: [record], problems, held }) => {
     // The search passes a damaged batch, whose records the skip would pass too.
     return record && (problems.length === 0 || String(record.offset) === committed)
       ? [
           h("div.card", null, h(Record, { topic, record })),
+          record.offset !== committed &&
+            h("small", null, "No committed record lies before it. To pass only an aborted one, use Move."),
           h("input", { type: "hidden", name: "offset", value: record.offset }),
           h(Preview, {
             group,
@@ -87,7 +100,7 @@ function NextRecord({ group, topic, partition, committed }) {
             words: "The group will never get this record. It stays in the topic.",
           }),
         ]
-      : h(Notice, null, problems[0] ?? "No unread record was found.");
+      : h(Notice, null, problems[0] ?? `No committed record was found${held ? " before an open transaction" : ""}.`);
   });
 }
 

@@ -24,20 +24,16 @@ function shownValue({ name, value, secret }) {
   ];
 }
 
-/** Turns a time such as 7d into milliseconds, and leaves any other value as it is. */
-function stored(name, text) {
-  const [, amount, unit] = (name.endsWith(".ms") && /^(\d{1,8}) ?(s|min|h|d)$/.exec(text)) || [];
-  return amount ? String(amount * { s: 1000, min: 60000, h: 3600000, d: 86400000 }[unit]) : text;
-}
+const LABELS = { ms: "Milliseconds, or a time such as 30m, 1.5h or 7d", bytes: "Bytes, or a size such as 1GB" };
 
 function Edit({ path, topic, setting }) {
   const act = ({ value, reset, confirm }) =>
-    told("POST", path, { name: setting.name, value: reset ? null : stored(setting.name, value.trim()), confirm });
+    told("POST", path, { name: setting.name, value: reset ? null : value.trim(), confirm });
   return h(
     Action,
     { label: "Edit", kind: "quiet", title: setting.name, verb: "Save", confirm: setting.risky ? topic : null, act },
     h(Field, {
-      label: setting.name.endsWith(".ms") ? "Milliseconds, or a time such as 30min, 12h or 7d" : "Value",
+      label: LABELS[setting.name.split(".").at(-1)] ?? "Value",
       name: "value",
       defaultValue: setting.value,
       hint: setting.about,

@@ -32,7 +32,7 @@ const lanesOf = (turns, partMs) =>
     .map(([broker, own]) => [broker, thinned(own, partMs)]);
 
 /** The slider, over the changes of partitions and a lane for each broker. `timeMs` is null for the present. */
-export function Timeline({ outline: { fromMs, toMs, nowMs, turns, changes, read }, events, timeMs, whole }) {
+export function Timeline({ outline: { fromMs, toMs, nowMs, turns, changes, outages, read }, events, timeMs, whole }) {
   const shareOf = (ms) => Math.max(0, Math.min(1, (ms - fromMs) / (toMs - fromMs)));
   const percent = (share) => `${100 * share}%`;
   const lanes = useMemo(() => lanesOf(turns, (toMs - fromMs) / FINEST), [turns]);
@@ -64,6 +64,9 @@ export function Timeline({ outline: { fromMs, toMs, nowMs, turns, changes, read 
       },
       turn.state !== "ready" && h("span", null, turn.state),
     );
+  const gap = (outage) =>
+    stretch({ timeMs: outage.fromMs, state: "no controller" }, 0, [null, { timeMs: outage.toMs }]);
+  const brokers = new Set(turns.filter((turn) => turn.state !== "removed").map((turn) => turn.broker)).size;
   return h(
     "div.timeline",
     null,
@@ -72,6 +75,7 @@ export function Timeline({ outline: { fromMs, toMs, nowMs, turns, changes, read 
       null,
       h("span.activity", null, "changes"),
       lanes.map(([broker]) => h("span", null, `broker ${broker}`)),
+      brokers > lanes.length && h("small", null, `and ${brokers - lanes.length} more`),
     ),
     h(
       "div.track",
@@ -85,7 +89,11 @@ export function Timeline({ outline: { fromMs, toMs, nowMs, turns, changes, read 
           .map((event) => h("b", { class: event.tone, style: { left: percent(shareOf(event.timeMs)) } })),
         read < 1 && h("small", null, `Reading the history: ${Math.floor(100 * read)} %`),
       ),
-      useMemo(() => lanes.map(([, own]) => h("div.lane", { class: read < 1 && "unread" }, own.map(stretch))), [lanes]),
+      useMemo(
+        () =>
+          lanes.map(([, own]) => h("div.lane", { class: read < 1 && "unread" }, own.map(stretch), outages.map(gap))),
+        [lanes],
+      ),
       h("div.future", { style: { left: percent(share) } }),
       h("input", {
         type: "range",

@@ -1,11 +1,12 @@
 // The page of one topic: its tabs, and the dialogs that change it.
+import { useState } from "preact/hooks";
 import { change, told, useApi } from "../parts/api.js";
 import { Action, optionalNumber, pairs } from "../parts/dialog.js";
 import { h } from "../parts/dom.js";
-import { Card, Command, Failed, Field, Notice, Tabs, Title } from "../parts/frame.js";
+import { Card, Command, Failed, Field, Notice, NumberField, Tabs, Title } from "../parts/frame.js";
 import { healthOfMany } from "../parts/health.js";
 import { go } from "../parts/route.js";
-import { count, named } from "../parts/words.js";
+import { count, named, quoted } from "../parts/words.js";
 import { GroupTable } from "./groups.js";
 import { History } from "./history.js";
 import { Partition, Partitions } from "./partitions.js";
@@ -15,7 +16,13 @@ import { Settings } from "./settings.js";
 const TABS = new Map([
   ["partitions", Partitions],
   ["records", Records],
-  ["groups", ({ topic }) => [h(Card, null, h(GroupTable, { topic })), h(Command, { text: "group lag" })]],
+  [
+    "groups",
+    ({ topic }) => [
+      h(Card, null, h(GroupTable, { topic })),
+      h(Command, { text: `group lag --topic=${quoted(topic)}` }),
+    ],
+  ],
   [
     "settings",
     ({ topic, mayConfigure }) => [
@@ -53,12 +60,9 @@ function WriteRecord({ topic }) {
       "div.fields",
       null,
       h(Field, { label: "Key", name: "key", placeholder: "none" }),
-      h(Field, {
+      h(NumberField, {
         label: "Partition",
         name: "partition",
-        type: "number",
-        min: 0,
-        max: 1000000,
         placeholder: "by the key",
         hint: "The key chooses as in Java clients; librdkafka's default differs.",
       }),
@@ -69,6 +73,21 @@ function WriteRecord({ topic }) {
   );
 }
 
+function Growth({ name, all }) {
+  const [total, setTotal] = useState("");
+  return [
+    h(NumberField, {
+      label: "New total",
+      name: "partitions",
+      required: true,
+      hint: `It has ${count(all, "partition")}.`,
+      onInput: ({ target }) => setTotal(target.value.trim().replaceAll(",", "")),
+    }),
+    h(Notice, null, "This cannot be undone. Keys then go to other partitions, and can overtake their older records."),
+    total && h(Command, { text: `topic grow -p ${quoted(total)} ${named(name)}` }),
+  ];
+}
+
 const AddPartitions = ({ name, partitions: { all } }) =>
   h(
     Action,
@@ -76,18 +95,9 @@ const AddPartitions = ({ name, partitions: { all } }) =>
       label: "Add partitions",
       title: `Add partitions to ${name}`,
       verb: "Add",
-      act: ({ partitions }) => told("POST", ["topics", name, "partitions"], { partitions: Number(partitions) }),
+      act: ({ partitions }) => told("POST", ["topics", name, "partitions"], { partitions: optionalNumber(partitions) }),
     },
-    h(Field, {
-      label: "New total",
-      name: "partitions",
-      type: "number",
-      min: all + 1,
-      required: true,
-      hint: `It has ${count(all, "partition")}.`,
-    }),
-    h(Notice, null, "This cannot be undone. Keys then go to other partitions, and can overtake their older records."),
-    h(Command, { text: `topic grow -p TOTAL ${named(name)}` }),
+    h(Growth, { name, all }),
   );
 
 const EmptyTopic = ({ name }) =>

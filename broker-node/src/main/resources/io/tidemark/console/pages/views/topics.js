@@ -2,7 +2,7 @@
 import { change, useApi } from "../parts/api.js";
 import { Action, optionalNumber, pairs } from "../parts/dialog.js";
 import { h } from "../parts/dom.js";
-import { Card, Command, Empty, Field, Filter, Title, loaded } from "../parts/frame.js";
+import { Card, Command, Empty, Field, Filter, NumberField, Title, loaded } from "../parts/frame.js";
 import { healthOfMany } from "../parts/health.js";
 import { go, link } from "../parts/route.js";
 import { Table, paging } from "../parts/table.js";
@@ -29,22 +29,15 @@ const CreateTopic = () =>
     h(
       "div.fields",
       null,
-      h(Field, {
-        label: "Partitions",
-        name: "partitions",
-        type: "number",
-        min: 1,
-        max: 1000000,
-        placeholder: "default",
-      }),
-      h(Field, { label: "Replicas", name: "replicas", type: "number", min: 1, max: 32767, placeholder: "default" }),
+      h(NumberField, { label: "Partitions", name: "partitions", placeholder: "default" }),
+      h(NumberField, { label: "Replicas", name: "replicas", placeholder: "default" }),
     ),
     h(Field, {
       label: "Settings",
       name: "settings",
       tag: "textarea",
       rows: 3,
-      hint: "One on each line, such as cleanup.policy=compact",
+      hint: "One on each line, such as retention.ms=7d",
     }),
   );
 
