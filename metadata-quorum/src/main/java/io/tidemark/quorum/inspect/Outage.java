@@ -22,21 +22,23 @@ public record Outage(long fromMs, long toMs) {
 
     /** Finds the outages in consecutive entries. */
     static final class Watch {
-        /** True if Ratis has written the first entry of a term since the last decision. */
+        /** True if Ratis has written the first entry of a term since the clock of the log last moved. */
         private boolean elected;
 
-        /** Returns the outage that this entry ends. The times are those of the state before and after it. */
+        /**
+         * Returns the outage that this entry ends. The times are those of the state before and after it, so they are
+         * equal for a void entry, which ends none.
+         */
         Optional<Outage> meet(RawEntry raw, long beforeMs, long afterMs) {
-            boolean found = raw.isMetadata() && elected && beforeMs > 0 && afterMs - beforeMs > SILENCE_MS;
-            elected = raw.kind() == RawEntry.Kind.CONFIGURATION || elected && !raw.isMetadata();
+            boolean found = elected && beforeMs > 0 && afterMs - beforeMs > SILENCE_MS;
+            elected = raw.kind() == RawEntry.Kind.CONFIGURATION || elected && afterMs == beforeMs;
             return found ? Optional.of(new Outage(beforeMs, afterMs)) : Optional.empty();
         }
 
         Optional<Outage> meet(Timeline.Step step) {
-            return meet(
-                    step.raw(),
-                    step.before() == null ? 0 : step.before().timestampMs(),
-                    step.entry() == null ? 0 : step.entry().timestampMs());
+            return step.before() == null
+                    ? meet(step.raw(), 0, 0)
+                    : meet(step.raw(), step.before().timestampMs(), step.after().timestampMs());
         }
     }
 
