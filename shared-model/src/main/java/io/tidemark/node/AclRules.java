@@ -43,7 +43,12 @@ public final class AclRules {
         if (!acl.host().equals(Acl.WILDCARD) && address(acl.host()) == null) {
             return Optional.of("the host '" + acl.host() + "' is no IP address; give one address, or * for all."
                     + " localhost has two: 127.0.0.1 and ::1");
-        } else if (user.isBlank() || !user.equals(user.strip()) || user.matches("(?i)user:.*")) {
+        } else if (withPlainHost(acl).host().matches("0(\\.0){3}|0(:0){7}")) {
+            return Optional.of("no client connects from '" + acl.host() + "'; give * for all hosts");
+        } else if (user.isBlank()
+                || !user.equals(user.strip())
+                || user.matches("(?i)user:.*")
+                || acl.principal().matches("(?!User:)(?i:user):.*")) {
             return Optional.of("nobody has the principal '" + acl.principal() + "'; give one such as User:alice");
         } else if (user.matches("[^=]*\\*[^=]*") && !user.equals(Acl.WILDCARD)) {
             return Optional.of(

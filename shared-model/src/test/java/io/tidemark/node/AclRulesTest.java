@@ -33,6 +33,10 @@ class AclRulesTest {
             User:CN=*.example.com | ::1        | orders |
             User:a                | localhost  | orders | no IP address
             User:a                | 10.0.0.*   | orders | no IP address
+            User:a                | 0.0.0.0    | orders | no client
+            User:a                | ::         | orders | no client
+            user:a                | *          | orders | nobody
+            Group:ops             | *          | orders |
             User:                 | *          | orders | nobody
             User:User:a           | *          | orders | nobody
             User:app-*            | *          | orders | no pattern
