@@ -109,6 +109,35 @@ class ConsoleApiTest {
         assertThat(console.records("orders", query)).hasSize(records);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"from=start", "header=tenth%3D3&limit=7", "contains=:471&limit=1", "key=4711&limit=1"})
+    void pagesCountEachScannedRecordOnce(String query) throws Exception {
+        String path = "topics/orders/records?" + query;
+        JsonNode page = console.get(path);
+        long scanned = page.path("scanned").asLong();
+        while (page.path("left").asLong() > 0) {
+            page = console.get(path + "&cursor=" + page.path("cursor").asText());
+            scanned += page.path("scanned").asLong();
+        }
+        assertThat(scanned).isEqualTo(500);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"end, 10", "-3, 7"})
+    void originRepeatsASearchThatCountsFromTheEnd(String from, int firstKey) throws Exception {
+        String topic = "origin" + firstKey;
+        cluster.topic(topic, 1);
+        cluster.fill(topic, 0, 10);
+        String path = "topics/" + topic + "/records?from=" + from;
+        String origin = console.get(path).path("origin").asText();
+        cluster.fill(topic, 10, 15);
+
+        JsonNode page = console.get(path + "&committed=true&cursor=" + origin);
+
+        assertThat(texts(Lists.newArrayList(page.path("records")), "/key/text"))
+                .isEqualTo(QueueClients.numbers(firstKey, 15));
+    }
+
     @Test
     void recordsShowTheOutcomeOfTheirTransaction() throws Exception {
         cluster.topic("payments", 1);

@@ -1,15 +1,17 @@
 package io.tidemark.console.api;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.google.common.base.Splitter;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
+import com.google.common.hash.Hashing;
 import com.google.common.primitives.Longs;
 import io.tidemark.console.http.Refusal;
 import io.tidemark.model.metadata.TopicState;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.UUID;
 import java.util.stream.Collectors;
 
 /**
@@ -39,7 +41,8 @@ final class Cursors {
         if (text.length() <= LONGEST) {
             return text;
         }
-        String id = UUID.randomUUID().toString();
+        // The same offsets get the same id, so a browser can tell that a search has not moved.
+        String id = Hashing.sha256().hashString(text, UTF_8).toString();
         kept.put(id, text);
         return id;
     }

@@ -47,8 +47,10 @@ final class RecordApi {
      * @param undecodedWhy the reason for one of these, or null
      * @param omitted the number of matches or offsets that a page of the newest records has passed over
      * @param depth the number of offsets before the end of each partition at which the search has begun; else 0
-     * @param held the number of offsets that open transactions keep from a search of the committed records
+     * @param held the number of offsets that open transactions keep from a search of the committed records; the first
+     *     page that reaches a partition counts them
      * @param time the first page's words about the time at which the search has begun; else null
+     * @param origin the first page's cursor that repeats the search from the same offsets; else null
      */
     record Page(
             List<Shown> records,
@@ -62,7 +64,8 @@ final class RecordApi {
             long omitted,
             long depth,
             long held,
-            Understood time) {}
+            Understood time,
+            String origin) {}
 
     /** The log start offset and the last stable offset of a partition. */
     record Bound(int partition, String start, String stable) {}
@@ -106,16 +109,17 @@ final class RecordApi {
         Cursors.Cursor cursor = cursors.read(topic, request.text("cursor", null));
         Map<Integer, Long> positions = cursor.positions();
         boolean first = positions.isEmpty();
-        if (committed) {
-            List<Integer> open = partitions.stream()
-                    .filter(one -> !cursor.ends().containsKey(one))
-                    .toList();
-            cursor.ends().putAll(lookup.ends(open, IsolationLevel.READ_COMMITTED));
-        }
+        // The present ends come first, so that a record that arrives between the two lookups does not count as held.
         Map<Integer, Long> present = lookup.ends(partitions, IsolationLevel.READ_UNCOMMITTED);
+        List<Integer> open = partitions.stream()
+                .filter(one -> committed && !cursor.ends().containsKey(one))
+                .toList();
+        Map<Integer, Long> stable = lookup.ends(open, IsolationLevel.READ_COMMITTED);
+        cursor.ends().putAll(stable);
         Map<Integer, Long> ends = committed ? cursor.ends() : present;
         positions.putAll(lookup.at(start, Maps.filterKeys(ends, partition -> !positions.containsKey(partition))));
         Understood time = first ? Understood.of(start, request.zone(), Map.of(lookup, positions)) : null;
+        String origin = first ? cursors.write(topic, cursor) : null;
         // A browser that tails a busy topic skips the records that would leave its page at once.
         long skipped = newest && filter.equals(Filter.NONE) ? skip(positions, ends, deepest) : 0;
         Scan scan = new Scan(lookup, filter, new Scan.Choice(newest, committed, most), registry);
@@ -131,8 +135,9 @@ final class RecordApi {
                 scan.undecodedWhy(),
                 scan.omitted() + skipped,
                 newest ? depth : 0,
-                first ? distance(ends, present) : 0,
-                time);
+                distance(stable, present),
+                time,
+                origin);
     }
 
     /** Moves each position to at most that many offsets before its end, and returns how far they have moved. */

@@ -215,7 +215,8 @@ public final class Scan {
                 }
             }
             place.stable = place.next < row.lastStableOffset();
-            place.paused |= place.next >= row.highWatermark();
+            // The last stable offset of a new leader can lie before the end of a search of the committed records.
+            place.paused |= place.next >= row.highWatermark() || choice.committed() && !place.stable;
         }
     }
 

@@ -32,9 +32,9 @@ async function lineOf(topic, record) {
   return `${JSON.stringify(line)}\n`;
 }
 
-/** Yields the pages of the committed records that match, up to the end that the topic has now. */
-async function* pagesOf(topic, search) {
-  for (let cursor, movedMs = Date.now(); ;) {
+/** Yields the pages of the committed records that match, from where the list begins to the present end. */
+async function* pagesOf(topic, search, origin) {
+  for (let cursor = origin, movedMs = Date.now(); ;) {
     const page = await get(["topics", topic, "records"], { ...search, cursor, committed: true, limit: LONGEST_PAGE });
     movedMs = page.cursor !== cursor || page.pauseMs > 0 ? Date.now() : movedMs;
     const problem = page.problems.find(isSkip) ?? (Date.now() - movedMs > PATIENCE_MS && page.problems[0]);
@@ -51,7 +51,7 @@ async function* pagesOf(topic, search) {
 }
 
 /** The button that runs a search to its end and saves the result, or with `records` saves these. */
-export function Download({ topic, search, records }) {
+export function Download({ topic, search, origin, records }) {
   const [{ busy, saved, held, error }, setState] = useState({});
   const own = useRef({}).current;
   useLayoutEffect(() => () => (own.turn = null), []);
@@ -64,7 +64,9 @@ export function Download({ topic, search, records }) {
     const sum = { saved: 0, held: 0 };
     setState({ ...sum, busy: true });
     try {
-      for await (const page of records ? [{ records: records.toSorted(byOffset), held: 0 }] : pagesOf(topic, search)) {
+      for await (const page of records
+        ? [{ records: records.toSorted(byOffset), held: 0 }]
+        : pagesOf(topic, search, origin)) {
         const lines = [];
         for (const record of page.records) {
           lines.push(await lineOf(topic, record));

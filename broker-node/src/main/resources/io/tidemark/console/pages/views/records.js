@@ -85,6 +85,7 @@ function Results({ topic, search, follow, filtered, setLearned }) {
           h(Download, {
             topic,
             search: { ...search, from: time?.instant ?? search.from },
+            origin: state.origin,
             records: newest && committed,
           }),
         busy

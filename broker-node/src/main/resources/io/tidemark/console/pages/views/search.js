@@ -7,7 +7,17 @@ const MOST_KEPT = 2000;
 const MOST_NEWEST = 200;
 /** More partitions would not fit into an address. */
 const PARTITIONS_IN_A_CALL = 400;
-const NOTHING = { records: [], cursor: null, scanned: 0, undecoded: 0, cut: 0, skipped: [], problems: [], time: null };
+const NOTHING = {
+  records: [],
+  cursor: null,
+  origin: null,
+  scanned: 0,
+  undecoded: 0,
+  cut: 0,
+  skipped: [],
+  problems: [],
+  time: null,
+};
 
 /** The records behind such a problem are passed for good, and the other problems end with the next page that has none. */
 export const isSkip = (problem) => problem.endsWith("skipped");
@@ -63,6 +73,7 @@ export function useSearch(topic, search, follow) {
       undecoded: old.undecoded + page.undecoded,
       undecodedWhy: page.undecodedWhy ?? old.undecodedWhy,
       time: page.time ?? old.time,
+      origin: page.origin ?? old.origin,
       error: null,
       busy,
     });
@@ -87,7 +98,10 @@ export function useSearch(topic, search, follow) {
         }
       }
     } catch (error) {
-      if (own.turn === turn && error.status === 410) {
+      if (own.turn !== turn) {
+        return;
+      }
+      if (error.status === 410) {
         publish({ ...NOTHING, restarted: true, busy: true });
         return run();
       }

@@ -27,8 +27,8 @@ function Preview({ group, to, topic, partition, words }) {
       error?.message ?? (data ? (words ?? `After this move, ${effect(data)}.`) : "Counting…"),
     ),
     group.type === "share" && h("small", null, "All later records are delivered again, also acknowledged ones."),
-    // Until the broker has answered, a time would mean something else in a shell of another zone.
-    (data || !to.includes(":")) &&
+    // Until the broker has answered, a time or a date would mean something else in a shell of another zone.
+    (data || !/:|\d-\d/.test(to)) &&
       h(Command, { text: `group seek --to=${quoted(anywhere(to, data?.time))}${place} ${named(group.name)}` }),
   ];
 }
