@@ -132,7 +132,9 @@ export function useSearch(topic, search, follow) {
       const fates = await judged(topic, search, own.state.records).catch(() => new Map());
       own.reviews = false;
       if (fates.size > 0) {
-        publish({ records: own.state.records.map((one) => (fates.has(one) ? fates.get(one) : one)).filter(Boolean) });
+        const records = own.state.records.map((one) => (fates.has(one) ? fates.get(one) : one)).filter(Boolean);
+        // The matches that the list had no room for are older than its rows, so they are gone too.
+        publish({ records, cut: records.length > 0 ? own.state.cut : 0 });
       }
     }
   }

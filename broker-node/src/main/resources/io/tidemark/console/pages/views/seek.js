@@ -77,6 +77,13 @@ export function Seek({ group, row }) {
 
 const behind = (offset) => String(BigInt(offset) + 1n);
 
+function nothing(left, held) {
+  if (left > 0) {
+    return "Many aborted records lie before the next committed one. Find it in the topic's Records, and use Move.";
+  }
+  return `No committed record was found${held ? " before an open transaction" : ""}.`;
+}
+
 /** The committed offset may be a marker, an aborted record or a gap, so this looks for the next committed record. */
 function NextRecord({ group, topic, partition, committed }) {
   const result = useApi(
@@ -84,7 +91,7 @@ function NextRecord({ group, topic, partition, committed }) {
     { partition, from: committed, committed: true, limit: 1 },
     () => null,
   );
-  return loaded(result, ({ records: [record], problems, held }) => {
+  return loaded(result, ({ records: [record], problems, held, left }) => {
     // The search passes a damaged batch, whose records the skip would pass too.
     return record && (problems.length === 0 || String(record.offset) === committed)
       ? [
@@ -100,7 +107,7 @@ function NextRecord({ group, topic, partition, committed }) {
             words: "The group will never get this record. It stays in the topic.",
           }),
         ]
-      : h(Notice, null, problems[0] ?? `No committed record was found${held ? " before an open transaction" : ""}.`);
+      : h(Notice, null, problems[0] ?? nothing(left, held));
   });
 }
 
