@@ -3,6 +3,7 @@ package io.tidemark.console;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.LocalDate;
 import java.time.ZoneId;
@@ -102,6 +103,12 @@ class WholeAnswersTest {
         browser.open("topics/refunds/records?contains=refund").shows("records found", "More");
 
         assertThat(values(download("Download all", "refunds"))).containsExactlyInAnyOrderElementsOf(hits);
+        assertThat(Files.readAllLines(root.resolve("refunds.jsonl")))
+                .containsExactlyInAnyOrderElementsOf(
+                        cluster.run(browser.commands().getFirst())
+                                .getFirst()
+                                .lines()
+                                .toList());
         browser.shows("Saved 1,000 records");
         more(Integer.MAX_VALUE);
 
@@ -253,6 +260,8 @@ class WholeAnswersTest {
         String day = noon.toLocalDate().toString();
         browser.open("groups/night").click("Move offsets");
 
+        browser.type("topic", "hour").showsIn("dialog", "the topic hour does not exist", "--topic=hour ");
+        browser.type("topic", "hours");
         browser.type("to", "2999-01-01 23:30")
                 .showsIn("dialog", "2999-01-01 23:30:00 (Asia/Tokyo), which lies in the future");
         browser.type("to", "2001-01-01").showsIn("dialog", "no record is older");

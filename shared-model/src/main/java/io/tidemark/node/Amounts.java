@@ -29,6 +29,8 @@ public final class Amounts {
     public static String ofSetting(String key, String typed) {
         if (typed == null || !key.matches(".*\\.(ms|bytes|messages)")) {
             return typed;
+        } else if (typed.strip().equals("no limit")) {
+            return key.startsWith("retention.") ? "-1" : Long.toString(Long.MAX_VALUE);
         }
         String text = key.endsWith(".bytes") ? plainBytes(typed.strip()) : withoutCommas(typed.strip());
         if (key.endsWith(".messages") || !WITH_UNIT.matcher(text).matches()) {

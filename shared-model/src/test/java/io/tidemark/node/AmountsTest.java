@@ -15,6 +15,8 @@ class AmountsTest {
             retention.ms    | 30 min    | 1800000
             retention.ms    | 1.5h      | 5400000
             retention.ms    | 1,500     | 1500
+            retention.ms    | no limit  | -1
+            flush.ms        | no limit  | 9223372036854775807
             retention.ms    | -1        | -1
             retention.bytes | 1GB       | 1073741824
             retention.bytes | 1.5 KiB   | 1536

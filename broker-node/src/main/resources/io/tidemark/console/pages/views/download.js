@@ -21,15 +21,13 @@ async function lineOf(topic, record) {
     throw new Error(`the key or the headers at offset ${offset} are cut here; use 'tidemark consume --json'`);
   }
   const line = {
-    topic,
-    partition,
-    offset,
     timestamp: timestampMs < 0 ? null : timestampMs,
     ...part("key", key),
     ...part("value", value, value?.cut && (await wholeValue(topic, record))),
     headers: headers.map((header) => ({ key: header.name, ...part("value", header.value) })),
   };
-  return `${JSON.stringify(line)}\n`;
+  // The offset is a number in the file, and JavaScript would round a large one.
+  return `{"topic":"${topic}","partition":${partition},"offset":${offset},${JSON.stringify(line).slice(1)}\n`;
 }
 
 /** Yields the pages of the committed records that match, from where the list begins to the present end. */

@@ -83,6 +83,9 @@ const SETTINGS = [
 export function Moment({ state }) {
   const { event, problems, partitions, settings, counts } = state;
   const { show = "partitions" } = route().query;
+  if (state.index <= 0 && !event) {
+    return h(Card, null, h(Empty, { title: "The history begins after this moment" }));
+  }
   if (state.outage) {
     return h(
       Card,

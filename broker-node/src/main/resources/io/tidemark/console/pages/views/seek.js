@@ -40,21 +40,21 @@ function SeekFields({ group, row }) {
     partition: row?.partition ?? "",
   });
   const [first] = useState(seek);
-  const field = (label, name, event, more) =>
+  const field = (label, name, more) =>
     h(Field, {
       label,
       name,
       defaultValue: String(first[name]),
-      [event]: ({ target }) => setSeek((old) => ({ ...old, [name]: target.value.trim() })),
+      onInput: ({ target }) => setSeek((old) => ({ ...old, [name]: target.value.trim() })),
       ...more,
     });
   return [
-    field("To", "to", "onInput", { required: true, hint: "end, start, an offset, -1h or 10:42" }),
+    field("To", "to", { required: true, hint: "end, start, an offset, -1h or 10:42" }),
     h(
       "div.fields",
       null,
-      field("Topic", "topic", "onChange", { placeholder: "all of the group" }),
-      field("Partition", "partition", "onInput", { placeholder: "all of the topic", inputmode: "numeric" }),
+      field("Topic", "topic", { placeholder: "all of the group" }),
+      field("Partition", "partition", { placeholder: "all of the topic", inputmode: "numeric" }),
     ),
     h(Preview, { group, ...seek }),
   ];
