@@ -34,6 +34,6 @@ public final class UserNames {
 
     /** Says what to do after the password of {@link #ADMIN} was replaced elsewhere than in the operator's folder. */
     public static String adminRemedy() {
-        return "If the command tidemark still logs in with the old password of admin, run: tidemark cluster user add admin";
+        return "If your commands still log in with the old password of admin, run: tidemark cluster user add admin";
     }
 }

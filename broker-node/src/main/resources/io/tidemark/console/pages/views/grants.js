@@ -120,7 +120,7 @@ export const ChangeUser = ({ row: { name }, enforced }) => [
     },
     password(),
     name === "admin" &&
-      h(Notice, null, "If the command tidemark logs in as admin, then run: tidemark cluster user add admin"),
+      h(Notice, null, "If your commands log in as admin, then run: tidemark cluster user add admin"),
   ),
   h(
     Action,
