@@ -91,7 +91,7 @@ class ConsoleInBrowserTest {
         assertThat((Long) browser.driver.executeScript(
                         "return performance.getEntries().filter(one => !one.name.includes('/api/v1/'))"
                                 + ".reduce((sum, one) => sum + (one.transferSize ?? 0), 0)"))
-                .as("bytes of all pages and libraries with their headers, without the cluster's data")
+                .as("bytes of the pages and libraries of the first load with their headers, without the cluster's data")
                 .isBetween(30_000L, 100_000L);
         browser.click("Topics")
                 .shows("No topics yet")

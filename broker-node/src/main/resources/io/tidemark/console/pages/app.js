@@ -4,15 +4,13 @@ import { useEffect, useErrorBoundary, useRef, useState } from "preact/hooks";
 import { send, setToken, useApi } from "./parts/api.js";
 import { Session } from "./parts/dialog.js";
 import { h, visible } from "./parts/dom.js";
-import { Badge, Empty, Failed, Notice, Tabs, loaded } from "./parts/frame.js";
+import { Badge, Empty, Failed, Notice, Tabs, later, loaded } from "./parts/frame.js";
 import { useRoute } from "./parts/route.js";
 import { ZONE, count } from "./parts/words.js";
-import { Access } from "./views/access.js";
 import { Broker, Brokers } from "./views/brokers.js";
 import { Find } from "./views/find.js";
 import { Group } from "./views/group.js";
 import { Groups } from "./views/groups.js";
-import { HistoryPage } from "./views/history.js";
 import { Latency } from "./views/latency.js";
 import { Login } from "./views/login.js";
 import { Losses } from "./views/losses.js";
@@ -22,6 +20,9 @@ import { Topics } from "./views/topics.js";
 
 const MESSAGE_MS = 6000;
 const THEME = "tidemark-theme";
+
+const Access = later(() => import("./views/access.js"), "Access");
+const HistoryPage = later(() => import("./views/history.js"), "HistoryPage");
 
 /** Each section has a list view, and may have a view of one item. */
 const SECTIONS = [

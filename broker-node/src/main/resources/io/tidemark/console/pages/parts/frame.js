@@ -1,5 +1,5 @@
 // Shared components of the views: cards, titles, tabs, fields, and loading and error states.
-import { useState } from "preact/hooks";
+import { useEffect, useState } from "preact/hooks";
 import { h } from "./dom.js";
 import { adjust, link, route } from "./route.js";
 import { plain } from "./words.js";
@@ -31,6 +31,19 @@ export function loaded(result, view) {
   }
   return [result.error && h(Notice, null, `These figures are out of date: ${result.error.message}`), view(result.data)];
 }
+
+/** Returns a view that loads its module at the first use, which keeps the first load of the console small. */
+export const later = (load, name) =>
+  function Later(props) {
+    const [result, setResult] = useState({});
+    useEffect(() => {
+      load().then(
+        (data) => setResult({ data }),
+        () => setResult({ error: new Error("this broker does not answer; load the page again") }),
+      );
+    }, []);
+    return loaded(result, (module) => h(module[name], props));
+  };
 
 export const Card = ({ title, tools, children }) =>
   h("section.card", null, (title || tools) && h("header", null, title && h("h2", null, title), tools), children);

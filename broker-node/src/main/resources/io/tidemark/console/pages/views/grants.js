@@ -119,8 +119,7 @@ export const ChangeUser = ({ row: { name }, enforced }) => [
       act: (fields) => told("POST", ["access", "users"], { ...fields, name }),
     },
     password(),
-    name === "admin" &&
-      h(Notice, null, "If your commands log in as admin, then run: tidemark cluster user add admin"),
+    name === "admin" && h(Notice, null, "If your commands log in as admin, then run: tidemark cluster user add admin"),
   ),
   h(
     Action,

@@ -3,12 +3,11 @@ import { useState } from "preact/hooks";
 import { change, told, useApi } from "../parts/api.js";
 import { Action, optionalNumber, pairs } from "../parts/dialog.js";
 import { h } from "../parts/dom.js";
-import { Card, Command, Failed, Field, Notice, NumberField, Tabs, Title } from "../parts/frame.js";
+import { Card, Command, Failed, Field, Notice, NumberField, Tabs, Title, later } from "../parts/frame.js";
 import { healthOfMany } from "../parts/health.js";
 import { go } from "../parts/route.js";
 import { count, named, quoted } from "../parts/words.js";
 import { GroupTable } from "./groups.js";
-import { History } from "./history.js";
 import { Partition, Partitions } from "./partitions.js";
 import { Records } from "./records.js";
 import { Settings } from "./settings.js";
@@ -30,7 +29,7 @@ const TABS = new Map([
       h(Command, { text: `topic config ${named(topic)}` }),
     ],
   ],
-  ["history", History],
+  ["history", later(() => import("./history.js"), "History")],
 ]);
 
 function WriteRecord({ topic }) {
