@@ -177,7 +177,9 @@ class StuckAndSlowTest {
             browser.open("groups")
                     .shows("at offset 52", "orders-0: reads ", TRANSACTION)
                     .picture("verdicts");
-            assertThat(browser.text("main")).containsSubsequence("shipping", "ledger", "gone", "mailer", "archive");
+            browser.click("Trend")
+                    .eventually(() -> assertThat(browser.text("main"))
+                            .containsSubsequence("shipping", "ledger", "gone", "mailer", "archive"));
             browser.open("groups/ledger")
                     .shows("waits for the open transaction " + TRANSACTION)
                     .picture("held");
