@@ -1,6 +1,5 @@
 package io.tidemark.quorum.ratis.guard;
 
-import org.apache.ratis.server.protocol.TermIndex;
 import io.tidemark.node.FileLookup;
 import io.tidemark.quorum.files.Folders;
 import io.tidemark.quorum.files.KeyframeFile;
@@ -17,6 +16,7 @@ import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.util.FileUtils;
 import org.apache.ratis.util.LifeCycle;
