@@ -51,9 +51,11 @@ add_runtime() {
   [[ -n $from ]] || die "--runtime needs a JDK with jlink; name one with --jdk"
   echo "linking a runtime from $from" >&2
   # Log4j needs only the beans of java.desktop, and none of its windows, fonts, pictures or sound. Every package must
-  # keep a class, so the nested ones go.
+  # keep a class, so these go: the nested ones, and the largest packages but for one class of each.
   "$from/bin/jlink" -J-XX:TieredStopAtLevel=1 --add-modules "$(IFS=, && echo "${MODULES[*]}")" --no-header-files \
-    --exclude-resources 'regex:/java.desktop/(javax/swing|sun/(awt/X11|font|java2d|print|swing)|com/sun/(java|media))/.*[$].*' \
+    --exclude-resources 'regex:/java.desktop/((javax/swing|sun/(awt/X11|font|java2d|print|swing)|com/sun/(java|media))/.*[$].*'\
+'|sun/awt/X11/(?!XToolkit[.])[^/]*|javax/swing/J[^/]*|javax/swing/text/(?!Element[.])[^/]*'\
+'|javax/swing/plaf/(basic|metal|nimbus|synth)/(?![A-Za-z]*LookAndFeel[.])[^/]*)' \
     --no-man-pages --strip-java-debug-attributes --output "$top/runtime" >&2
   rm -f "$top"/runtime/lib/lib{awt_xawt,fontmanager,freetype,javajpeg,jawt,jsound,lcms,mlib_image,splashscreen}.so
   # The bytes of Java's class archive depend on the working directory, the locale, the collector and the heap.
