@@ -55,6 +55,7 @@ add_runtime() {
   "$from/bin/jlink" -J-XX:TieredStopAtLevel=1 --add-modules "$(IFS=, && echo "${MODULES[*]}")" --no-header-files \
     --exclude-resources 'regex:/java.desktop/((javax/swing|sun/(awt/X11|font|java2d|print|swing)|com/sun/(java|media))/.*[$].*'\
 '|sun/awt/X11/(?!XToolkit[.])[^/]*|javax/swing/J[^/]*|javax/swing/text/(?!Element[.])[^/]*'\
+'|(com/sun/media/sound|com/sun/imageio/plugins/tiff|sun/font|sun/print)/(?!(Toolkit|TIFFIFD|Font2D|PathGraphics)[.])[^/]*'\
 '|javax/swing/plaf/(basic|metal|nimbus|synth)/(?![A-Za-z]*LookAndFeel[.])[^/]*)' \
     --no-man-pages --strip-java-debug-attributes --output "$top/runtime" >&2
   rm -f "$top"/runtime/lib/lib{awt_xawt,fontmanager,freetype,javajpeg,jawt,jsound,lcms,mlib_image,splashscreen}.so
