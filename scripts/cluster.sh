@@ -2,7 +2,7 @@
 # Operates a cluster from one inventory file. Each node is a process on this machine or, over ssh, on another one.
 #
 # usage: scripts/cluster.sh [--inventory FILE] [--data DIR] [--dry-run] COMMAND [ARGUMENTS]
-#        scripts/cluster.sh --node-file FILE status|health|why|racks|safe-to-stop|console|check|bundle [ARGUMENTS]
+#        scripts/cluster.sh --node-file FILE status|health|why|racks|safe-to-stop|migrate|console|check|bundle [ARGUMENTS]
 #        scripts/cluster.sh COMMAND --help
 #
 #   deploy [--tarball FILE] [--start]  installs this version of Tidemark, or FILE, on the machines of the inventory, and
@@ -43,6 +43,8 @@
 #   roll [--only brokers|controllers] [--timeout S] [N...]  restarts all nodes, or the nodes N, one at a time and the
 #                     active controller last. Stops at a node that is not safe to stop, or if the cluster is not healthy
 #                     again within S, such as 90 or 2m (60). Exit status 1 if a node was not restarted
+#   migrate [--timeout S]  prepares a stopped cluster whose metadata level is below 6 for this version: starts its
+#                     controllers, and writes level 6. No release before 0.5 can run the cluster afterwards. Retries for S (60)
 #   diff [--json]     shows how the running nodes differ from the inventory, and which need a restart; exit status 0 if
 #                     nothing differs, 1 if something does, and 2 if a node could not be compared
 #   kill N            kills a node (SIGKILL)
@@ -66,7 +68,7 @@
 #   disk uncordon BROKER PATH [--json]  lets a disk take new replicas again
 #   secure            turns a new or stopped cluster into one whose ports are all encrypted and authenticated: creates
 #                     certificates and the user admin, starts the nodes, and tries an allowed and a refused message.
-#                     Keeps the data, and raises the metadata level if users need that. Repeat it if it was interrupted
+#                     Keeps the data. Repeat it if it was interrupted
 #   secure rotate [N...] [--due] [--valid TIME] [--issuers begin|finish]  renews the certificates of all nodes, or of the
 #                     nodes N, without a restart. TIME is like 90d or 12h; without it they last 9 to 12 months, and end on
 #                     different days. --due renews only those that end within 60 days. --issuers replaces the issuers too:
@@ -772,7 +774,7 @@ stop() {
 }
 
 restart() {
-  [[ -n ${GIVEN[--force]:-} ]] || keeps_heaps "$1" || die "node $1 was not stopped. To do it all the same: $(hint restart "$1" --force)"
+  [[ -n ${GIVEN[--force]:-} ]] || may_restart "$1" || die "node $1 was not stopped. To do it all the same: $(hint restart "$1" --force)"
   prepare_start "$1"
   stop "$1" halt || exit 1
   on_nodes start -- "$1"
@@ -1230,6 +1232,7 @@ case $command in
   console) console "${WORDS[@]}" ;;
   safe-to-stop) safe_to_stop "$(IFS=, && echo "${WORDS[*]}")" ${GIVEN[--json]:+--json} ;;
   roll) roll ;;
+  migrate) mapfile -t chosen < <(of_role controller) && start_where_they_are "${chosen[@]}" && quorum_main migrate "$@" ;;
   diff) differences "$@" ;;
   start) if [[ -n ${GIVEN[--new]:-} ]]; then start_new "${WORDS[0]}"; else start_where_they_are "${WORDS[0]}"; fi ;;
   stop) stop "${WORDS[0]}" stop ;;

@@ -6,10 +6,7 @@ has_several_disks() { [[ ${disks[$1]} == *$'\n'* ]]; }
 
 here_directories() { echo "${disks[$1]}"; }
 
-# A machine with an earlier release knows only the command directory.
-directories() {
-  if has_several_disks "$1"; then on_nodes directories -- "$1"; else on_nodes directory -- "$1"; fi
-}
+directories() { on_nodes directories -- "$1"; }
 
 have_ended() {
   local pid

@@ -100,7 +100,7 @@ differences() {
   with_launches "${ids[*]}" ask --diff "$@"
 }
 
-keeps_heaps() { [[ $dry_run == yes ]] || with_launches "$*" ask --keep-heaps; }
+may_restart() { [[ $dry_run == yes ]] || with_launches "$*" ask --may-restart; }
 
 # Prints the plan of a roll of the nodes "${@:2}" that waits for at most $1 each time.
 print_roll() {
@@ -129,7 +129,7 @@ roll() {
   [[ ${#order[@]} -gt 0 ]] || die "there is nothing to restart"
   [[ $dry_run == no ]] || { print_roll "$timeout" "${order[@]}"; return; }
   begun=$SECONDS
-  keeps_heaps "${order[@]}" || die "nothing was restarted"
+  may_restart "${order[@]}" || die "nothing was restarted"
   health --wait "$timeout" || case $? in
     2) die "nothing was restarted: --timeout $timeout is wrong" ;;
     *) die "nothing was restarted: a cluster that is not healthy is not rolled" ;;

@@ -67,10 +67,8 @@ spec:
             {{- with $.Values.clusterId }}
             - {name: CLUSTER_ID, value: {{ quote . }}}
             {{- end }}
-            # The nodes draw the cluster's id and keep it on their volumes. A cluster that release 0.4 founded has this one.
-            # A blank node asks controllers of 0.4 for it, and an image of 0.4 reads the second variable.
+            # The nodes draw the cluster's id and keep it on their volumes. With quorum.rpc=netty they take this one.
             - {name: TIDEMARK_FORMER_CLUSTER_ID, value: {{ $formerId }}}
-            - {name: KAFKA_KRAFT_CLUSTER_ID, value: {{ $formerId }}}
             {{- if $password }}
             - {name: TIDEMARK_ADMIN_PASSWORD_FILE, value: /etc/tidemark/admin/password}
             {{- end }}
@@ -93,8 +91,7 @@ spec:
             {{- $wait := `timeout 60 tidemark cluster safe-to-stop "$KAFKA_NODE_ID" --wait 50 --node-file /tmp/tidemark/node.properties` }}
             {{- if eq .component "broker" }}
             # Java and CoreDNS keep the old address of a returned broker for 30 s, and that broker takes over from this one.
-            # An image of 0.4 lacks the option, and exits with 2.
-            {{- $wait = printf "%s --settle 30 || [ $? -ne 2 ] || %s" $wait $wait }}
+            {{- $wait = printf "%s --settle 30" $wait }}
             {{- end }}
             preStop: {exec: {command: [sh, -c, {{ squote $wait }}]}}
   volumeClaimTemplates:

@@ -35,9 +35,7 @@ public final class CutCall {
                     cause instanceof InvalidTopicException || cause instanceof TopicAuthorizationException;
             throw new IOException(
                     "the cluster cannot mark a moment for the backup: "
-                            + (takenForATopic
-                                    ? "a broker runs Kafka, or a Tidemark before 0.4; upgrade all nodes"
-                                    : cause.getMessage()),
+                            + (takenForATopic ? "a broker runs Kafka" : cause.getMessage()),
                     cause);
         }
     }

@@ -18,16 +18,13 @@ import java.util.Map;
  * fails a test in a clone without the release, instead of skipping it.
  */
 public record Release(Path root, Path jars) {
-    /** The commit of 0.1. */
-    public static final String FIRST = "dc2f8874";
-    /** The commit of 0.2, which has transactions and reads no metadata level above theirs. */
-    public static final String SECOND = "352810dc";
-    /** The commit of 0.3. */
-    public static final String THIRD = "729a2039";
     /** The commit of 0.4. */
     public static final String FOURTH = "2cbeb60c";
     /** The commit of 0.5. */
     public static final String LAST = "7a877617";
+
+    /** The commits of 0.1, 0.2 and so on. */
+    static final List<String> ALL = List.of("dc2f8874", "352810dc", "729a2039", FOURTH, LAST);
 
     private static final Path SOURCES = Path.of("..").toAbsolutePath().normalize();
 

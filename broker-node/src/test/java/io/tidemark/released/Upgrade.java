@@ -25,7 +25,7 @@ import org.awaitility.Awaitility;
 
 /** An operator's steps in an upgrade. Machine N has the broker N and the controller 100 + N. */
 final class Upgrade implements AutoCloseable {
-    /** Compaction is a subject of the upgrade. The first release accepts this key of Kafka without an effect. */
+    /** Compaction is a subject of the upgrade.  */
     static final String COMPACTS_SOON = "set broker log.cleaner.backoff.ms=500";
 
     final Admin admin;
@@ -68,11 +68,7 @@ final class Upgrade implements AutoCloseable {
 
     /** Waits until all replicas are in sync, and every broker leads its own partitions again. */
     void awaitPreferredLeaders() {
-        Awaitility.await("all replicas in sync")
-                .atMost(ProcessCluster.PATIENCE)
-                .ignoreExceptions()
-                .until(() -> partitions().stream()
-                        .allMatch(each -> each.isr().size() == each.replicas().size()));
+        awaitReplicasInSync(admin);
         Awaitility.await("preferred leaders")
                 .atMost(ProcessCluster.PATIENCE)
                 .ignoreExceptions()
@@ -80,12 +76,20 @@ final class Upgrade implements AutoCloseable {
                     admin.electLeaders(ElectionType.PREFERRED, null)
                             .partitions()
                             .get();
-                    return partitions().stream()
+                    return partitions(admin).stream()
                             .allMatch(each -> each.replicas().get(0).equals(each.leader()));
                 });
     }
 
-    private List<TopicPartitionInfo> partitions() throws Exception {
+    static void awaitReplicasInSync(Admin admin) {
+        Awaitility.await("all replicas in sync")
+                .atMost(ProcessCluster.PATIENCE)
+                .ignoreExceptions()
+                .until(() -> partitions(admin).stream()
+                        .allMatch(each -> each.isr().size() == each.replicas().size()));
+    }
+
+    private static List<TopicPartitionInfo> partitions(Admin admin) throws Exception {
         return admin
                 .describeTopics(admin.listTopics(new ListTopicsOptions().listInternal(true))
                         .names()
@@ -110,15 +114,15 @@ final class Upgrade implements AutoCloseable {
 
     /** Whichever broker is asked, the older ones too. */
     void refusesToRaise() {
-        assertThatThrownBy(raising()::get).hasCauseInstanceOf(InvalidUpdateVersionException.class);
+        assertThatThrownBy(raising(admin)::get).hasCauseInstanceOf(InvalidUpdateVersionException.class);
     }
 
     void raise() throws Exception {
-        raising().get();
+        raising(admin).get();
         awaitLevel(MetadataLevel.LATEST);
     }
 
-    private Future<Void> raising() {
+    static Future<Void> raising(Admin admin) {
         FeatureUpdate latest = new FeatureUpdate((short) MetadataLevel.LATEST, FeatureUpdate.UpgradeType.UPGRADE);
         return admin.updateFeatures(
                         Map.of(MetadataLevel.FEATURE, latest), new UpdateFeaturesOptions().timeoutMs(20_000))

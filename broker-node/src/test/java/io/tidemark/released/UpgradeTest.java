@@ -5,13 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.broker.app.ProcessCluster;
 import io.tidemark.broker.coordinator.share.QueueClients;
 import io.tidemark.console.ConsoleClient;
-import io.tidemark.model.metadata.CopyState;
 import io.tidemark.model.metadata.MetadataLevel;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.apache.kafka.clients.admin.Admin;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,15 +39,8 @@ class UpgradeTest {
 
     @Test
     void loadedClusterIsUpgradedAndGoesBack() throws Exception {
-        upgradeAndGoBack(Release.LAST, "0.5.0", MetadataLevel.RACKS, data);
-    }
-
-    /**
-     * @param version the name under which this build shows the release's nodes
-     * @param level the highest metadata level of the release
-     */
-    static void upgradeAndGoBack(String released, String version, int level, Path data) throws Exception {
-        Release release = Release.require(released, data);
+        String version = "0.5.0";
+        Release release = Release.require(Release.LAST, data);
         try (ProcessCluster cluster = ProcessCluster.unformatted(data, Upgrade.COMPACTS_SOON)) {
             UpgradePlacement.addSecondDisks(cluster.inventory);
             UpgradeLogins logins = UpgradeLogins.secure(cluster, data, release);
@@ -106,25 +97,13 @@ class UpgradeTest {
                     upgrade.awaitPreferredLeaders();
                     return load.openTransaction();
                 });
-                upgrade.awaitLevel(level);
-                assertThat(producerIdAtRestart(admin) < CopyState.FIRST_UNIQUE_PRODUCER_ID)
-                        .as("the producer id is in the range that all clusters share")
-                        .isEqualTo(level < MetadataLevel.BACKUPS);
+                upgrade.awaitLevel(MetadataLevel.LOWEST);
                 upgrade.raise();
                 commitAtNextLevel.call();
-                Awaitility.await("the coordinator knows the level, and replaces the producer id (M21)")
-                        .atMost(ProcessCluster.PATIENCE)
-                        .until(() -> producerIdAtRestart(admin) >= CopyState.FIRST_UNIQUE_PRODUCER_ID);
                 kept.changeAndCheck();
                 assertThat(load.acked(UpgradeLoad.PLAIN)).hasSizeGreaterThan(1000);
             }
         }
-    }
-
-    private static long producerIdAtRestart(Admin admin) throws Exception {
-        return admin.fenceProducers(List.of("restarted"))
-                .producerId("restarted")
-                .get();
     }
 
     /** Only broker 1 is upgraded. Each console asks the other brokers for their figures. */

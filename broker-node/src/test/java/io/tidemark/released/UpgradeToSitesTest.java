@@ -1,7 +1,6 @@
 package io.tidemark.released;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.broker.app.ProcessCluster;
 import io.tidemark.model.metadata.RackSettings;
@@ -24,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A cluster of the release 0.4 runs in the layout of config/two-sites.conf, with a cold tier. It is upgraded and converted
+ * A cluster of the last release runs in the layout of config/two-sites.conf, with a cold tier. It is upgraded and converted
  * as docs/operating/sites.md says, rolled, and backed up while one site is lost.
  */
 @Tag("long")
@@ -36,7 +35,7 @@ class UpgradeToSitesTest {
 
     @Test
     void clusterWithoutTheKeysAboutRacksIsConvertedAndSurvivesASite() throws Exception {
-        Release release = Release.require(Release.FOURTH, data);
+        Release release = Release.require(Release.LAST, data);
         try (ProcessCluster cluster = ProcessCluster.inTwoSites(
                 data,
                 "set broker remote.log.storage.url="
@@ -49,12 +48,10 @@ class UpgradeToSitesTest {
                         .configs(Map.of("remote.storage.enable", "true", "segment.ms", "1000"));
                 upgrade.admin.createTopics(List.of(topic)).all().get();
                 write(producer);
-                assertThat(fails(cluster, "racks"))
-                        .contains("RECORDS CAN BE LOST in orders", "raise the metadata level");
+                assertThat(fails(cluster, "racks")).contains("RECORDS CAN BE LOST in orders");
 
                 upgrade.upgrade(1);
                 cluster.succeeds("quorum transfer 101");
-                assertThatThrownBy(() -> setKeys(upgrade.admin)).hasMessageContaining("level=6");
                 cluster.succeeds("roll");
                 upgrade.raise();
                 setKeys(upgrade.admin);

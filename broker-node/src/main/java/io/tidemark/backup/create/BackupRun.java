@@ -1,7 +1,6 @@
 package io.tidemark.backup.create;
 
 import com.google.common.collect.Maps;
-import io.tidemark.backup.format.BackupException;
 import io.tidemark.backup.format.Backups;
 import io.tidemark.backup.format.Contents;
 import io.tidemark.backup.format.PackRanges;
@@ -16,7 +15,6 @@ import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ConfigResource;
 import io.tidemark.model.metadata.LastBackup;
-import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.TopicState;
 import java.io.IOException;
@@ -104,9 +102,6 @@ public final class BackupRun {
         ports.meter().begin("reading the catalog", 0);
         String clusterId = ports.source().clusterId();
         ClusterImage image = ports.source().image(0);
-        if (image.level() < MetadataLevel.BACKUPS) {
-            throw new BackupException(MetadataLevel.backupProblem(image.level()));
-        }
         Lineage.requireOwn(ports.backups(), clusterId, image.historyId());
         try (WriterLock lock = WriterLock.take(ports.backups().store(), ports.host(), ports.notes())) {
             // Another cluster's first backup may have ended during the wait for the lock.

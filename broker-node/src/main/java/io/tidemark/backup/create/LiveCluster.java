@@ -59,8 +59,6 @@ public final class LiveCluster implements BackupSource, AutoCloseable {
     /** The controller that answered last; null if none did. */
     private ControllerClient controller;
 
-    private int level;
-
     /**
      * @param named the controllers; empty to ask a broker for them
      * @param disagreements receives a line for each default that differs between the brokers
@@ -102,13 +100,7 @@ public final class LiveCluster implements BackupSource, AutoCloseable {
                     + Joiner.on("; ").withKeyValueSeparator(": ").join(problems)
                     + ". Run the command where it reaches one, or name their addresses with --controllers");
         }
-        level = image.level();
         return image;
-    }
-
-    /** Returns the metadata level of the last {@link #image}. */
-    public int level() {
-        return level;
     }
 
     private ClusterImage askEach(long leastIndex, Map<QuorumVoter, String> problems) throws IOException {

@@ -26,22 +26,15 @@ public record ClusterFeatures(int transactionVersion, int shareVersion) {
             Map.of("eligible.leader.replicas.version", (short) 1, "group.version", (short) 1);
 
     /** Returns the reason why a request cannot set a feature other than the metadata level; null if it has the level. */
-    public String problemWith(String feature, short level, int metadataLevel) {
+    public String problemWith(String feature, short level) {
         if (feature.equals(STREAMS)) {
-            return level == streamsVersion(metadataLevel)
-                    ? null
-                    : "feature " + feature + " is 1 from " + MetadataLevel.FEATURE + "=" + MetadataLevel.STREAMS_GROUPS
-                            + " on; to turn it off, leave streams out of group.coordinator.rebalance.protocols";
-        }
-        if (feature.equals(ShareSettings.VERSION)) {
-            return level == shareVersionAt(metadataLevel)
+            return level == 1
                     ? null
                     : "feature " + feature
-                            + " is set by the key of that name in the configuration of each broker, from "
-                            + MetadataLevel.FEATURE + "=" + MetadataLevel.SHARE_GROUPS + " on";
+                            + " is always 1; to turn it off, leave streams out of group.coordinator.rebalance.protocols";
         }
-        if (feature.equals(TRANSACTIONS)) {
-            return level == transactionVersion
+        if (feature.equals(ShareSettings.VERSION) || feature.equals(TRANSACTIONS)) {
+            return level == (feature.equals(TRANSACTIONS) ? transactionVersion : shareVersion)
                     ? null
                     : "feature " + feature + " is set by the key of that name in the configuration of each broker";
         }
@@ -60,14 +53,14 @@ public record ClusterFeatures(int transactionVersion, int shareVersion) {
     void tell(ApiVersionsResponse.Builder response, int metadataLevel) {
         Map<String, SupportedVersionRange> ranges = new HashMap<>();
         FIXED.forEach((feature, level) -> ranges.put(feature, new SupportedVersionRange(level, level)));
-        ranges.put(MetadataLevel.FEATURE, new SupportedVersionRange((short) MetadataLevel.OLDEST, (short)
+        ranges.put(MetadataLevel.FEATURE, new SupportedVersionRange((short) MetadataLevel.LOWEST, (short)
                 MetadataLevel.LATEST));
         ranges.put(TRANSACTIONS, new SupportedVersionRange((short) 0, LATEST_TRANSACTION_VERSION));
         ranges.put(STREAMS, new SupportedVersionRange((short) 0, (short) 1));
         ranges.put(ShareSettings.VERSION, new SupportedVersionRange((short) 0, (short) ShareSettings.LATEST_VERSION));
         Map<String, Short> finalized = new HashMap<>(FIXED);
-        finalized.put(ShareSettings.VERSION, shareVersionAt(metadataLevel));
-        finalized.put(STREAMS, streamsVersion(metadataLevel));
+        finalized.put(ShareSettings.VERSION, (short) shareVersion);
+        finalized.put(STREAMS, (short) 1);
         finalized.put(TRANSACTIONS, (short) transactionVersion);
         if (metadataLevel > 0) {
             finalized.put(MetadataLevel.FEATURE, (short) metadataLevel);
@@ -76,13 +69,5 @@ public record ClusterFeatures(int transactionVersion, int shareVersion) {
                 .setFinalizedFeatures(finalized)
                 // The metadata level can serve as the epoch: no other level changes without it, and it only increases.
                 .setFinalizedFeaturesEpoch(metadataLevel);
-    }
-
-    private static short streamsVersion(int metadataLevel) {
-        return (short) (metadataLevel >= MetadataLevel.STREAMS_GROUPS ? 1 : 0);
-    }
-
-    private short shareVersionAt(int metadataLevel) {
-        return (short) (metadataLevel >= MetadataLevel.SHARE_GROUPS ? shareVersion : 0);
     }
 }

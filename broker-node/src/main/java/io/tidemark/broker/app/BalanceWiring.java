@@ -12,7 +12,6 @@ import io.tidemark.broker.partition.traffic.WriteSpeed;
 import io.tidemark.model.metadata.BalanceSettings;
 import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ClusterImage;
-import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.MoveReason;
 import io.tidemark.model.metadata.OwnResource;
 import io.tidemark.model.metadata.QuorumQuery;
@@ -79,9 +78,7 @@ final class BalanceWiring implements Part {
     private void look() {
         ClusterImage image = broker.image().get();
         BrokerState self = image.broker(broker.id());
-        if (image.level() < MetadataLevel.BALANCER
-                || self == null
-                || self.epoch() != broker.epoch().getAsLong()) {
+        if (self == null || self.epoch() != broker.epoch().getAsLong()) {
             return;
         }
         MoveReason urgent = image.reassigning().stream()

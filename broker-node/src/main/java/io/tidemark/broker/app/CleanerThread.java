@@ -12,7 +12,6 @@ import io.tidemark.model.TrustedTime;
 import io.tidemark.model.metadata.BrokerKeys;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ConfigResource;
-import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.RepairOrder;
 import java.security.SecureRandom;
 import java.util.HashMap;
@@ -192,16 +191,6 @@ final class CleanerThread implements Cleaner.Host {
         // A slice is the work of a second at most, so that a low limit can be raised again without a long wait.
         return new Cleaner.Limits(
                 (int) Math.min(SLICE_BYTES, rate), Math.min(tableBytes, most) / shares, rate / shares);
-    }
-
-    @Override
-    public boolean mergesSegments() {
-        return image.get().level() >= MetadataLevel.MERGED_SEGMENTS;
-    }
-
-    @Override
-    public boolean settles() {
-        return image.get().level() >= MetadataLevel.SETTLED_OFFSETS;
     }
 
     /** Returns the value that a request has set, or else that of the file. */

@@ -32,10 +32,10 @@ import java.util.stream.Stream;
  * are.
  */
 public final class ContainerMain {
-    /** Releases up to 0.4 gave this id to every cluster whose variables named none. */
+    /** The id of a cluster with {@code quorum.rpc=netty} whose variables name none. */
     private static final String FORMER_DEFAULT = "tidemark";
 
-    /** The chart sets this variable to the id that it gave a cluster up to release 0.4. */
+    /** With this variable, the chart gives each such cluster an id of its own. */
     private static final String FORMER_ID = "TIDEMARK_FORMER_CLUSTER_ID";
 
     private static final String ADMIN_PASSWORD = "TIDEMARK_ADMIN_PASSWORD_FILE";
@@ -150,8 +150,6 @@ public final class ContainerMain {
     private static Optional<String> clusterId(Map<String, String> environment, Optional<String> stored) {
         Map<String, String> given = new TreeMap<>();
         environment.forEach((variable, value) -> given.put(ContainerVariables.clean(variable), value));
-        // The chart repeats the former id in Bitnami's variable, for an image of 0.4.
-        given.remove("KAFKA_KRAFT_CLUSTER_ID", environment.get(FORMER_ID));
         return Stream.of(
                         given.get("CLUSTER_ID"),
                         given.get("KAFKA_CLUSTER_ID"),

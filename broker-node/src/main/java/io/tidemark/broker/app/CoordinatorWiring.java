@@ -92,13 +92,7 @@ final class CoordinatorWiring implements Part {
         ApiDispatcher.Builder apis = registry.apis();
         TransactionApis.handlers(context, transactions, groups::partitionOf).forEach(apis::register);
         GroupApis.register(
-                apis,
-                broker.image(),
-                broker.id(),
-                groups,
-                transactions::partitionOf,
-                shares.states()::partitionOf,
-                context.level());
+                apis, broker.image(), broker.id(), groups, transactions::partitionOf, shares.states()::partitionOf);
         shares.register(registry, groups);
         StreamsApis.register(apis, groups, streamsTopics::create);
         registry.health().add(groups.metrics());

@@ -52,7 +52,7 @@ final class CutWiring implements Part {
                 workers,
                 broker.clock()::wallMs,
                 () -> ThreadLocalRandom.current().nextLong());
-        this.handler = new CutHandler(broker.image(), new CutDriver(partitions.loop(0), broker.image(), ports));
+        this.handler = new CutHandler(new CutDriver(partitions.loop(0), broker.image(), ports));
     }
 
     @Override

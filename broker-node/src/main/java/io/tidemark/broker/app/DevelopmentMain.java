@@ -62,7 +62,7 @@ public final class DevelopmentMain {
         log.join();
         LoggerFactory.getLogger(DevelopmentMain.class).info("starting the node of {}", file);
         Threads.daemon("native-libraries").newThread(NativeLibraries::loadEarly).start();
-        StandaloneMain.main(new String[] {file.toString()});
+        CombinedMain.run(file, true);
         System.out.println("clients connect to 127.0.0.1:" + arguments[1] + "; data and logs are in " + file.getParent()
                 + "; 'tidemark console' prints the console's address; Ctrl-C stops the node");
     }

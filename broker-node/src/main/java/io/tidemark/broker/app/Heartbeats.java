@@ -104,9 +104,7 @@ final class Heartbeats implements Part {
 
     private void answered(QuorumQuery.HeartbeatAnswer answer, MonoTime sent) {
         boolean newTerm = term >= 0 && term != answer.term();
-        // 0 means a controller of an older version, which does not send its index.
-        boolean less = answer.metadataIndex() > 0
-                && answer.metadataIndex() < broker.image().get().index();
+        boolean less = answer.metadataIndex() < broker.image().get().index();
         if (newTerm || less) {
             quorum.history().compareSoon();
         }

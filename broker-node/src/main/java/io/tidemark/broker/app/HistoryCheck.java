@@ -3,7 +3,9 @@ package io.tidemark.broker.app;
 import io.tidemark.broker.controllers.link.EntryAt;
 import io.tidemark.broker.controllers.link.QuorumLink;
 import io.tidemark.broker.storage.directory.Removal;
+import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.QuorumQuery;
+import io.tidemark.node.Complaints;
 import io.tidemark.node.OtherClusterException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -32,6 +34,7 @@ final class HistoryCheck {
     private final Executor blocking;
     private final BooleanSupplier stopping;
     private final Consumer<String> fatal;
+    private final Complaints complaints = new Complaints();
     /** True while a comparison of the metadata history is running or waits for its next attempt. */
     private final AtomicBoolean comparing = new AtomicBoolean();
     /**
@@ -61,13 +64,20 @@ final class HistoryCheck {
 
     /**
      * Checks the metadata history before the registration, since a broker with data of another history must not
-     * register. Retries until the active controller answers, and returns the metadata level.
+     * register. Retries until the active controller answers.
+     *
+     * @param awaitsMigration true if this process must live on while the metadata needs a migration, because it runs a
+     *     controller too. Any other broker is refused
      */
-    int requireSame() throws IOException, InterruptedException {
+    void requireSame(boolean awaitsMigration) throws IOException, InterruptedException {
         while (!stopping.getAsBoolean()) {
             try {
                 QuorumQuery.MembersAnswer told =
                         link.members().toCompletableFuture().get();
+                if (MetadataLevel.needsMigration(told.level())) {
+                    awaitMigration(MetadataLevel.migrationAdvice(told.level()), awaitsMigration);
+                    continue;
+                }
                 String problem = known.problemWith(told.recovery(), -1);
                 if (problem == null) {
                     problem = compare();
@@ -75,7 +85,7 @@ final class HistoryCheck {
                 if (problem != null) {
                     throw new IOException(problem);
                 }
-                return told.level();
+                return;
             } catch (ExecutionException e) {
                 if (e.getCause() instanceof OtherClusterException other) {
                     throw new IOException(directory + ": " + other.getMessage(), other);
@@ -85,6 +95,14 @@ final class HistoryCheck {
             }
         }
         throw new IOException("shut down before a controller answered");
+    }
+
+    private void awaitMigration(String advice, boolean waits) throws IOException, InterruptedException {
+        if (!waits) {
+            throw new IOException(advice);
+        }
+        complaints.log(advice);
+        TimeUnit.MILLISECONDS.sleep(ASK_AGAIN_MS);
     }
 
     /**

@@ -146,7 +146,6 @@ final class ImageFeed implements MetadataListener {
      */
     private boolean keepTold(ClusterImage after, List<IndexedEntry> entries, boolean whole) {
         String problem = null;
-        known.level(after.level());
         try {
             notCompared = whole && caughtUp.getCount() == 0;
             if (notCompared) {

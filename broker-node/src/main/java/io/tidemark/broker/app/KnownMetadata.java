@@ -5,7 +5,6 @@ import io.tidemark.broker.controllers.link.EntryAt;
 import io.tidemark.broker.controllers.link.MetadataListener.IndexedEntry;
 import io.tidemark.broker.storage.disk.RealDisk;
 import io.tidemark.model.metadata.ClusterImage;
-import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.QuorumQuery.Recovery;
 import io.tidemark.node.FileLookup;
 import java.io.IOException;
@@ -37,7 +36,7 @@ import org.slf4j.LoggerFactory;
 final class KnownMetadata {
     private static final Logger LOG = LoggerFactory.getLogger(KnownMetadata.class);
     private static final String FILE = "metadata.known";
-    /** Has index and hash of the last entry at metadata level 1, whose versions ignore a {@link #FILE} with a hash. */
+    /** A broker at metadata level 1 has stored the index and the hash of its last entry in this file. It is only read. */
     private static final String HASH_FILE = "metadata.known.hash";
 
     private static final String FORGOTTEN =
@@ -63,17 +62,11 @@ final class KnownMetadata {
     private IndexedEntry told;
 
     private boolean refused;
-    /** True if the hash belongs into {@link #HASH_FILE}. */
-    private boolean hashApart;
 
-    /**
-     * A content of the file. Contents are numbered, since they are written outside the lock of this object.
-     *
-     * @param hashText for {@link #HASH_FILE}; "" if that is not needed
-     */
-    private record Content(long number, String text, String hashText) {}
+    /** A content of the file. Contents are numbered, since they are written outside the lock of this object. */
+    private record Content(long number, String text) {}
 
-    private Content latest = new Content(0, "", "");
+    private Content latest = new Content(0, "");
 
     /** Guards the file and {@link #stored}. A sync can take seconds, and must not delay new metadata. */
     private final Object writing = new Object();
@@ -133,14 +126,8 @@ final class KnownMetadata {
         Path file = directory.resolve(HASH_FILE);
         if (entryHash.isEmpty() && FileLookup.exists(file)) {
             String text = new String(Files.readAllBytes(file), StandardCharsets.UTF_8).strip();
-            hashApart = text.matches(index + " \\p{XDigit}{64}");
-            entryHash = hashApart ? text.substring(text.indexOf(' ') + 1) : "";
+            entryHash = text.matches(index + " \\p{XDigit}{64}") ? text.substring(text.indexOf(' ') + 1) : "";
         }
-    }
-
-    /** Receives the cluster's metadata level, which decides on the form of later writes. */
-    synchronized void level(int level) {
-        hashApart = level < MetadataLevel.KNOWN_ENTRY;
     }
 
     /**
@@ -297,24 +284,17 @@ final class KnownMetadata {
                 followed.all().stream().map(one -> one.id() + "@" + one.index()).collect(Collectors.joining(","));
         String text = "recovery=" + recoveries + " index=" + index
                 + (historyId == 0 ? "" : String.format(" history=%016x", historyId))
-                + (entryHash.isEmpty() || hashApart ? "" : " entry=" + entryHash)
+                + (entryHash.isEmpty() ? "" : " entry=" + entryHash)
                 + "\n";
-        latest = new Content(latest.number() + 1, text, hashApart ? index + " " + entryHash + "\n" : "");
+        latest = new Content(latest.number() + 1, text);
         return latest;
     }
 
     private void store(Content content) throws IOException {
         synchronized (writing) {
             if (content.number() > stored) {
-                disks.onAll(root -> {
-                    if (!content.hashText().isEmpty()) {
-                        new RealDisk()
-                                .replace(
-                                        root.resolve(HASH_FILE),
-                                        content.hashText().getBytes(StandardCharsets.UTF_8));
-                    }
-                    new RealDisk().replace(root.resolve(FILE), content.text().getBytes(StandardCharsets.UTF_8));
-                });
+                disks.onAll(root -> new RealDisk()
+                        .replace(root.resolve(FILE), content.text().getBytes(StandardCharsets.UTF_8)));
                 stored = content.number();
             }
         }

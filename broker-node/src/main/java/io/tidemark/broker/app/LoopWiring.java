@@ -97,12 +97,8 @@ final class LoopWiring implements Part {
     }
 
     private PartitionPorts ports(BrokerThreads threads) {
-        AlterPartitionSender alter = new AlterPartitionSender(
-                broker.id(),
-                broker.epoch(),
-                () -> broker.image().get().level(),
-                quorum.link(),
-                threads.isrChanges()::execute);
+        AlterPartitionSender alter =
+                new AlterPartitionSender(broker.id(), broker.epoch(), quorum.link(), threads.isrChanges()::execute);
         return new PartitionPorts(
                 storage.directories(),
                 threads.readers(),

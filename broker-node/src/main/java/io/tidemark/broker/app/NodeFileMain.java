@@ -5,12 +5,12 @@ import io.tidemark.broker.health.WhyMain;
 import io.tidemark.config.HealthConfig;
 import io.tidemark.config.NodeConfig;
 import io.tidemark.config.QuorumVoter;
-import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.node.Durations;
 import io.tidemark.node.FileWarnings;
 import io.tidemark.node.HttpProbe;
 import io.tidemark.node.ProcessStart;
 import io.tidemark.node.TerminalStream;
+import io.tidemark.quorum.ratis.MigrationOrder;
 import io.tidemark.quorum.status.NodeFileCluster;
 import io.tidemark.quorum.status.StatusMain;
 import io.tidemark.tls.Operator;
@@ -157,6 +157,22 @@ public final class NodeFileMain {
                 partition.group(2));
     }
 
+    @Command(name = "migrate", description = "Brings the metadata of a release before 0.5 to level 6, for good.")
+    int migrate(
+            @Option(names = "--timeout", paramLabel = "TIME", defaultValue = "60", description = "retries this long")
+                    Duration patience)
+            throws IOException, InterruptedException {
+        NodeFileCluster cluster = find();
+        new MigrationOrder(
+                        cluster.controllers(),
+                        cluster.clusterId(),
+                        node.rpc(),
+                        Operator.current().identity())
+                .give(patience, obstacle -> System.err.println("retrying until --timeout: " + obstacle))
+                .forEach(System.out::println);
+        return 0;
+    }
+
     @Command(name = "console", description = "Prints the address of this broker's web console.")
     int console() throws IOException, InterruptedException {
         node = NodeConfig.load(file);
@@ -179,9 +195,7 @@ public final class NodeFileMain {
         List<Integer> unasked = new ArrayList<>(cluster.brokerIds());
         unasked.removeAll(cluster.healthOfBrokers().keySet());
         if (!unasked.isEmpty()) {
-            System.err.println("not asked: the brokers " + unasked
-                    + ", which have no health port for other machines, or started below metadata level "
-                    + MetadataLevel.HEALTH_ENDPOINT);
+            System.err.println("not asked: the brokers " + unasked + ", which have no health port for other machines");
         }
         return cluster;
     }

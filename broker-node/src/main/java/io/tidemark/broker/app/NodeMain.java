@@ -38,7 +38,7 @@ public final class NodeMain {
                 ConfigReader.load(file).value("process.roles", Set.of(NodeRole.BROKER), NodeRole::parseList);
         String[] arguments = {file.toString()};
         if (roles.size() > 1) {
-            StandaloneMain.main(arguments);
+            CombinedMain.main(arguments);
         } else if (roles.contains(NodeRole.CONTROLLER)) {
             ControllerMain.main(arguments);
         } else {

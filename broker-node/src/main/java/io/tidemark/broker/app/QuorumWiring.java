@@ -9,13 +9,13 @@ import io.tidemark.broker.controllers.link.QuorumLink;
 import io.tidemark.broker.core.replica.LeaderLease;
 import io.tidemark.broker.storage.directory.Removal;
 import io.tidemark.config.BrokerConfig;
+import io.tidemark.config.NodeRole;
 import io.tidemark.defaults.TopicTerms;
 import io.tidemark.model.metadata.BrokerDefaults;
 import io.tidemark.model.metadata.BrokerKeys;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.Endpoint;
 import io.tidemark.model.metadata.FileDefaults;
-import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.NodeHeap;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumCommand.NoteDifference;
@@ -29,7 +29,6 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,10 +36,6 @@ import org.slf4j.LoggerFactory;
 final class QuorumWiring implements Part {
     private static final Logger LOG = LoggerFactory.getLogger(QuorumWiring.class);
     private static final long COMPARE_HISTORY_MS = 600_000;
-    /** The most retries while a new cluster does not report its real metadata level yet. */
-    private static final int LEVEL_LOOKS = 100;
-
-    private static final long LEVEL_LOOK_MS = 100;
 
     /** The broker, as it takes part in its registration and receives the metadata. */
     interface Member {
@@ -84,8 +79,7 @@ final class QuorumWiring implements Part {
                 member::received,
                 member::publish,
                 broker.fatal());
-        this.failures =
-                new OutOfServiceReports(broker.id(), broker.epoch(), broker.image(), link, MonoClock.SYSTEM::now);
+        this.failures = new OutOfServiceReports(broker.id(), broker.epoch(), link, MonoClock.SYSTEM::now);
         BrokerConfig config = broker.config();
         this.lease = LeaderLease.of(
                 config.session().sessionTimeoutMs() - config.session().heartbeatIntervalMs());
@@ -121,27 +115,18 @@ final class QuorumWiring implements Part {
      */
     @Override
     public void start() throws IOException, InterruptedException {
-        int level = level();
+        history.requireSame(broker.config().roles().contains(NodeRole.CONTROLLER));
         Admission.require(broker, storage, link);
         member.reachedControllers();
         String incarnationId = Uuids.random();
         storage.drives().registering(incarnationId);
-        QuorumCommand.RegisterBroker registration = registration(incarnationId);
-        long epoch = BrokerRegistration.register(link, registration.at(level), broker.stopping());
+        long epoch = BrokerRegistration.register(link, registration(incarnationId), broker.stopping());
         // Must happen before any record is acknowledged under this epoch.
         storage.drives().judged(epoch);
         member.registered(epoch);
         LOG.info("registered with broker epoch {}", epoch);
         link.follow(feed);
         feed.awaitFirst();
-        // A new cluster reports level 1 until it has its first entry. The same incarnation only amends (R7.2).
-        QuorumCommand.RegisterBroker complete =
-                registration.at(broker.image().get().level());
-        QuorumCommand.RegisterBroker sent = registration.at(level);
-        if (!complete.endpoints().equals(sent.endpoints())
-                || !complete.fileDefaults().equals(sent.fileDefaults())) {
-            BrokerRegistration.register(link, complete, broker.stopping());
-        }
     }
 
     private QuorumCommand.RegisterBroker registration(String incarnationId) {
@@ -171,24 +156,6 @@ final class QuorumWiring implements Part {
                 ClusterProtections.KEY,
                 ClusterProtections.registered(broker.config().protections().has()));
         return NodeHeap.withOwn(values);
-    }
-
-    /** Returns the metadata level, and throws IOException if that is too low for the broker's directories. */
-    private int level() throws IOException, InterruptedException {
-        int level = history.requireSame();
-        if (!broker.config().disks().several()
-                && broker.config().disks().cordoned().isBlank()) {
-            return level;
-        }
-        // A new cluster reports level 1 until it has its first entry.
-        for (int left = LEVEL_LOOKS; level == MetadataLevel.OLDEST && left > 0; left--) {
-            TimeUnit.MILLISECONDS.sleep(LEVEL_LOOK_MS);
-            level = history.requireSame();
-        }
-        if (level < MetadataLevel.DISKS) {
-            throw new IOException(MetadataLevel.disksProblem(level));
-        }
-        return level;
     }
 
     /** In an abrupt stop, {@link Heartbeats} has closed the link before. */

@@ -5,7 +5,6 @@ import io.tidemark.broker.controllers.link.QuorumLink;
 import io.tidemark.broker.coordinator.group.Groups;
 import io.tidemark.broker.coordinator.transaction.ProducerIdSource;
 import io.tidemark.broker.coordinator.transaction.TransactionContext;
-import io.tidemark.broker.coordinator.transaction.TransactionLevel;
 import io.tidemark.broker.core.transaction.TransactionSettings;
 import io.tidemark.broker.net.NetServer;
 import io.tidemark.broker.net.peer.PeerConnection;
@@ -54,8 +53,7 @@ final class TransactionWiring {
                 own.log().loadBytes(),
                 broker.image(),
                 partitions,
-                new ProducerIdSource(quorum, config.nodeId(), broker.epoch(), broker.image()),
-                new TransactionLevel(config.nodeId(), broker.image(), quorum, quorum),
+                new ProducerIdSource(quorum, config.nodeId(), broker.epoch()),
                 topic::create,
                 groups::endTransaction,
                 peers(config, "transactions", network),

@@ -2,7 +2,6 @@ package io.tidemark.broker.controllers;
 
 import io.tidemark.broker.core.replica.ReplicaEvent;
 import io.tidemark.model.metadata.ErrorCode;
-import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumReply;
 import java.util.ArrayList;
@@ -10,7 +9,6 @@ import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 
 /**
@@ -30,7 +28,6 @@ public final class AlterPartitionSender {
     private final int brokerId;
     private final LongSupplier brokerEpoch;
     private final QuorumPort quorum;
-    private final IntSupplier level;
     /**
      * Runs the task that builds the commands. It must not run on a partition loop, so that proposals of all loops come
      * together in the meantime.
@@ -40,14 +37,7 @@ public final class AlterPartitionSender {
     private final ConcurrentLinkedQueue<Pending> waiting = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean scheduled = new AtomicBoolean();
 
-    /** Creates a sender for a cluster at the latest metadata level. */
     public AlterPartitionSender(int brokerId, LongSupplier brokerEpoch, QuorumPort quorum, Consumer<Runnable> gather) {
-        this(brokerId, brokerEpoch, () -> MetadataLevel.LATEST, quorum, gather);
-    }
-
-    public AlterPartitionSender(
-            int brokerId, LongSupplier brokerEpoch, IntSupplier level, QuorumPort quorum, Consumer<Runnable> gather) {
-        this.level = level;
         this.brokerId = brokerId;
         this.brokerEpoch = brokerEpoch;
         this.quorum = quorum;
@@ -83,7 +73,7 @@ public final class AlterPartitionSender {
 
     private void submit(List<Pending> batch) {
         List<QuorumCommand.IsrProposal> proposals = new ArrayList<>(batch.size());
-        batch.forEach(pending -> proposals.add(pending.request().at(level.getAsInt())));
+        batch.forEach(pending -> proposals.add(pending.request()));
         quorum.attempt(new QuorumCommand.AlterPartition(brokerId, brokerEpoch.getAsLong(), proposals))
                 .whenComplete((answer, failure) -> {
                     for (int i = 0; i < batch.size(); i++) {

@@ -2,9 +2,7 @@ package io.tidemark.broker.controllers;
 
 import io.tidemark.model.MonoTime;
 import io.tidemark.model.PartitionId;
-import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ErrorCode;
-import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.QuorumCommand.FailedReplica;
 import io.tidemark.model.metadata.QuorumCommand.RenewReplica;
 import io.tidemark.model.metadata.QuorumCommand.ReportOutOfService;
@@ -39,7 +37,6 @@ public final class OutOfServiceReports implements FailedPartitions {
 
     private final int brokerId;
     private final LongSupplier brokerEpoch;
-    private final Supplier<ClusterImage> image;
     private final QuorumPort quorum;
     private final Supplier<MonoTime> clock;
     private final Map<PartitionId, Failure> failures = new LinkedHashMap<>();
@@ -55,17 +52,10 @@ public final class OutOfServiceReports implements FailedPartitions {
 
     /**
      * @param brokerEpoch of the registration; -1 before the broker is registered
-     * @param image the metadata that this broker acts on
      */
-    public OutOfServiceReports(
-            int brokerId,
-            LongSupplier brokerEpoch,
-            Supplier<ClusterImage> image,
-            QuorumPort quorum,
-            Supplier<MonoTime> clock) {
+    public OutOfServiceReports(int brokerId, LongSupplier brokerEpoch, QuorumPort quorum, Supplier<MonoTime> clock) {
         this.brokerId = brokerId;
         this.brokerEpoch = brokerEpoch;
-        this.image = image;
         this.quorum = quorum;
         this.clock = clock;
     }
@@ -87,10 +77,6 @@ public final class OutOfServiceReports implements FailedPartitions {
 
     @Override
     public void letGo(PartitionId id, int whole, String reason, LongConsumer answered) {
-        if (image.get().level() < MetadataLevel.OUT_OF_SERVICE) {
-            answered.accept(-1);
-            return;
-        }
         quorum.submit(new RenewReplica(brokerId, brokerEpoch.getAsLong(), id, whole, reason))
                 .whenComplete((answer, failure) -> answered.accept(
                         answer != null && answer.reply() instanceof QuorumReply.Done ? answer.index() : -1));
@@ -114,11 +100,6 @@ public final class OutOfServiceReports implements FailedPartitions {
     private void send() {
         long nowMs = clock.get().ms();
         if (!untold || underWay || brokerEpoch.getAsLong() < 0 || nowMs < notBeforeMs) {
-            return;
-        }
-        int level = image.get().level();
-        if (level < MetadataLevel.OUT_OF_SERVICE) {
-            obstacle("the metadata level is " + level + ", but must be at least " + MetadataLevel.OUT_OF_SERVICE);
             return;
         }
         List<FailedReplica> replicas = new ArrayList<>();

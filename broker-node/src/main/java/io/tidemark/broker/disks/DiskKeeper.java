@@ -16,7 +16,6 @@ import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.DiskFill;
 import io.tidemark.model.metadata.DiskReport;
-import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumReply;
 import io.tidemark.model.metadata.Site;
@@ -243,7 +242,6 @@ public final class DiskKeeper {
     private RoundStart.Metadata factsOf(ClusterImage now) {
         return new RoundStart.Metadata(
                 now.index() >= awaitedIndex,
-                now.level() >= MetadataLevel.DISKS,
                 now.disks().of(ports.brokerId) != null,
                 isCordoned(drives.get(0).path()));
     }

@@ -14,13 +14,12 @@ record RoundStart(int drives, int online, boolean stopped, boolean busy, boolean
      * The facts from the latest image.
      *
      * @param hasLastReport true if it contains the last report that the controllers have accepted
-     * @param supportsDisks true if its metadata level allows reports of disks
      * @param listsDisks true if it has a list of this broker's disks, which a broker with one directory does not need
      * @param cordoned true if the first directory is cordoned
      */
-    record Metadata(boolean hasLastReport, boolean supportsDisks, boolean listsDisks, boolean cordoned) {
+    record Metadata(boolean hasLastReport, boolean listsDisks, boolean cordoned) {
         /** Stands for an image without the current broker epoch, which says nothing about this process. */
-        static final Metadata UNREGISTERED = new Metadata(false, false, false, false);
+        static final Metadata UNREGISTERED = new Metadata(false, false, false);
     }
 
     enum Decision {
@@ -42,8 +41,7 @@ record RoundStart(int drives, int online, boolean stopped, boolean busy, boolean
         } else if (busy) {
             return Decision.REPEAT;
         }
-        boolean canReport = metadata.hasLastReport && metadata.supportsDisks;
         boolean needsReports = metadata.listsDisks || metadata.cordoned || unsure;
-        return canReport && needsReports ? Decision.BEGIN : Decision.SKIP;
+        return metadata.hasLastReport && needsReports ? Decision.BEGIN : Decision.SKIP;
     }
 }

@@ -4,7 +4,6 @@ import io.tidemark.broker.core.replica.SettledBound;
 import io.tidemark.broker.storage.compaction.CompactionStatus;
 import io.tidemark.broker.storage.log.Removables;
 import io.tidemark.broker.storage.log.Settling;
-import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.PartitionState;
 import java.time.Instant;
 import java.util.Locale;
@@ -20,8 +19,7 @@ final class RemovalText {
     /** @param settling null unless the cleaner may remove them */
     static String line(Settling settling, SettledBound bound, PartitionState state, boolean tiered) {
         if (settling == null) {
-            return "tombstones and markers stay: their removal needs metadata level " + MetadataLevel.SETTLED_OFFSETS
-                    + " and a clock that agrees with the controllers'";
+            return "tombstones and markers stay: their removal needs a clock that agrees with the controllers'";
         }
         Removables left = settling.removables();
         String text = String.format(Locale.ROOT, "tombstones and markers: %,d bytes wait", left.bytes());

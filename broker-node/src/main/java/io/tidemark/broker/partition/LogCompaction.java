@@ -118,7 +118,7 @@ public final class LogCompaction implements Cleanable {
                 return null;
             }
         });
-        boolean settles = cleaner.settles() && wallClockMs != SegmentLog.NO_CLOCK;
+        boolean settles = wallClockMs != SegmentLog.NO_CLOCK;
         if (settles) {
             work.tell(new ReplicaEvent.SettlementDue());
         }

@@ -12,7 +12,6 @@ import io.tidemark.broker.storage.log.TopicSettings;
 import io.tidemark.model.EpochAndOffset;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.ClusterImage;
-import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.Mirror;
 import io.tidemark.model.metadata.MirrorProgress;
 import io.tidemark.model.metadata.MirroredTopic;
@@ -304,12 +303,10 @@ public final class MirroredPartition {
         MirroredTopic topic = image.mirrors().topic(id().topicId());
         Mirror mirror = image.mirrors().of(id().topicId());
         TopicSettings settings = partition.settings();
-        boolean compares = image.level() >= MetadataLevel.LATE_COPIES;
         // A value that the user has given to the copy says nothing about the source's.
-        long tombstonesMs =
-                compares && mirror != null && mirror.settings().configs().containsKey(TOMBSTONES_MS)
-                        ? 0
-                        : settings.log().compaction().deleteRetentionMs();
+        long tombstonesMs = mirror != null && mirror.settings().configs().containsKey(TOMBSTONES_MS)
+                ? 0
+                : settings.log().compaction().deleteRetentionMs();
         return new CopyTerms(
                 Protection.covers(image, name().topic()),
                 mirror != null
@@ -318,7 +315,6 @@ public final class MirroredPartition {
                 topic == null ? 0 : topic.caughtUpMs(),
                 topic == null ? 0 : topic.caughtUpEnd(id().partition()),
                 settings.compacted() ? tombstonesMs : CopyTerms.NOT_COMPACTED,
-                compares,
                 topic == null ? MirroredTopic.Finding.none(id().partition()) : topic.finding(id().partition()),
                 topic == null ? -1 : topic.takeoverEpoch(id().partition()));
     }

@@ -22,7 +22,6 @@ import io.tidemark.config.QuorumVoter;
 import io.tidemark.defaults.DefaultsSurvey;
 import io.tidemark.model.Quantities;
 import io.tidemark.model.metadata.BackupOrder;
-import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.MirrorStatus;
 import io.tidemark.store.Store;
 import io.tidemark.store.StoreException;
@@ -82,8 +81,6 @@ final class BackupCreate extends ClientCommand {
     private List<QuorumVoter> voters = List.of();
     private final DefaultsSurvey survey = new DefaultsSurvey();
     private boolean madeOne;
-    /** The metadata level during the last backup. */
-    private int level;
 
     @Override
     protected void checkUsage() {
@@ -161,11 +158,7 @@ final class BackupCreate extends ClientCommand {
         BackupOrder.Note note =
                 new BackupOrder.Note(backup.timeMs(), every == null ? 0 : every.toMillis(), backup.successful());
         try {
-            new OwnCalls(cluster)
-                    .order(
-                            level < MetadataLevel.BACKUP_TOPICS
-                                    ? note
-                                    : new BackupOrder.CountedNote(note, backup.topics(), backup.clusterTopics()));
+            new OwnCalls(cluster).order(new BackupOrder.CountedNote(note, backup.topics(), backup.clusterTopics()));
         } catch (KafkaException e) {
             terminal.note("warning: the cluster's health will not show this backup: " + Failure.describe(e));
         }
@@ -190,7 +183,6 @@ final class BackupCreate extends ClientCommand {
             Summary backup = BackupRun.create(
                     new BackupRun.Ports(backups, source, brokers, host, meter, progress::note),
                     new BackupRun.Choices(excluded.names(), bytesPerSecond, Sizes.standard(patienceMs)));
-            level = source.level();
             if (!madeOne) {
                 disagreements.forEach(line -> progress.note("warning: " + line));
             }

@@ -38,7 +38,8 @@ public record OwnCalls(Cluster cluster) {
     /** How long {@link #keptOf} waits for a broker to learn of a deletion. */
     private static final long LAG_MS = 1_000;
 
-    private static final Retry.Pause PAUSE = waitedMs -> Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(50));
+    /** The pause before a command asks the cluster again. */
+    public static final Retry.Pause PAUSE = waitedMs -> Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(50));
 
     /** Returns the restorable topics, newest first; none if the cluster cannot restore topics. */
     public List<DeletedTopic> deleted() throws IOException {
@@ -58,8 +59,7 @@ public record OwnCalls(Cluster cluster) {
     }
 
     /**
-     * Returns, by partition, whether a group is stuck or slow; nothing if the broker that answers is Kafka, or of
-     * version 0.3.
+     * Returns, by partition, whether a group is stuck or slow; nothing if the broker that answers is Kafka.
      */
     public Optional<List<PartitionPace>> paces(String group) throws IOException {
         String resource = OwnResource.PACE + "?group=" + URLEncoder.encode(group, StandardCharsets.UTF_8);
@@ -71,15 +71,13 @@ public record OwnCalls(Cluster cluster) {
 
     public BalanceReport balance() throws IOException {
         return read(OwnResource.BALANCE, BalanceReport.class)
-                .orElseThrow(() -> new Failure("this cluster has no balancer: it runs Kafka, or an earlier Tidemark"));
+                .orElseThrow(() -> new Failure("this cluster has no balancer: it runs Kafka"));
     }
 
     /** @param query the parameters, as in a URL */
     public LatencySummary latency(String query) throws IOException {
         return read(OwnResource.LATENCY + "?" + query, LatencySummary.class)
-                .orElseThrow(() -> new Failure(
-                        "the broker that was asked measures no requests: it runs Kafka, or a Tidemark before 0.4;"
-                                + " during an upgrade, use the console of an upgraded broker"));
+                .orElseThrow(() -> new Failure("the broker that was asked measures no requests: it runs Kafka"));
     }
 
     /** Returns the description of a resource; nothing if the broker does not know it. */
@@ -103,8 +101,7 @@ public record OwnCalls(Cluster cluster) {
     /** Returns the topics of all unfinished restores from backups. The broker that answers may lag behind an order. */
     public List<BackupOrder.Target> restoreTargets() throws IOException {
         return List.of(read(OwnResource.BACKUP, BackupOrder.Target[].class)
-                .orElseThrow(() ->
-                        new Failure("this cluster cannot restore a backup: it runs Kafka, or a Tidemark before 0.4")));
+                .orElseThrow(() -> new Failure("this cluster cannot restore a backup: it runs Kafka")));
     }
 
     /** Call {@link #restoreTargets} first, which tells whether the cluster can answer this. */

@@ -23,8 +23,7 @@ abstract class LossCommand extends ClientCommand {
     protected List<PossibleLoss> notices(Cluster cluster) throws IOException {
         PossibleLoss[] all = new OwnCalls(cluster)
                 .read(OwnResource.LOSS, PossibleLoss[].class)
-                .orElseThrow(() -> new Failure(
-                        "the broker that was asked keeps no such notices: it runs Kafka, or a Tidemark before 0.5"));
+                .orElseThrow(() -> new Failure("the broker that was asked keeps no such notices: it runs Kafka"));
         List<PossibleLoss> found = Stream.of(all)
                 .filter(loss -> topic == null || loss.topic().equals(topic))
                 .toList();

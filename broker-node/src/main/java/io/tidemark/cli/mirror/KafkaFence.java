@@ -126,7 +126,7 @@ record KafkaFence(LiveMirrorCluster source) implements SourceFence {
                         .text();
     }
 
-    /** A tool of 0.4 gives no limit to a topic with ACLs. Such a topic still has its own value for the note. */
+    /** A stored fence of release 0.4 gives no limit to a topic with ACLs. Such a topic still has its own value for the note. */
     @Override
     public String replan(Mirror mirror, List<MirrorView.Topic> topics) throws IOException {
         Note earlier = Note.of(mirror);

@@ -9,6 +9,7 @@ import io.tidemark.client.Brokers;
 import io.tidemark.client.Leaders;
 import io.tidemark.client.NetworkBrokers;
 import io.tidemark.client.NotYet;
+import io.tidemark.client.Retry;
 import io.tidemark.client.TopicLayout;
 import io.tidemark.client.groups.GroupReader;
 import io.tidemark.defaults.DefaultsSurvey;
@@ -18,7 +19,6 @@ import io.tidemark.mirror.MirrorException;
 import io.tidemark.mirror.MirrorHandle;
 import io.tidemark.mirror.SourceFence;
 import io.tidemark.model.metadata.Acl;
-import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.Mirror;
 import io.tidemark.model.metadata.MirrorOrder;
 import io.tidemark.model.metadata.MirrorScope;
@@ -130,11 +130,11 @@ final class LiveMirrorCluster implements MirrorCluster, AutoCloseable {
 
     /** Kafka 2.8 lists none. A switch also finds those with records by the copy's last stable offsets. */
     @Override
-    public List<String> transactions(Set<String> topics) {
-        List<String> ids = cluster
-                .ifAllowed(admin().listTransactions(new ListTransactionsOptions().filterStates(UNFINISHED))
-                        .all())
-                .orElse(List.of())
+    public List<String> transactions(Set<String> topics) throws IOException {
+        List<String> ids = Retry.within(cluster.timeout.toMillis(), OwnCalls.PAUSE)
+                .poll(this::unfinished, Optional::isPresent)
+                .orElseThrow(() ->
+                        new Failure("the transactions cannot be listed while brokers come and go; repeat the command"))
                 .stream()
                 .map(TransactionListing::transactionalId)
                 .distinct()
@@ -148,13 +148,30 @@ final class LiveMirrorCluster implements MirrorCluster, AutoCloseable {
     }
 
     /**
+     * Returns nothing if the call must be repeated. Kafka's client fails it with IllegalArgumentException if a broker has
+     * returned since the client read the metadata, or has closed its connection.
+     */
+    private Optional<Collection<TransactionListing>> unfinished() {
+        ListTransactionsOptions options = new ListTransactionsOptions().filterStates(UNFINISHED);
+        try {
+            return Optional.of(
+                    cluster.ifAllowed(admin().listTransactions(options).all()).orElse(List.of()));
+        } catch (KafkaException e) {
+            if (e.getCause() instanceof IllegalArgumentException) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
+
+    /**
      * Asks this source the questions of a switch once, so that no producer waits for logins and for classes to load.
      */
     void rehearse(List<MirrorView.Topic> copied) {
         try {
             transactions(Set.of());
             new Leaders(brokers, topics()).logEnds(Leaders.partitionsOf(copied));
-        } catch (KafkaException e) {
+        } catch (KafkaException | IOException e) {
             // The switch repeats the question, and reports a failure that lasts.
         }
     }
@@ -236,10 +253,7 @@ final class LiveMirrorCluster implements MirrorCluster, AutoCloseable {
     }
 
     private boolean seals() throws IOException {
-        return new OwnCalls(cluster)
-                .read(OwnResource.MIRROR, MirrorView.class)
-                .filter(view -> MetadataLevel.mirrorProblem(view.level()) == null)
-                .isPresent();
+        return new OwnCalls(cluster).read(OwnResource.MIRROR, MirrorView.class).isPresent();
     }
 
     @Override
@@ -264,9 +278,8 @@ final class LiveMirrorCluster implements MirrorCluster, AutoCloseable {
     <T> T read(String resource, Class<T> type) throws IOException {
         return new OwnCalls(cluster)
                 .read(resource, type)
-                .orElseThrow(() -> new Failure(
-                        "the cluster at " + cluster.settings(Map.of()).get(Cluster.SERVERS)
-                                + " can have no mirror: it runs Kafka, or a Tidemark before 0.4"));
+                .orElseThrow(() -> new Failure("the cluster at "
+                        + cluster.settings(Map.of()).get(Cluster.SERVERS) + " can have no mirror: it runs Kafka"));
     }
 
     @Override

@@ -4,7 +4,6 @@ import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.tidemark.cli.common.Failure;
 import io.tidemark.client.TopicLayout;
-import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.Mirror;
 import io.tidemark.model.metadata.MirrorStatus;
 import io.tidemark.model.metadata.MirrorView;
@@ -34,9 +33,6 @@ record StartChecks(
 
     /** Throws {@link Failure} if the mirror cannot work, and otherwise returns warnings. */
     List<String> run(MirrorView local, String mirror) {
-        if (MetadataLevel.mirrorProblem(local.level()) != null) {
-            throw new Failure(MetadataLevel.mirrorProblem(local.level()));
-        }
         if (settings.sourceClusterId().equals(site.clusterId())) {
             throw new Failure("the source has the id of this cluster; check bootstrap.servers in its file, and -b");
         }

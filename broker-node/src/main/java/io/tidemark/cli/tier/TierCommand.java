@@ -52,7 +52,7 @@ abstract class TierCommand extends ClientCommand {
     private static TierView read(Cluster cluster, String query) throws IOException {
         return new OwnCalls(cluster)
                 .read(OwnResource.TIER + "?" + query, TierView.class)
-                .orElseThrow(() -> new Failure("the broker that was asked runs Kafka, or a Tidemark before 0.4"));
+                .orElseThrow(() -> new Failure("the broker that was asked runs Kafka"));
     }
 
     /** Shortens a list that may have a line for each of thousands of partitions. */

@@ -17,7 +17,6 @@ import io.tidemark.model.metadata.DiskUse;
 import io.tidemark.model.metadata.Endpoint;
 import io.tidemark.model.metadata.TopicState;
 import io.tidemark.node.NodeFacts;
-import io.tidemark.node.Versions;
 import io.tidemark.quorum.status.Diagnosis;
 import io.tidemark.quorum.status.RackForecast;
 import java.util.ArrayList;
@@ -91,7 +90,7 @@ record BrokerApi(Sources sources) {
                         loads.get(broker.id()),
                         user.image().retiring().contains(broker.id()),
                         DiskUse.of(user.image(), broker.id()),
-                        Versions.of(facts.get(broker.id()), user.image().broker(broker.id()))))
+                        facts.containsKey(broker.id()) ? facts.get(broker.id()).version() : null))
                 .toList();
         return new Nodes(rows, sources.controllers().members(), user.image().level());
     }

@@ -1,6 +1,5 @@
 package io.tidemark.tools.secure;
 
-import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.node.OwnAdmin;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -10,12 +9,8 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.FeatureUpdate;
-import org.apache.kafka.clients.admin.FinalizedVersionRange;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.admin.UpdateFeaturesOptions;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
@@ -45,7 +40,6 @@ final class SetUp {
     }
 
     void run() throws IOException {
-        raiseLevel();
         deleteImpostors();
         boolean renew = Files.exists(folder.file(RENEW_ADMIN));
         out.println(new Users(keyring, admin).add(Users.ADMIN, new Rights(), false, renew));
@@ -64,37 +58,6 @@ final class SetUp {
             users.deletePassword(name);
             out.println("deleted the password of " + name + ": the name is reserved for nodes, operators or strangers");
         }
-    }
-
-    private void raiseLevel() throws IOException {
-        if (level() >= MetadataLevel.ACCESS) {
-            return;
-        }
-        // The active controller refuses until it has heard the version of every node.
-        Requests.await(Duration.ofMillis(SEND_MS), () -> {
-            try {
-                Requests.answer(admin.updateFeatures(
-                                Map.of(
-                                        MetadataLevel.FEATURE,
-                                        new FeatureUpdate(
-                                                (short) MetadataLevel.ACCESS, FeatureUpdate.UpgradeType.UPGRADE)),
-                                new UpdateFeaturesOptions())
-                        .all());
-                return Optional.empty();
-            } catch (KafkaException e) {
-                return Optional.of("users need " + MetadataLevel.FEATURE + "=" + MetadataLevel.ACCESS
-                        + ", which is refused: " + e.getMessage());
-            }
-        });
-        out.println("raised " + MetadataLevel.FEATURE + " to " + MetadataLevel.ACCESS
-                + ", which users need; older versions cannot run this cluster any more");
-    }
-
-    private int level() {
-        FinalizedVersionRange range = Requests.answer(admin.describeFeatures().featureMetadata())
-                .finalizedFeatures()
-                .get(MetadataLevel.FEATURE);
-        return range == null ? MetadataLevel.OLDEST : range.maxVersionLevel();
     }
 
     private void createTopic() {

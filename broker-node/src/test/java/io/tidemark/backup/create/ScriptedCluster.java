@@ -177,7 +177,7 @@ public final class ScriptedCluster implements BackupSource, Brokers, BackupHost 
     private long drawn;
 
     public ScriptedCluster() {
-        apply(new MetadataRecord.LevelFinalized(MetadataLevel.BACKUPS));
+        apply(new MetadataRecord.LevelFinalized(MetadataLevel.LOWEST));
     }
 
     void apply(MetadataRecord... records) {

@@ -422,7 +422,12 @@ class EveryVersionTest {
         assertThat(versions.apiVersion(ApiKeys.INIT_PRODUCER_ID.id).maxVersion())
                 .isEqualTo((short) 5);
         assertThat(versions.data().finalizedFeatures().stream().map(feature -> feature.name()))
-                .containsExactlyInAnyOrder("eligible.leader.replicas.version", "group.version", "transaction.version");
+                .containsExactlyInAnyOrder(
+                        "eligible.leader.replicas.version",
+                        "group.version",
+                        "share.version",
+                        "streams.version",
+                        "transaction.version");
     }
 
     @Test

@@ -175,7 +175,7 @@ public final class FakeQuorum implements QuorumPort, QuorumMembership, MetadataW
         } else if (command instanceof QuorumCommand.CreatePartitions grow) {
             grow.topics().forEach(topic -> results.add(grow(topic, grow.validateOnly(), records)));
         } else if (command instanceof QuorumCommand.AllocateProducerIds allocate) {
-            long first = Math.max(decided.nextProducerId(), CopyState.lowestProducerId(decided.level()));
+            long first = Math.max(decided.nextProducerId(), CopyState.FIRST_UNIQUE_PRODUCER_ID);
             records.add(
                     new MetadataRecord.ProducerIdsAllocated(allocate.brokerId(), allocate.brokerEpoch(), first + 1000));
             return new QuorumReply.ProducerIds(first, 1000);

@@ -34,7 +34,7 @@ public final class TestApis {
     public static ApiDispatcher.Builder withoutPartitions(FakeQuorum quorum, int brokerId) {
         ApiDispatcher.Builder apis = new ApiDispatcher.Builder(quorum, CLUSTER_ID, brokerId);
         ProducerIdSource ids = new ProducerIdSource(
-                quorum, brokerId, () -> quorum.get().broker(brokerId).epoch(), quorum);
+                quorum, brokerId, () -> quorum.get().broker(brokerId).epoch());
         apis.register(
                 ApiKeys.INIT_PRODUCER_ID,
                 new InitProducerIdHandler(

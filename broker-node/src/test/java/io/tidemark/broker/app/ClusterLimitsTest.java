@@ -130,7 +130,7 @@ class ClusterLimitsTest {
 
     private void start(String... options) throws Exception {
         Path output = folder.resolve("node.out");
-        List<String> command = SmallHeap.command(StandaloneMain.class, file);
+        List<String> command = SmallHeap.command(CombinedMain.class, file);
         command.addAll(command.indexOf("-cp"), List.of(options));
         node = new ProcessBuilder(command)
                 .redirectErrorStream(true)

@@ -93,25 +93,21 @@ class KnownMetadataTest {
         assertThat(known().last().index()).isEqualTo(300);
     }
 
-    /** A version of level 1 takes a file with anything else for none, and would follow any controllers. */
     @Test
-    void fileOfLevelOneKeepsItsForm() throws IOException {
-        KnownMetadata first = known();
-        first.level(1);
-        first.problemWithHistory(0xff);
-        told(first, 300, 7);
-        assertThat(directory.resolve("metadata.known")).hasContent("recovery= index=300 history=00000000000000ff");
-        assertThat(known().last().compare(at(EntryAt.State.THERE, 8))).isEqualTo(KnownMetadata.SameEntry.NO);
+    void hashThatLevelOneHasStoredApartIsRead() throws IOException {
+        told(known(), 300, 7);
+        Path file = directory.resolve("metadata.known");
+        Files.writeString(
+                directory.resolve("metadata.known.hash"),
+                "300 " + known().last().hash() + "\n");
 
-        Files.writeString(directory.resolve("metadata.known"), "recovery= index=400\n");
-        KnownMetadata returned = known();
-        assertThat(returned.last().compare(at(EntryAt.State.THERE, 8)))
-                .as("after that version has received more")
+        Files.writeString(file, "recovery= index=300\n");
+        assertThat(known().last().compare(at(EntryAt.State.THERE, 7))).isEqualTo(KnownMetadata.SameEntry.YES);
+
+        Files.writeString(file, "recovery= index=400\n");
+        assertThat(known().last().compare(at(EntryAt.State.THERE, 8)))
+                .as("after release 0.1 has received more")
                 .isEqualTo(KnownMetadata.SameEntry.UNKNOWN);
-
-        returned.level(2);
-        told(returned, 500, 9);
-        assertThat(directory.resolve("metadata.known")).content().contains(" entry=");
     }
 
     /** Otherwise the next start would find the entry of the new controllers, and follow them. */

@@ -107,7 +107,8 @@ public final class ProcessCluster implements AutoCloseable {
         return of(data, lines, settings);
     }
 
-    private static ProcessCluster of(Path data, List<String> lines, String... settings) throws Exception {
+    /** Like {@link #unformatted}, with these lines of an inventory. */
+    public static ProcessCluster of(Path data, List<String> lines, String... settings) throws Exception {
         if (!String.join(" ", settings).contains(Loops.KEY)) {
             TestLoops loops = new TestLoops();
             lines.replaceAll(line -> line.matches("\\d+\\s+broker\\s.*")

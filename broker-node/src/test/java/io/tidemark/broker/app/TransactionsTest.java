@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.AbortTransactionSpec;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListTransactionsOptions;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -390,8 +391,12 @@ class TransactionsTest {
             ListTransactionsOptions filter = new ListTransactionsOptions()
                     .filterStates(List.of(TransactionState.ONGOING))
                     .filterOnTransactionalIdPattern("oper.*");
-            assertThat(clients.admin().listTransactions(filter).all().get())
-                    .containsExactly(new TransactionListing("operated", open.producerId(), TransactionState.ONGOING));
+            // Kafka's client fails this call if it has last read the metadata while another test had stopped a broker.
+            try (Admin fresh = Admin.create(Map.of("bootstrap.servers", cluster.bootstrap()))) {
+                assertThat(fresh.listTransactions(filter).all().get())
+                        .containsExactly(
+                                new TransactionListing("operated", open.producerId(), TransactionState.ONGOING));
+            }
             assertThat(open.producerId() % 50).as("T0.7").isEqualTo(Utils.abs("operated".hashCode()) % 50);
             assertThat(open.currentTransactionStartOffset()).hasValue(0);
 

@@ -5,11 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.model.MonoTime;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
-import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ErrorCode;
-import io.tidemark.model.metadata.MetadataEntry;
-import io.tidemark.model.metadata.MetadataLevel;
-import io.tidemark.model.metadata.MetadataRecord.LevelFinalized;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumCommand.FailedReplica;
 import io.tidemark.model.metadata.QuorumCommand.ReportOutOfService;
@@ -33,12 +29,10 @@ class OutOfServiceReportsTest {
     private CompletableFuture<QuorumReply.Answer> answer;
     private long nowMs = 1_000;
     private long epoch = 7;
-    private ClusterImage image = level(MetadataLevel.OUT_OF_SERVICE);
 
     private final OutOfServiceReports reports = new OutOfServiceReports(
             3,
             () -> epoch,
-            () -> image,
             new QuorumPort() {
                 @Override
                 public CompletionStage<QuorumReply.Answer> submit(QuorumCommand command) {
@@ -53,17 +47,6 @@ class OutOfServiceReportsTest {
                 }
             },
             () -> new MonoTime(nowMs));
-
-    private static ClusterImage level(int level) {
-        return ClusterImage.EMPTY.apply(
-                1,
-                new MetadataEntry(
-                        -1,
-                        0,
-                        new MetadataEntry.Cause("test", -1, -1, "", ""),
-                        List.of(new LevelFinalized(level)),
-                        new QuorumReply.Done()));
-    }
 
     private void answered(ErrorCode... rows) {
         answer.complete(new QuorumReply.Answer(
@@ -130,14 +113,12 @@ class OutOfServiceReportsTest {
     }
 
     @Test
-    void nothingIsSentBeforeRegistrationAndMetadataLevel() {
+    void nothingIsSentBeforeRegistration() {
         epoch = -1;
-        image = level(MetadataLevel.OUT_OF_SERVICE - 1);
         reports.failed(ONE, 5, true, "one");
-        epoch = 7;
         reports.controllerAnswered(1);
         assertThat(sent).isEmpty();
-        image = level(MetadataLevel.OUT_OF_SERVICE);
+        epoch = 7;
         reports.controllerAnswered(1);
         assertThat(sent).hasSize(1);
     }

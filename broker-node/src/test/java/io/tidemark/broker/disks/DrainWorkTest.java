@@ -143,7 +143,7 @@ class DrainWorkTest {
             List<PartitionHost> hosts = ids.stream().map(this::lead).toList();
 
             apply(List.of(
-                    new MetadataRecord.LevelFinalized(MetadataLevel.DISKS),
+                    new MetadataRecord.LevelFinalized(MetadataLevel.LOWEST),
                     new MetadataRecord.BrokerRegistered(
                             1, EPOCH, "run", List.of("source", "target"), List.of(), "", "", 1, 4, false),
                     new MetadataRecord.DisksChanged(

@@ -1,6 +1,5 @@
 package io.tidemark.broker.explore;
 
-import io.tidemark.model.metadata.MetadataLevel;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -31,7 +30,6 @@ import java.util.Map;
  *   copy  1 if a tool fills the topic from {@link Source}; 2 if it may also make it writable, at any moment
  *   mirror 1 if that copy is a mirror, and a forced switch makes it writable
  *   E     offset up to which the tool copies, at most 4
- *   level metadata level of the cluster; below 2 an older copy is taken for the directory itself
  *   D     ISR changes that are executed twice; must be 0 for the invariants to hold (B9 relies on at most once)
  * </pre>
  */
@@ -70,7 +68,6 @@ record Bounds(Map<String, Integer> values, List<Integer> isr) {
         values.put("copy", 0);
         values.put("mirror", 0);
         values.put("E", Source.END);
-        values.put("level", MetadataLevel.LATEST);
         return values;
     }
 

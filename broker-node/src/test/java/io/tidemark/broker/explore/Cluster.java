@@ -415,7 +415,7 @@ final class Cluster {
     private boolean register(Draft state, int id) {
         Down down = downs.get(state.down(id));
         BrokerState before = images.broker(state.image(), id);
-        if (!decided(state, down.registration(before, images.partition).at(bounds.get("level")))) {
+        if (!decided(state, down.registration(before, images.partition))) {
             return false;
         }
         long epoch = images.broker(state.image(), id).epoch();

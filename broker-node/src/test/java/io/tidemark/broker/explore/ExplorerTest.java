@@ -54,10 +54,9 @@ class ExplorerTest {
     }
 
     @Test
-    void olderCopyOfADirectoryIsDetectedFromLevel2On() {
+    void olderCopyOfADirectoryIsDetected() {
         String bounds = "min=2 isr=1,2 A=1 LE=0 PE=3 P=0 F=0 C=2 O=1 B=1 H=1";
         assertThat(explore(bounds, 100_000).breach()).isNull();
-        assertThat(explore(bounds + " level=1", ALL).breach()).startsWith("I4: broker 2 has a proven seat");
     }
 
     /** B26, B27. */

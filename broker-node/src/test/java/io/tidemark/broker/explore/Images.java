@@ -93,7 +93,7 @@ final class Images {
     Images(Bounds bounds) {
         ClusterImage image = ClusterImage.EMPTY;
         image = after(
-                image, new QuorumCommand.Bootstrap(bounds.get("level"), Map.of("unclean.recovery.strategy", "none")));
+                image, new QuorumCommand.Bootstrap(MetadataLevel.LATEST, Map.of("unclean.recovery.strategy", "none")));
         for (int id = 1; id <= Cluster.BROKERS; id++) {
             image = after(image, registration(id, "first", -1, "boot", List.of(), DirectoryState.UNKNOWN));
             image = after(image, new QuorumCommand.UnfenceBroker(ref(image, id)));

@@ -84,7 +84,6 @@ class MirroredPartitionTest {
     private List<Integer> replicas = List.of(1);
     private String fence = Mirror.SEALED;
     private int leaderEpoch = 1_000;
-    private int level = MetadataLevel.LATEST;
     private Map<String, String> mirrorConfigs = Map.of();
     private PartitionLoop loop;
     private PartitionHost host;
@@ -135,7 +134,7 @@ class MirroredPartitionTest {
 
     private void configure(Mirror.Phase phase, Map<String, String> configs, MirroredTopic.Finding... findings) {
         ImageBuilder image = new ImageBuilder(ClusterImage.EMPTY, 1);
-        image.restore(1, 0, 1, level, 0);
+        image.restore(1, 0, 1, MetadataLevel.LATEST, 0);
         Mirror.Settings choices = new Mirror.Settings("source", List.of("*"), 0, 1, mirrorConfigs, false);
         image.restoreMirrors(new MetadataRecord.MirrorSet(new Mirror("m", 1, 1, choices, phase, 0, fence, List.of())));
         image.restoreMirrors(new MetadataRecord.TopicMirrored(new MirroredTopic(
@@ -569,22 +568,6 @@ class MirroredPartitionTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"compact, 2, false, 10", "compact, 2, true, 10", "compact, 0, true, 30", "delete, 2, false, 30"})
-    void lateCopyBelowLevel6StopsWhereTheSourceHasCompacted(String policy, int days, boolean emptyBatch, long end)
-            throws IOException {
-        level = MetadataLevel.MIRRORS;
-        configure(Mirror.Phase.COPYING, Map.of("cleanup.policy", policy));
-        copied(1);
-        source.append(MemoryRecords.readableRecords(BatchBuilder.empty(10, 20, 1)));
-        source.batches.keySet().removeIf(last -> last == 19 && !emptyBatch);
-        waitFor(days * DAY_MS);
-        copied(1);
-        assertThat(host.highWatermark()).isEqualTo(end);
-        assertThat(host.progress().stopped()).isEqualTo(end < source.end);
-        assertThat(host.compaction().wanted()).isEqualTo(settings.compacted());
-    }
-
-    @ParameterizedTest
     @CsvSource({"10, 30", "11, 10"})
     void copyThatHasLostRecordsStopsWhereTheSourceHasCompactedThem(long onceReached, long end) throws IOException {
         caughtUpEnds = Collections.nCopies(ID.partition() + 1, onceReached);
@@ -632,10 +615,8 @@ class MirroredPartitionTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {MetadataLevel.MIRRORS, MetadataLevel.LATEST})
-    void emptyCopyHasMissedNothing(int atLevel) {
-        level = atLevel;
+    @Test
+    void emptyCopyHasMissedNothing() {
         keepTombstonesBriefly();
         play("a -a b b x0 x1 x2 copy");
         assertThat(host.progress().caughtUp()).isTrue();

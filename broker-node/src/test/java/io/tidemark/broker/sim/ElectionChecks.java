@@ -4,7 +4,6 @@ import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ClusterImage;
-import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.PartitionState;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -119,12 +118,10 @@ final class ElectionChecks {
     private boolean isReachable(Machine machine, PartitionId id, Vacancy vacancy, ClusterImage image) {
         BrokerState registered = image.broker(machine.id());
         PartitionHost host = machine.serving(id);
-        if (registered == null || machine.wasDamagedSince(registered.incarnationId()) || !isReadable(machine, id)) {
-            return false;
-        } else if (host == null ? mayBeCompacted(id, image) : isIncomplete(host)) {
-            return false;
-        }
-        return vacancy.members.contains(machine.id()) || image.level() >= MetadataLevel.REPORTS_OF_ALL_REPLICAS;
+        return registered != null
+                && !machine.wasDamagedSince(registered.incarnationId())
+                && isReadable(machine, id)
+                && !(host == null ? mayBeCompacted(id, image) : isIncomplete(host));
     }
 
     /** Of several disks, only the broker knows which one has the replica, and which one a copy that it has given up. */

@@ -4,7 +4,6 @@ import com.google.common.collect.LinkedHashMultimap;
 import com.google.common.collect.SetMultimap;
 import io.tidemark.broker.sim.PartitionHistory.Batch;
 import io.tidemark.model.metadata.LossNotice;
-import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.PartitionState;
 import java.util.List;
 
@@ -24,8 +23,7 @@ final class NoticeChecks {
      * notice, and neither does what a restored snapshot lacks.
      */
     void givesUp(PartitionState state, PartitionHistory history, long from) {
-        if (sim.plan().metadataLevel() >= MetadataLevel.LOSS_NOTICES
-                && state.copy().rewoundEpoch() <= Math.max(0, history.leaderEpoch())
+        if (state.copy().rewoundEpoch() <= Math.max(0, history.leaderEpoch())
                 && !sim.checks().restores().inDoubt(state.id())) {
             lost.putAll(history, history.exposed(Math.max(from, history.deletedBelow()), history.end()));
         }

@@ -72,8 +72,9 @@ record Plan(long seed, Schedule schedule, Set<Feature> features) {
                 || seed >= Mix.BACKUPS_FROM;
     }
 
+    /** Some kinds of seeds run at the level of the previous release, as an upgraded cluster does at first. */
     int metadataLevel() {
-        return isIn(Simulation.TRANSACTIONS_FROM, Mix.BACKUPS_FROM) ? MetadataLevel.DISKS : MetadataLevel.LATEST;
+        return isIn(Simulation.TRANSACTIONS_FROM, Mix.BACKUPS_FROM) ? MetadataLevel.LOWEST : MetadataLevel.LATEST;
     }
 
     /** True if one broker after the other stops in order, and all others lose power just when it has stopped. */
@@ -100,20 +101,17 @@ record Plan(long seed, Schedule schedule, Set<Feature> features) {
         return schedule == null ? drawn : drawn.withoutPlots();
     }
 
-    /**
-     * When tombstones and markers may go.
-     *
-     * @param fromMicros the brokers settle their logs from then on, as after the metadata level was raised
-     */
-    record Removal(long fromMicros, long deleteRetentionMs) {}
-
-    Removal removal() {
+    /** Returns how long tombstones and markers stay. */
+    long deleteRetentionMs() {
         if (schedule != null) {
-            return new Removal(0, get(Setting.DELETE_RETENTION_MS));
+            return get(Setting.DELETE_RETENTION_MS);
         }
         Chance chance = new Chance(seed * 0xA24BAED4963EE407L).fork();
-        long from = seed < Mix.SETTLED_FROM && chance.oneIn(3) ? chance.delay(1, 2 * healAt()) : 0;
-        return new Removal(from, chance.oneIn(3) ? 0 : chance.between(1, 3_000));
+        // These draws keep the runs of the earlier seeds, which planted faults name.
+        if (seed < Mix.SETTLED_FROM && chance.oneIn(3)) {
+            chance.delay(1, 2 * healAt());
+        }
+        return chance.oneIn(3) ? 0 : chance.between(1, 3_000);
     }
 
     Profile profile(Chance chance, boolean compacts) {
@@ -121,7 +119,7 @@ record Plan(long seed, Schedule schedule, Set<Feature> features) {
             return Profile.of(schedule);
         }
         boolean smallSegments = compacts || has(Feature.FLIPPED_BITS) || has(Feature.TIER);
-        Profile drawn = Profile.of(chance.fork(), smallSegments, removal().deleteRetentionMs());
+        Profile drawn = Profile.of(chance.fork(), smallSegments, deleteRetentionMs());
         if (seed >= Mix.FIRST_SEED) {
             return adaptedToFeatures(has(Feature.BALANCER) ? drawn.withSpareBroker() : drawn, chance.fork());
         } else if (plot() != null) {

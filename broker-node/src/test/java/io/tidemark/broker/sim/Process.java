@@ -388,7 +388,7 @@ public final class Process {
                 () -> brokerEpoch,
                 sim.checks().watched(this, quorum),
                 task -> sim.queue().after(chance.delay(20, 500), () -> run(task, null)));
-        failures = new OutOfServiceReports(id(), () -> brokerEpoch, this::image, quorum, sim.queue()::mono);
+        failures = new OutOfServiceReports(id(), () -> brokerEpoch, quorum, sim.queue()::mono);
         PartitionPorts ports = drives != null
                 ? new PartitionPorts(
                         drives.directories, pool(2_000), alter, failures, new ReplicationQuotas(), new ProducerRoom())

@@ -25,11 +25,6 @@ record SimCleanerHost(Simulation sim, Process process, Chance chance, int longes
     }
 
     @Override
-    public boolean settles() {
-        return sim.settles();
-    }
-
-    @Override
     public Cleaner.Limits limits() {
         return new Cleaner.Limits(
                 1024, chance.oneIn(4) ? 400 : sim.plan().get(Setting.KEY_TABLE_BYTES), Double.MAX_VALUE);

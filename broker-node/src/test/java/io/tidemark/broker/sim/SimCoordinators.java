@@ -7,7 +7,6 @@ import io.tidemark.broker.coordinator.cut.LocalCuts;
 import io.tidemark.broker.coordinator.transaction.CoordinatorHost;
 import io.tidemark.broker.coordinator.transaction.ProducerIdSource;
 import io.tidemark.broker.coordinator.transaction.TransactionContext;
-import io.tidemark.broker.coordinator.transaction.TransactionLevel;
 import io.tidemark.broker.coordinator.transaction.Transactions;
 import io.tidemark.broker.core.transaction.TransactionSettings;
 import io.tidemark.broker.partition.loop.PartitionLoop;
@@ -38,9 +37,8 @@ final class SimCoordinators {
                 LOAD_BYTES,
                 process::image,
                 partitions,
-                new ProducerIdSource(quorum, process.id(), process::brokerEpoch, process::image),
+                new ProducerIdSource(quorum, process.id(), process::brokerEpoch),
                 // Simulated clusters begin at a level with transactions, so no controller is asked for its own.
-                new TransactionLevel(process.id(), process::image, quorum, null),
                 // The operator creates the topic.
                 image -> {},
                 groups,

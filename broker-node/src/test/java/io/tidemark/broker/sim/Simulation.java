@@ -105,9 +105,8 @@ final class Simulation {
     private final boolean brief;
 
     /** The time from which the brokers settle their logs, as after the metadata level was raised. */
-    private final long settlesFrom;
-
     private final EventQueue queue;
+
     private final Trace trace;
     private final Chance chance;
     private final Profile profile;
@@ -182,7 +181,6 @@ final class Simulation {
         this.chance = new Chance(plan.seed() * 0x9E3779B97F4A7C15L + 1);
         this.healAt = plan.healAt();
         this.repairedAt = healAt + (lastingFault().isPresent() ? PROGRESS_WITHIN : 0);
-        this.settlesFrom = plan.removal().fromMicros();
         this.transactions = plan.has(Feature.TRANSACTIONS)
                 ? new TransactionalWork(this, plan.transactions(chance), chance.fork())
                 : null;
@@ -377,10 +375,6 @@ final class Simulation {
     /** True if the topics of the clients are compacted. */
     boolean compacts() {
         return plan.compactsAsTransactionsSay() ? transactions.profile().compacted() : plan.has(Feature.COMPACTION);
-    }
-
-    boolean settles() {
-        return queue.now() >= settlesFrom;
     }
 
     boolean decays() {

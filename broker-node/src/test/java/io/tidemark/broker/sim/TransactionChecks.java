@@ -6,7 +6,6 @@ import io.tidemark.broker.core.transaction.TransactionState;
 import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.storage.log.LogBase;
 import io.tidemark.model.PartitionId;
-import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.TierPointer;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -114,11 +113,6 @@ final class TransactionChecks {
         return !scans.get(partition).followed() || isTouched(transaction, partition);
     }
 
-    /** T2.29: below this level the guard against epochs that were given out ends after eight elections. */
-    private boolean guardLasts() {
-        return sim.plan().metadataLevel() >= MetadataLevel.LASTING_LOSS;
-    }
-
     // ---- clients ----
 
     /**
@@ -127,7 +121,7 @@ final class TransactionChecks {
      */
     int initialized(String id, Identity producer) {
         PartitionHistory coordinator = coordinatorOf(id);
-        if (given.contains(producer) && (guardLasts() || coordinator.losses().none())) {
+        if (given.contains(producer)) {
             throw new Violation("epochs", id + " is given " + producer + " a second time");
         }
         TransactionScan scan = scans.get(coordinator.id());
@@ -181,7 +175,7 @@ final class TransactionChecks {
                             && (transaction.run == null
                                     || !transaction.run.complete
                                     || scan.history.losses().unmarked().contains(batch)));
-        } else if (scan.followed() && (guardLasts() || !isInDoubt(transaction))) {
+        } else if (scan.followed()) {
             throw new Violation(
                     scan.name.topic().equals(GroupStandIn.TOPIC) ? "offsets with data" : "atomic",
                     write + " is acknowledged, but not in " + scan.name);
@@ -241,12 +235,7 @@ final class TransactionChecks {
     void stateExposed(PartitionHistory history, PartitionHistory.Batch batch, BatchContent.State record) {
         StateHistory.OfId id = states.of(record.id());
         if (id.afterLosses != history.losses().count()) {
-            if (record.state() != TransactionState.EMPTY
-                    || !history.losses().precede(batch)
-                    || (!guardLasts()
-                            && given.stream()
-                                    .anyMatch(known ->
-                                            known.id() == record.producer().id()))) {
+            if (record.state() != TransactionState.EMPTY || !history.losses().precede(batch)) {
                 return;
             }
             states.restart(record, history.losses().count());

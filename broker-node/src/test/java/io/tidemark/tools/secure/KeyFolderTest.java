@@ -177,7 +177,7 @@ class KeyFolderTest {
     void setUpDeletesThePasswordsOfReservedNames() throws Exception {
         try (TestBroker broker = new TestBroker();
                 Admin admin = Admin.create(Map.of("bootstrap.servers", broker.address()))) {
-            broker.quorum.apply(new MetadataRecord.LevelFinalized(MetadataLevel.ACCESS));
+            broker.quorum.apply(new MetadataRecord.LevelFinalized(MetadataLevel.LOWEST));
             ScramUser impostor = new ScramUser("operator-admin", ScramUser.SHA_256);
             ScramKeys keys = new ScramKeys(new byte[1], new byte[1], new byte[1], 4_096);
             broker.quorum.apply(

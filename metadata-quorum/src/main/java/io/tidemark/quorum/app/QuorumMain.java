@@ -10,6 +10,7 @@ import io.tidemark.node.DirectoryException;
 import io.tidemark.node.Durations;
 import io.tidemark.node.ProcessStart;
 import io.tidemark.node.Uuids;
+import io.tidemark.quorum.ratis.MigrationOrder;
 import io.tidemark.quorum.ratis.NewQuorum;
 import io.tidemark.quorum.ratis.QuorumAdmin;
 import io.tidemark.tls.Operator;
@@ -90,11 +91,15 @@ public final class QuorumMain {
 
         QuorumAdmin open(Duration patience) throws IOException {
             return new QuorumAdmin(
-                    QuorumVoter.parseList(controllers),
-                    clusterId,
-                    QuorumRpc.valueOf(rpc.toUpperCase(Locale.ROOT)),
-                    Operator.current().identity(),
-                    patience.toMillis());
+                    voters(), clusterId, transport(), Operator.current().identity(), patience.toMillis());
+        }
+
+        List<QuorumVoter> voters() {
+            return QuorumVoter.parseList(controllers);
+        }
+
+        QuorumRpc transport() {
+            return QuorumRpc.valueOf(rpc.toUpperCase(Locale.ROOT));
         }
     }
 
@@ -104,13 +109,21 @@ public final class QuorumMain {
 
         @Option(names = "--timeout", paramLabel = "TIME", description = "how long to retry, 60 s by default")
         private Duration given;
+
+        Duration orDefault() {
+            return given == null ? DEFAULT : given;
+        }
     }
 
     /** Returns a client that retries until the timeout, and says meanwhile what it waits for. */
     private QuorumAdmin retrying(Where where, Timeout timeout) throws IOException {
-        QuorumAdmin quorum = where.open(timeout.given == null ? Timeout.DEFAULT : timeout.given);
-        quorum.reportWaitsTo(obstacle -> err.println("retrying until --timeout: " + obstacle));
+        QuorumAdmin quorum = where.open(timeout.orDefault());
+        quorum.reportWaitsTo(this::reportWait);
         return quorum;
+    }
+
+    private void reportWait(String obstacle) {
+        err.println("retrying until --timeout: " + obstacle);
     }
 
     @Command(
@@ -282,6 +295,21 @@ public final class QuorumMain {
                 return 0;
             });
         }
+    }
+
+    @Command(
+            name = "migrate",
+            mixinStandardHelpOptions = true,
+            description = "brings the metadata of a release before 0.5 to the lowest level at which this version runs")
+    int migrate(@Mixin Where where, @Mixin Timeout timeout) throws IOException {
+        new MigrationOrder(
+                        where.voters(),
+                        where.clusterId,
+                        where.transport(),
+                        Operator.current().identity())
+                .give(timeout.orDefault(), this::reportWait)
+                .forEach(out::println);
+        return 0;
     }
 
     @Command(

@@ -9,7 +9,6 @@ import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.HiddenName;
 import io.tidemark.model.metadata.LastBackup;
 import io.tidemark.model.metadata.MetadataEntry;
-import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.QuorumCommand;
@@ -72,9 +71,7 @@ final class BackupDecisions {
 
     /** Fills {@link #records}. Like the methods below, returns null unless the command is refused. */
     private Problem collect(QuorumCommand.OfBackup command) {
-        if (image.level() < MetadataLevel.BACKUPS) {
-            return new Problem(ErrorCode.UNSUPPORTED_VERSION, MetadataLevel.backupProblem(image.level()));
-        } else if (command instanceof QuorumCommand.NoteBackup note) {
+        if (command instanceof QuorumCommand.NoteBackup note) {
             return note(note.order(), note.topics(), note.clusterTopics());
         } else if (command instanceof QuorumCommand.BeginRestore begin) {
             return begin(begin.order());
@@ -98,7 +95,6 @@ final class BackupDecisions {
         } else if (topics < 0 || topics > clusterTopics) {
             return invalid("a backup has between 0 and all topics of its cluster");
         }
-        boolean counted = image.level() >= MetadataLevel.BACKUP_TOPICS;
         // A tool whose clock is ahead must not make an old backup look new.
         long timeMs = Math.min(note.timeMs(), context.now().ms());
         LastBackup last = image.backups().last();
@@ -108,8 +104,8 @@ final class BackupDecisions {
                 note.intervalMs(),
                 note.complete(),
                 note.complete() ? timeMs : earlierCompleteMs,
-                counted ? topics : 0,
-                counted ? clusterTopics : 0)));
+                topics,
+                clusterTopics)));
         return null;
     }
 

@@ -3,7 +3,6 @@ package io.tidemark.quorum.core;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.BalanceSettings;
 import io.tidemark.model.metadata.ClusterImage;
-import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.MoveReason;
 import io.tidemark.model.metadata.PartitionState;
@@ -33,13 +32,10 @@ final class BalancerMoves {
             if (state != null
                     && state.partitionEpoch() == move.partitionEpoch()
                     && seen.add(move.id())
-                    && image.level() >= MetadataLevel.BALANCER
                     && holds(image, state, move, context)) {
                 change(
                                 new PartitionChange(
-                                        state,
-                                        image.level(),
-                                        PartitionMoves.acceptable(image, context.outOfService(), state)),
+                                        state, PartitionMoves.acceptable(image, context.outOfService(), state)),
                                 image,
                                 state,
                                 move)

@@ -3,7 +3,6 @@ package io.tidemark.quorum.core;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.MetadataEntry.Cause;
-import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.MetadataRecord.PartitionChanged;
 import io.tidemark.model.metadata.PartitionState;
@@ -26,11 +25,11 @@ final class BalancerOrders {
         Cause cause = Causes.client("RetireBroker", command.client());
         int id = command.brokerId();
         boolean changes = image.retiring().contains(id) != command.retiring();
-        String problem = MetadataLevel.balancerProblem(image.level());
-        if (problem == null && image.broker(id) == null) {
+        String problem = null;
+        if (image.broker(id) == null) {
             problem = "broker " + id + " is not registered; the brokers are "
                     + new TreeSet<>(image.brokers().keySet());
-        } else if (problem == null && changes && command.retiring()) {
+        } else if (changes && command.retiring()) {
             problem = tooFewStay(image, id);
         }
         return problem != null
@@ -75,7 +74,7 @@ final class BalancerOrders {
                     return Decision.firstPart(EntryBound.USUAL.first(all), cause);
                 }
                 if (state.placing().pinned()) {
-                    new PartitionChange(state, image.level(), PartitionMoves.acceptable(image, outOfService, state))
+                    new PartitionChange(state, PartitionMoves.acceptable(image, outOfService, state))
                             .placing(new Placing(false, state.placing().move()))
                             .build()
                             .ifPresent(all::add);

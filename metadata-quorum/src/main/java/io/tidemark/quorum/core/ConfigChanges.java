@@ -5,7 +5,6 @@ import io.tidemark.model.metadata.BrokerDefaults;
 import io.tidemark.model.metadata.BrokerKeys;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ConfigResource;
-import io.tidemark.model.metadata.Deletion;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.MetadataEntry.Cause;
 import io.tidemark.model.metadata.MetadataLevel;
@@ -208,8 +207,7 @@ final class ConfigChanges {
             return new Problem(ErrorCode.INVALID_REQUEST, "a request cannot change the file of a node");
         }
         if (resource.type() == ConfigResource.Type.CLIENT_METRICS) {
-            String tooOld = MetadataLevel.subscriptionProblem(image.level());
-            return tooOld == null ? null : new Problem(ErrorCode.INVALID_REQUEST, tooOld);
+            return null;
         }
         if (resource.type() == ConfigResource.Type.GROUP) {
             return resource.name().isEmpty()
@@ -285,7 +283,7 @@ final class ConfigChanges {
         Map<String, String> given = new TreeMap<>(after);
         given.keySet().retainAll(keys);
         String wrong = switch (resource.type()) {
-            case GROUP -> GroupConfigRules.problem(given, image.level());
+            case GROUP -> GroupConfigRules.problem(given);
             // Brokers check subscriptions with Kafka's classes, and skip one that they cannot use.
             case CLIENT_METRICS -> null;
             default -> TopicConfigRules.problem(given);
@@ -332,13 +330,9 @@ final class ConfigChanges {
         if (BrokerKeys.forAllAlike(key) && !resource.equals(ConfigResource.CLUSTER_DEFAULT)) {
             return key + " cannot be altered for a single broker, only for topics and the cluster's default";
         }
-        if (value == null) {
-            return null;
-        }
-        if (TopicConfigRules.valueProblem(topicKey, value) != null) {
-            return invalidValue(key, value);
-        }
-        return key.equals(Deletion.RETENTION) && !value.equals("0") ? MetadataLevel.undoProblem(image.level()) : null;
+        return value == null || TopicConfigRules.valueProblem(topicKey, value) == null
+                ? null
+                : invalidValue(key, value);
     }
 
     private static String invalidValue(String key, String value) {

@@ -8,6 +8,7 @@ import io.tidemark.model.metadata.ConfigResource;
 import io.tidemark.model.metadata.CopyState;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.MetadataEntry.Cause;
+import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.MetadataRecord.ConfigSet;
 import io.tidemark.model.metadata.MetadataRecord.HistoryBegun;
@@ -112,7 +113,9 @@ public final class Controller {
         } else if (command instanceof QuorumCommand.UnregisterBroker gone) {
             return BrokerLifecycle.unregister(pending, gone, context.outOfService());
         } else if (command instanceof QuorumCommand.FinalizeLevel raise) {
-            return InheritedDefaults.noted(pending, FeatureLevels.decide(pending, raise), context.settings());
+            return MetadataLevel.needsMigration(pending.level())
+                    ? Migration.decide(pending, raise, context)
+                    : InheritedDefaults.noted(pending, FeatureLevels.decide(pending, raise), context.settings());
         } else if (command instanceof QuorumCommand.ReportOutOfService report) {
             return ReplicaFailures.decide(pending, report, context);
         } else if (command instanceof QuorumCommand.ReportLogs report) {
@@ -143,8 +146,8 @@ public final class Controller {
             return ReplicaRenewal.decide(pending, renew, context.outOfService());
         } else if (command instanceof AllocateProducerIds allocate) {
             return producerIds(pending, allocate, context.random());
-        } else if (command instanceof QuorumCommand.AccessChange change && change.refusalAt(pending.level()) != null) {
-            return Decision.nothing(change.refusalAt(pending.level()), Causes.client(kind(command), change.client()));
+        } else if (command instanceof QuorumCommand.AccessChange change && change.refusalOfSize() != null) {
+            return Decision.nothing(change.refusalOfSize(), Causes.client(kind(command), change.client()));
         } else if (command instanceof QuorumCommand.CreateAcls create) {
             return AclChanges.create(pending.access(), create);
         } else if (command instanceof QuorumCommand.DeleteAcls delete) {
@@ -181,7 +184,7 @@ public final class Controller {
             return Decision.refused(ErrorCode.STALE_BROKER_EPOCH, Causes.stale(sender, registered), cause);
         }
         long first = image.nextProducerId();
-        if (first < CopyState.lowestProducerId(image.level())) {
+        if (first < CopyState.FIRST_UNIQUE_PRODUCER_ID) {
             // New batches would pass for duplicates if a log from another cluster had their producer id (M21).
             first = CopyState.FIRST_UNIQUE_PRODUCER_ID + Math.floorMod(random, FIRST_BLOCKS) * PRODUCER_ID_BLOCK;
         }

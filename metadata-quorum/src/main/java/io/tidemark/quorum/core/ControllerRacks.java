@@ -4,7 +4,6 @@ import io.tidemark.model.MonoTime;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.MetadataEntry;
-import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumReply;
@@ -40,8 +39,7 @@ public final class ControllerRacks {
 
     /** True if the controller has to report that rack, because the image has another. */
     public static boolean isNews(ClusterImage image, int controller, String rack) {
-        return image.level() >= MetadataLevel.RACKS
-                && !image.controllerRacks().getOrElse(controller, "").equals(rack);
+        return !image.controllerRacks().getOrElse(controller, "").equals(rack);
     }
 
     static Decision decide(ClusterImage image, QuorumCommand.PlaceController command) {
@@ -49,9 +47,7 @@ public final class ControllerRacks {
         MetadataEntry.Cause cause = Causes.controller(
                 "PlaceController",
                 "controller " + id + (command.rack().isEmpty() ? " has no rack" : " reports its rack"));
-        if (image.level() < MetadataLevel.RACKS) {
-            return Decision.refused(ErrorCode.UNSUPPORTED_VERSION, MetadataLevel.racksProblem(image.level()), cause);
-        } else if (id < 0 || command.rack().length() > LONGEST_RACK) {
+        if (id < 0 || command.rack().length() > LONGEST_RACK) {
             String message =
                     "a controller has an id of 0 or more, and a rack of at most " + LONGEST_RACK + " characters";
             return Decision.refused(ErrorCode.INVALID_REQUEST, message, cause);

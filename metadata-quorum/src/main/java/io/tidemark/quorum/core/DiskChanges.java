@@ -7,7 +7,6 @@ import io.tidemark.model.metadata.DiskReport;
 import io.tidemark.model.metadata.DiskState;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.MetadataEntry;
-import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumReply;
@@ -68,8 +67,6 @@ final class DiskChanges {
         BrokerState broker = image.broker(command.brokerId());
         if (broker == null || broker.epoch() != command.brokerEpoch()) {
             return Decision.refused(ErrorCode.STALE_BROKER_EPOCH, Causes.stale(sender, broker), cause);
-        } else if (image.level() < MetadataLevel.DISKS) {
-            return Decision.refused(ErrorCode.UNSUPPORTED_VERSION, MetadataLevel.disksProblem(image.level()), cause);
         }
         BrokerDisks before = image.disks().of(broker);
         BrokerDisks after = before.with(

@@ -80,8 +80,7 @@ final class DiskPlacement {
                     && disks.isOffline(id)
                     && disks.isOnline(site.directory())
                     && state.hasLeader()) {
-                new PartitionChange(
-                                state, image.level(), PartitionMoves.acceptable(image, context.outOfService(), state))
+                new PartitionChange(state, PartitionMoves.acceptable(image, context.outOfService(), state))
                         .forgetting(Set.of(broker))
                         .build()
                         .ifPresent(records::add);

@@ -1,14 +1,12 @@
 package io.tidemark.quorum.core;
 
 import io.tidemark.model.metadata.ClusterImage;
-import io.tidemark.model.metadata.ConfigResource;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.MetadataEntry.Cause;
 import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.MetadataRecord.LevelFinalized;
 import io.tidemark.model.metadata.QuorumCommand.FinalizeLevel;
 import io.tidemark.model.metadata.QuorumReply;
-import io.tidemark.model.metadata.RackSettings;
 import java.util.List;
 
 /**
@@ -44,21 +42,13 @@ final class FeatureLevels {
             return MetadataLevel.FEATURE + "=" + command.level() + " is unknown to the active controller, which reads "
                     + MetadataLevel.OLDEST + " to " + MetadataLevel.LATEST;
         }
-        if (image.level() < MetadataLevel.RACKS && command.level() >= MetadataLevel.RACKS) {
-            // An earlier version has stored the key unchecked, and it would take effect now (RK4).
-            String stored = image.configs(ConfigResource.CLUSTER_DEFAULT).get(RackSettings.MIN);
-            String unmet = RackChecks.ofDefault(image, RackSettings.min(stored));
-            if (unmet != null) {
-                return "the cluster's default " + unmet;
-            }
-        }
         if (image.level() < MetadataLevel.SAFE_RACKS && command.level() >= MetadataLevel.SAFE_RACKS) {
             String unmet = RackChecks.ofSpellings(image);
             if (unmet != null) {
                 return unmet;
             }
         }
-        List<String> behind = MetadataLevel.nodesBelow(command.level(), command.voters(), image);
+        List<String> behind = MetadataLevel.nodesBelow(command.level(), command.voters(), image.brokers());
         return behind.isEmpty()
                 ? null
                 : "not every node can read " + command.feature() + "=" + command.level() + ": "

@@ -1,7 +1,6 @@
 package io.tidemark.quorum.core;
 
 import io.tidemark.model.WholeNumbers;
-import io.tidemark.model.metadata.MetadataLevel;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -50,28 +49,17 @@ final class GroupConfigRules {
     private GroupConfigRules() {}
 
     /** Returns the first problem of a group's configuration, in order of keys, or null. */
-    static String problem(Map<String, String> configs, int level) {
+    static String problem(Map<String, String> configs) {
         for (Map.Entry<String, String> config : new TreeMap<>(configs).entrySet()) {
             Predicate<String> legal = KEYS.get(config.getKey());
             if (legal == null) {
                 return "unknown group config name: " + config.getKey();
-            }
-            String tooOld = levelProblem(config.getKey(), level);
-            if (tooOld != null) {
-                return tooOld;
             }
             if (!legal.test(config.getValue())) {
                 return "invalid value " + config.getValue() + " for configuration " + config.getKey();
             }
         }
         return null;
-    }
-
-    private static String levelProblem(String key, int level) {
-        if (key.startsWith("consumer.")) {
-            return null;
-        }
-        return key.startsWith("streams.") ? MetadataLevel.streamsProblem(level) : MetadataLevel.shareProblem(level);
     }
 
     /** Returns -1 if the value is not a number. */

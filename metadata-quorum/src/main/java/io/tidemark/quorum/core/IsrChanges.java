@@ -93,7 +93,7 @@ final class IsrChanges {
     private PartitionState change(IsrProposal proposal, PartitionState state) {
         boolean alone = proposal.kind() == IsrProposal.Kind.CHANGE && isolated(proposal, state);
         PartitionChange change = new PartitionChange(
-                        state, image.level(), PartitionMoves.acceptable(image, context.outOfService(), state))
+                        state, PartitionMoves.acceptable(image, context.outOfService(), state))
                 .targetIsr(ids(proposal))
                 .recovering(proposal.recovering())
                 .mode(RecoveryStrategy.of(image, proposal.id()));
@@ -103,12 +103,11 @@ final class IsrChanges {
         if (givesWay) {
             change.longerLog(proposal.isr().get(0).brokerId());
         } else if (successor != PartitionState.NO_LEADER) {
-            change =
-                    new PartitionChange(state, image.level(), id -> id == successor).leavingIsr(Set.of(state.leader()));
+            change = new PartitionChange(state, id -> id == successor).leavingIsr(Set.of(state.leader()));
         } else if (proposal.kind() != IsrProposal.Kind.CHANGE) {
             change.targetIsr(state.isr()).recovering(state.recovering()).always();
         } else if (alone) {
-            change = new PartitionChange(state, image.level(), id -> id != state.leader() && isThere(state, id));
+            change = new PartitionChange(state, id -> id != state.leader() && isThere(state, id));
         }
         if (!givesWay && bounds(proposal, state)) {
             change.floor(proposal.floor());

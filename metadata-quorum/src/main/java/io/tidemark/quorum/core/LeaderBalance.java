@@ -110,7 +110,7 @@ public final class LeaderBalance {
             return false;
         }
         Optional<PartitionChanged> change = new PartitionChange(
-                        state, image.level(), PartitionMoves.acceptable(image, outOfService, state))
+                        state, PartitionMoves.acceptable(image, outOfService, state))
                 .mode(mode)
                 .build();
         if (change.isEmpty()) {

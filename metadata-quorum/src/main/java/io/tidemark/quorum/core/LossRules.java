@@ -7,7 +7,6 @@ import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.Floor;
 import io.tidemark.model.metadata.LossNotice;
 import io.tidemark.model.metadata.MetadataEntry.Cause;
-import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.MetadataRecord.LossNarrowed;
 import io.tidemark.model.metadata.MetadataRecord.LossNoted;
@@ -42,7 +41,7 @@ final class LossRules {
 
     /** Adds a notice behind each of these elections that may have lost acknowledged records. */
     static Decision noted(ClusterImage image, Map<PartitionId, UncleanElectionFacts> elections, Decision decision) {
-        if (elections.isEmpty() || image.level() < MetadataLevel.LOSS_NOTICES) {
+        if (elections.isEmpty()) {
             return decision;
         }
         List<MetadataRecord> records = new ArrayList<>();
@@ -154,6 +153,6 @@ final class LossRules {
                         || command.partition() >= topic.partitions().size())) {
             return "the topic " + topic.name() + " has no partition " + command.partition();
         }
-        return MetadataLevel.lossProblem(image.level());
+        return null;
     }
 }

@@ -6,7 +6,6 @@ import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.CopyState.Mode;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.MetadataEntry;
-import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.Mirror;
 import io.tidemark.model.metadata.Mirror.Phase;
@@ -75,8 +74,6 @@ public final class MirrorDecisions {
     }
 
     private QuorumReply decide(MirrorOrder order) {
-        String tooOld = MetadataLevel.mirrorProblem(change.image.level());
-        require(tooOld == null, ErrorCode.UNSUPPORTED_VERSION, "%s", tooOld);
         require(
                 order instanceof MirrorOrder.Seal
                         || order.version() == (mirror == null ? Mirror.NO_VERSION : mirror.version()),

@@ -124,8 +124,7 @@ final class MirrorFollowing {
 
     private void create(SourceTopic source, TopicId sourceId, int epoch) {
         String name = source.name();
-        // A driver of 0.4 also orders the topics of providers.
-        require(mirror.mayHave(name), "the mirror %s does not copy %s", mirror.name(), name);
+        require(mirror.matches(name), "the mirror %s does not copy %s", mirror.name(), name);
         require(topics < MirrorChange.MAX_TOPICS, "the mirror has %s topics; start a second one", topics);
         Mirror.Settings settings = mirror.settings();
         int replicas =
@@ -196,8 +195,7 @@ final class MirrorFollowing {
      * grows. The longer time brings back no tombstone, so the mark stays until the copy has caught up (M20).
      */
     private MirroredTopic keptLate(MirroredTopic mirrored, String before, String after) {
-        boolean late = image.level() >= MetadataLevel.LATE_COPIES
-                && !Objects.equals(before, after)
+        boolean late = !Objects.equals(before, after)
                 && (before == null
                         || change.context.now().ms() - mirrored.caughtUpMs() > Long.parseLong(before.trim()));
         return late ? mirrored.withCaughtUp(MirroredTopic.LATE, mirrored.caughtUpEnds()) : mirrored;

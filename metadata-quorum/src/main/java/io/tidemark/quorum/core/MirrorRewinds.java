@@ -76,7 +76,7 @@ final class MirrorRewinds {
                 "the cold tier has the records of %s from offset %s on; repeat the command, which then copies the topic anew",
                 partition,
                 target.offset());
-        change.records.add(new PartitionChange(state, change.image.level(), broker -> broker == state.leader())
+        change.records.add(new PartitionChange(state, broker -> broker == state.leader())
                 .rewinding()
                 .build()
                 .orElseThrow());

@@ -5,7 +5,6 @@ import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.MetadataEntry.Cause;
-import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.MetadataRecord.PartitionChanged;
 import io.tidemark.model.metadata.PartitionState;
@@ -45,10 +44,6 @@ final class OutsiderReports {
             String message = Causes.stale(sender, broker);
             return Decision.refused(ErrorCode.STALE_BROKER_EPOCH, message, Causes.broker(KIND, sender, message));
         }
-        if (image.level() < MetadataLevel.REPORTS_OF_ALL_REPLICAS) {
-            String message = "reports of logs need metadata level " + MetadataLevel.REPORTS_OF_ALL_REPLICAS;
-            return Decision.refused(ErrorCode.UNSUPPORTED_VERSION, message, Causes.broker(KIND, sender, message));
-        }
         List<PartitionChanged> changes = new ArrayList<>();
         List<MetadataRecord> narrowed = new ArrayList<>();
         Set<PartitionId> seen = new HashSet<>();
@@ -63,7 +58,7 @@ final class OutsiderReports {
                 continue;
             }
             if (state.wantsReportOf(broker.id())) {
-                new PartitionChange(state, image.level(), PartitionMoves.acceptable(image, outOfService, state))
+                new PartitionChange(state, PartitionMoves.acceptable(image, outOfService, state))
                         .returned(log, false)
                         .mode(RecoveryStrategy.of(image, state.id()))
                         .build()
@@ -94,7 +89,7 @@ final class OutsiderReports {
             return Optional.empty();
         }
         LeaderElection.Mode mode = RecoveryStrategy.configured(image, id);
-        return new PartitionChange(state, image.level(), PartitionMoves.acceptable(image, outOfService, state))
+        return new PartitionChange(state, PartitionMoves.acceptable(image, outOfService, state))
                 .mode(mode)
                 .build()
                 .filter(change -> change.leader() != null && change.leader() != PartitionState.NO_LEADER)

@@ -84,10 +84,9 @@ final class PartitionChange {
     }
 
     /**
-     * @param level the metadata level
      * @param acceptable true for brokers that may lead, as the current decision sees them (R7.30)
      */
-    PartitionChange(PartitionState before, int level, IntPredicate acceptable) {
+    PartitionChange(PartitionState before, IntPredicate acceptable) {
         this.before = before;
         this.acceptable = acceptable;
         this.targetIsr = before.isr();
@@ -96,7 +95,7 @@ final class PartitionChange {
         this.racks = before.racks();
         this.recovering = before.recovering();
         this.placing = before.placing();
-        this.seats = new Seats(before, level);
+        this.seats = new Seats(before);
     }
 
     PartitionChange mode(LeaderElection.Mode value) {

@@ -47,7 +47,7 @@ final class PartitionMoves {
             if (Collections.disjoint(state.isr(), brokers)) {
                 return Optional.empty();
             }
-            return new PartitionChange(state, image.level(), acceptableWithout(image, outOfService, state, brokers))
+            return new PartitionChange(state, acceptableWithout(image, outOfService, state, brokers))
                     .leavingIsr(brokers)
                     .mode(modes.of(id))
                     .build();
@@ -66,7 +66,7 @@ final class PartitionMoves {
             if (!state.isr().contains(broker) && !state.elr().contains(broker) && state.report(broker) == null) {
                 return Optional.empty();
             }
-            return new PartitionChange(state, image.level(), acceptableWithout(image, outOfService, state, gone))
+            return new PartitionChange(state, acceptableWithout(image, outOfService, state, gone))
                     .leavingIsr(gone)
                     .forgetting(gone)
                     .mode(modes.of(id))
@@ -116,7 +116,7 @@ final class PartitionMoves {
         if (intact && state.report(broker) == null && !state.isr().contains(broker)) {
             return Optional.empty();
         }
-        return new PartitionChange(state, image.level(), acceptableWithout(image, outOfService, state, Set.of(broker)))
+        return new PartitionChange(state, acceptableWithout(image, outOfService, state, Set.of(broker)))
                 .returned(log, intact)
                 .mode(mode)
                 .build();
@@ -182,9 +182,7 @@ final class PartitionMoves {
 
     private static Optional<PartitionChanged> election(
             ClusterImage image, PartitionState state, IntPredicate acceptable, Modes modes) {
-        return new PartitionChange(state, image.level(), acceptable)
-                .mode(modes.of(state.id()))
-                .build();
+        return new PartitionChange(state, acceptable).mode(modes.of(state.id())).build();
     }
 
     /** True if an election would give some leaderless partition a leader. */

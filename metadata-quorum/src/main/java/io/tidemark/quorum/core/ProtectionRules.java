@@ -3,9 +3,7 @@ package io.tidemark.quorum.core;
 import io.tidemark.model.metadata.BrokerDefaults;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ConfigResource;
-import io.tidemark.model.metadata.Deletion;
 import io.tidemark.model.metadata.ErrorCode;
-import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.Protection;
 import io.tidemark.model.metadata.Tiering;
 import java.util.Comparator;
@@ -62,12 +60,7 @@ final class ProtectionRules {
 
     /** Returns null if the change is allowed. All values are legal; {@code before} is empty for a new topic. */
     static Problem problem(ClusterImage image, String topic, Map<String, String> before, Map<String, String> after) {
-        String tooOld = after.containsKey(Protection.KEY)
-                ? MetadataLevel.protectionProblem(image.level())
-                : after.containsKey(Deletion.RETENTION) ? MetadataLevel.undoProblem(image.level()) : null;
-        if (tooOld != null) {
-            return new Problem(ErrorCode.INVALID_CONFIG, tooOld);
-        } else if (Protection.isIn(before)) {
+        if (Protection.isIn(before)) {
             String deed = forbidden(before, after);
             return deed == null ? null : new Problem(ErrorCode.POLICY_VIOLATION, Protection.refusal(topic, deed));
         }

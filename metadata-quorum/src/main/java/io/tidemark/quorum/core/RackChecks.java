@@ -3,7 +3,6 @@ package io.tidemark.quorum.core;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ConfigResource;
 import io.tidemark.model.metadata.ErrorCode;
-import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.RackRule;
@@ -66,13 +65,13 @@ final class RackChecks {
                         && set.resource().type() != resource.type());
     }
 
-    /** Checks the values that differ: the metadata level must allow them, and a preferred rack must have a broker. */
+    /** Checks the values that differ: a preferred rack must have a broker. */
     static Problem ofValues(ClusterImage image, Map<String, String> before, Map<String, String> after) {
         List<String> set = RackSettings.KEYS.stream()
                 .filter(key -> after.get(key) != null && !after.get(key).equals(before.get(key)))
                 .toList();
-        if (set.isEmpty() || image.level() < MetadataLevel.RACKS) {
-            return set.isEmpty() ? null : invalid(MetadataLevel.racksProblem(image.level()));
+        if (set.isEmpty()) {
+            return null;
         }
         Set<String> known = image.racks().names();
         return RackSettings.preferredIn(image, after.get(RackSettings.PREFERRED)).stream()

@@ -123,7 +123,7 @@ public final class RackWaivers {
                     && limitMs(image, id.topicId()) != RackSettings.NEVER
                     && allows(image, outOfService, state)) {
                 lost.addAll(RackText.missing(state));
-                new PartitionChange(state, image.level(), PartitionMoves.acceptable(image, outOfService, state))
+                new PartitionChange(state, PartitionMoves.acceptable(image, outOfService, state))
                         .waiving()
                         .build()
                         .ifPresent(changes::add);

@@ -156,8 +156,8 @@ final class Reassignments {
     }
 
     private PartitionChange change(PartitionState state, Assignment assignment) {
-        return new PartitionChange(state, image.level(), PartitionMoves.acceptable(image, outOfService, state))
-                .placing(Placing.byClient(image.level()))
+        return new PartitionChange(state, PartitionMoves.acceptable(image, outOfService, state))
+                .placing(Placing.PINNED)
                 .assignment(assignment, assignment.minIsr(image, state), image);
     }
 }

@@ -3,7 +3,6 @@ package io.tidemark.quorum.core;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ConfigResource;
-import io.tidemark.model.metadata.MetadataLevel;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Predicate;
@@ -33,9 +32,7 @@ final class RecoveryStrategy {
     /** Returns the election mode of that partition (R7.35). */
     static LeaderElection.Mode of(ClusterImage image, PartitionId id) {
         LeaderElection.Mode mode = configured(image, id);
-        return mode == LeaderElection.Mode.BALANCED && image.level() >= MetadataLevel.REPORTS_OF_ALL_REPLICAS
-                ? LeaderElection.Mode.ALL_HEARD
-                : mode;
+        return mode == LeaderElection.Mode.BALANCED ? LeaderElection.Mode.ALL_HEARD : mode;
     }
 
     /** Returns the election mode of a partition that waits for no further reports of outsiders. */

@@ -5,9 +5,7 @@ import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.DiskReport;
 import io.tidemark.model.metadata.ErrorCode;
-import io.tidemark.model.metadata.FileDefaults;
 import io.tidemark.model.metadata.MetadataEntry.Cause;
-import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.MetadataRecord.BrokerRegistered;
 import io.tidemark.model.metadata.MetadataRecord.PartitionChanged;
@@ -65,9 +63,7 @@ final class Registration {
                             + command.maxLevel(),
                     command);
         }
-        if (command.fileDefaults().known() && image.level() < MetadataLevel.FILE_DEFAULTS) {
-            return decide(image, command.with(FileDefaults.UNKNOWN), context, most);
-        } else if (same) {
+        if (same) {
             return amended(old, command);
         } else if (command.disks().disks().isEmpty() && image.disks().of(command.brokerId()) == null) {
             ReturnedLogs logs = new ReturnedLogs(image, old, command);
@@ -75,9 +71,7 @@ final class Registration {
                     PartitionMoves.returned(image, context.outOfService(), command.brokerId(), logs, most);
             return registered(command, changes, List.of(), logs.reason(), most);
         }
-        return image.level() < MetadataLevel.DISKS
-                ? refused(ErrorCode.UNSUPPORTED_VERSION, MetadataLevel.disksProblem(image.level()), command)
-                : withDisks(image, old, command, context, most);
+        return withDisks(image, old, command, context, most);
     }
 
     /** Returns why the registered incarnation must be assumed to be alive, or null if it need not be (B5). */

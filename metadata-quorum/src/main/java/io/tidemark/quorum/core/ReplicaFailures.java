@@ -93,7 +93,7 @@ final class ReplicaFailures {
     }
 
     private static PartitionChange change(ClusterImage image, OutOfService outOfService, PartitionState state) {
-        return new PartitionChange(state, image.level(), PartitionMoves.acceptable(image, outOfService, state))
+        return new PartitionChange(state, PartitionMoves.acceptable(image, outOfService, state))
                 .mode(RecoveryStrategy.of(image, state.id()));
     }
 

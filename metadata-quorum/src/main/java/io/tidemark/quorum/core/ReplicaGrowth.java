@@ -215,8 +215,7 @@ public final class ReplicaGrowth {
             }
             next.ifPresent(assignment -> {
                 assignment.adding().forEach(broker -> added.merge(broker, 1, Integer::sum));
-                new PartitionChange(
-                                state, image.level(), PartitionMoves.acceptable(image, context.outOfService(), state))
+                new PartitionChange(state, PartitionMoves.acceptable(image, context.outOfService(), state))
                         .placing(Placing.GROWING)
                         .assignment(assignment, assignment.minIsr(image, state), image)
                         .build()

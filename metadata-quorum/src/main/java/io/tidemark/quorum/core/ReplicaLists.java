@@ -3,7 +3,6 @@ package io.tidemark.quorum.core;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ErrorCode;
-import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.Placing;
 import io.tidemark.model.metadata.RackRule;
@@ -70,11 +69,9 @@ final class ReplicaLists {
                 .filter(replica -> PartitionMoves.active(image, replica))
                 .toList();
         PartitionState first = PartitionState.created(id, replicas, isr, isr.get(0))
-                .withPlacing(byClient ? Placing.byClient(image.level()) : Placing.FREE);
-        return image.level() >= MetadataLevel.SEATS_AT_CREATION
-                ? first.withFirstSeats(
-                        wishes.minIsr(), image.level(), RackRule.NONE.derived(wishes.racks(), first, image.racks()))
-                : first;
+                .withPlacing(byClient ? Placing.PINNED : Placing.FREE);
+        return first.withFirstSeats(
+                wishes.minIsr(), image.level(), RackRule.NONE.derived(wishes.racks(), first, image.racks()));
     }
 
     static Problem cordoned(int broker) {

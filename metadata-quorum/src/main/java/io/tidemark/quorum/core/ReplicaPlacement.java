@@ -7,7 +7,6 @@ import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.HeapLimit;
-import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.MoveReason;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.RackSettings;
@@ -100,8 +99,7 @@ final class ReplicaPlacement {
      * partitions, as for a new broker.
      */
     private static boolean avoidsGaps(ClusterImage image) {
-        return image.level() >= MetadataLevel.BALANCER
-                && BalanceSettings.of(image).on()
+        return BalanceSettings.of(image).on()
                 && image.reassigning().stream()
                         .noneMatch(id -> image.partition(id).placing().move() == MoveReason.EVEN);
     }

@@ -53,7 +53,7 @@ final class ReplicaRenewal {
                 sender,
                 image.anyTopic(state.id().topicId()).name() + "-" + state.id().partition()
                         + " is copied from the leader again: " + command.reason());
-        return new PartitionChange(state, image.level(), led ? id -> id == command.whole() : acceptable)
+        return new PartitionChange(state, led ? id -> id == command.whole() : acceptable)
                 .leavingIsr(Set.of(broker.id()))
                 .namingLeader()
                 .build()

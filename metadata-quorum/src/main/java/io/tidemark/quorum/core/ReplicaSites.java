@@ -144,7 +144,6 @@ final class ReplicaSites {
         if (state.isr().contains(broker)) {
             new PartitionChange(
                             state,
-                            image.level(),
                             PartitionMoves.acceptable(image, outOfService, state)
                                     .and(other -> other != broker))
                     .leavingIsr(Set.of(broker))

@@ -4,7 +4,6 @@ import io.tidemark.model.MonoTime;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ClusterImage;
-import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumCommand.ElectFromReports;
@@ -56,8 +55,7 @@ public final class ReportWaits {
     /** Returns the command that holds the elections whose wait is over, if there are any. */
     public Optional<ElectFromReports> due(
             ClusterImage applied, OutOfService outOfService, Predicate<BrokerState> sessionAlive, MonoTime now) {
-        if (applied.level() < MetadataLevel.REPORTS_OF_ALL_REPLICAS
-                || searched != null && now.since(searched) < SEARCH_MS) {
+        if (searched != null && now.since(searched) < SEARCH_MS) {
             return Optional.empty();
         }
         searched = now;

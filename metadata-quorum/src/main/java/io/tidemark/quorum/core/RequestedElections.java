@@ -37,7 +37,7 @@ final class RequestedElections {
                         ErrorCode.ELECTION_NOT_NEEDED, "the partition already has a leader, broker " + state.leader()));
             } else {
                 Optional<PartitionChanged> change = new PartitionChange(
-                                state, image.level(), PartitionMoves.acceptable(image, outOfService, state))
+                                state, PartitionMoves.acceptable(image, outOfService, state))
                         .mode(command.unclean() ? LeaderElection.Mode.AGGRESSIVE : LeaderElection.Mode.PREFERRED)
                         .build();
                 change.ifPresent(records::add);

@@ -7,7 +7,6 @@ import io.tidemark.model.metadata.Deletion;
 import io.tidemark.model.metadata.DiskReport;
 import io.tidemark.model.metadata.Floor;
 import io.tidemark.model.metadata.HiddenName;
-import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.QuorumCommand.LogRef;
 import io.tidemark.model.metadata.QuorumCommand.RegisterBroker;
 import io.tidemark.model.metadata.SeatReport;
@@ -69,9 +68,7 @@ final class ReturnedLogs {
         this.doubted = new HashSet<>(disk.doubts().doubted());
         // An older copy of the directory may stem from before the first record of a log (R7.74).
         BrokerState registered = image.broker(brokerId);
-        boolean provesUnwritten = image.level() >= MetadataLevel.LOSS_NOTICES
-                && registered != null
-                && disk.doubts().wasLeftBy(registered);
+        boolean provesUnwritten = registered != null && disk.doubts().wasLeftBy(registered);
         logsOf(image, brokerId, disk)
                 .forEach(log -> reports.put(log.partition(), provesUnwritten ? log : log.maybeWritten()));
     }
@@ -79,8 +76,7 @@ final class ReturnedLogs {
     /** Returns the reports of a directory, which say so if it is known to be an older copy (R7.74). */
     static List<SeatReport> logsOf(ClusterImage image, int brokerId, DiskReport disk) {
         BrokerState registered = image.broker(brokerId);
-        boolean olderCopy = image.level() >= MetadataLevel.LOSS_NOTICES
-                && registered != null
+        boolean olderCopy = registered != null
                 && disk.doubts().lastEpoch() >= 0
                 && !disk.doubts().wasLeftBy(registered);
         return olderCopy ? disk.logs().stream().map(SeatReport::ofOlderCopy).toList() : disk.logs();
@@ -93,8 +89,7 @@ final class ReturnedLogs {
         }
         String boot = told.disk().evidence();
         boolean same = !boot.isEmpty() && since(boot).equals(since(registered));
-        boolean olderCopy = image.level() >= MetadataLevel.EVIDENCE_PER_LOG
-                && !told.doubts().wasLeftBy(old);
+        boolean olderCopy = !told.doubts().wasLeftBy(old);
         if (!same || olderCopy || !told.nothingCut()) {
             return null;
         }

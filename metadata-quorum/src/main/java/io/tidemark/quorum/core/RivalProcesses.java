@@ -6,7 +6,6 @@ import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.DiskReport;
 import io.tidemark.model.metadata.Endpoint;
 import io.tidemark.model.metadata.ErrorCode;
-import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.QuorumCommand.BrokerRef;
 import io.tidemark.model.metadata.QuorumCommand.DirectoryState;
 import io.tidemark.model.metadata.QuorumCommand.RegisterBroker;
@@ -60,7 +59,7 @@ public final class RivalProcesses {
      */
     public boolean mayBeDelayed(ClusterImage image, RegisterBroker command) {
         BrokerState holder = image.broker(command.brokerId());
-        if (holder == null || image.level() < MetadataLevel.EVIDENCE_PER_LOG) {
+        if (holder == null) {
             return false;
         }
         List<DirectoryState> directories =

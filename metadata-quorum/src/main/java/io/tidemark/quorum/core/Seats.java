@@ -1,7 +1,6 @@
 package io.tidemark.quorum.core;
 
 import io.tidemark.model.metadata.Floor;
-import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.SeatReport;
 import java.util.ArrayList;
@@ -48,7 +47,6 @@ import java.util.Set;
  */
 final class Seats {
     private final PartitionState before;
-    private final int level;
     /** The floor by which reports are judged. */
     private Floor floor;
 
@@ -80,10 +78,8 @@ final class Seats {
         }
     }
 
-    /** @param level the metadata level */
-    Seats(PartitionState before, int level) {
+    Seats(PartitionState before) {
         this.before = before;
-        this.level = level;
         this.floor = before.floor();
     }
 
@@ -110,7 +106,7 @@ final class Seats {
         if (enough) {
             return Beside.NONE;
         }
-        boolean outdates = isr.isEmpty() && !before.isr().isEmpty() && level >= MetadataLevel.OUTDATED_REPORTS;
+        boolean outdates = isr.isEmpty() && !before.isr().isEmpty();
         List<Integer> elr = new ArrayList<>();
         List<SeatReport> reports = new ArrayList<>();
         for (int replica : replicas) {

@@ -3,7 +3,6 @@ package io.tidemark.quorum.core;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.Floor;
-import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumReply;
 import io.tidemark.model.metadata.SeatReport;
@@ -129,12 +128,7 @@ public final class StatelessChecks {
                 return new Problem(ErrorCode.INVALID_CONFIG, problem);
             }
         }
-        if (command.firstUsers().isEmpty()) {
-            return null;
-        }
-        return command.level() < MetadataLevel.ACCESS
-                ? invalid("users need metadata level " + MetadataLevel.ACCESS)
-                : CredentialChanges.problem(command.secret());
+        return command.firstUsers().isEmpty() ? null : CredentialChanges.problem(command.secret());
     }
 
     private static Problem invalid(String message) {

@@ -6,7 +6,6 @@ import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.CopyState;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.MetadataEntry.Cause;
-import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.QuorumCommand;
@@ -90,9 +89,7 @@ final class TierCommits {
     /** Records the id by which brokers recognize the store. The first id stays for the life of the cluster (H5). */
     private Problem useStore(String id) {
         String known = image.tier().storeId();
-        if (image.level() < MetadataLevel.TIER) {
-            return new Problem(ErrorCode.UNSUPPORTED_VERSION, MetadataLevel.tierProblem(image.level()));
-        } else if (id.isEmpty() || id.length() > TierPointer.MAX_NAME) {
+        if (id.isEmpty() || id.length() > TierPointer.MAX_NAME) {
             return invalid("the id of a store has 1 to " + TierPointer.MAX_NAME + " characters");
         } else if (known.isEmpty()) {
             records.add(new MetadataRecord.StoreIdSet(id));

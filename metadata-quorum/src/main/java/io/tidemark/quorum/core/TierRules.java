@@ -2,7 +2,6 @@ package io.tidemark.quorum.core;
 
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ErrorCode;
-import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.Tiering;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -23,7 +22,7 @@ final class TierRules {
             wrong = PartitionGrowth.INTERNAL.contains(topic)
                     ? "the internal topic " + topic
                             + " cannot be tiered, because its coordinator must not wait for the store"
-                    : MetadataLevel.tierProblem(image.level());
+                    : null;
         } else if (Tiering.isIn(before) && compacted(image, topic, after)) {
             wrong = Tiering.refusalOfCompacted(topic);
         } else if (Tiering.isIn(before) && !Boolean.parseBoolean(after.get(Tiering.DELETE_ON_DISABLE))) {

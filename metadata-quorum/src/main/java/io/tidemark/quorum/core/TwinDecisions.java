@@ -6,7 +6,6 @@ import io.tidemark.model.metadata.Acl;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.CopyState.Mode;
 import io.tidemark.model.metadata.ErrorCode;
-import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.MetadataRecord.SealOrdered;
 import io.tidemark.model.metadata.Mirror;
@@ -106,10 +105,12 @@ final class TwinDecisions {
             if (mayShareEpochs(topic, successor.firstOwnEpochs())) {
                 rewinds.moveAside(topic);
             } else {
-                List<Integer> takeover =
-                        change.image.level() >= MetadataLevel.TAKEOVER_EPOCHS ? successor.firstOwnEpochs() : List.of();
                 change.set(new MirroredTopic(
-                        topic.id(), order.name(), MirrorChange.id(successor.id()), caughtUpMs, takeover));
+                        topic.id(),
+                        order.name(),
+                        MirrorChange.id(successor.id()),
+                        caughtUpMs,
+                        successor.firstOwnEpochs()));
                 change.records.add(new MetadataRecord.ModeSet(
                         topic.id(), Mode.COPIED, MirrorChange.lead(topic.name(), successor.leaderEpoch())));
             }

@@ -6,7 +6,6 @@ import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.Deletion;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.MetadataEntry.Cause;
-import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.Protection;
 import io.tidemark.model.metadata.QuorumCommand;
@@ -32,7 +31,7 @@ final class Undo {
     /** Coordinators find their topics by name, so those are erased at once. */
     static long retentionMs(ClusterImage image, String topic) {
         String set = image.topicConfig(topic, Deletion.RETENTION);
-        return set == null || image.level() < MetadataLevel.UNDO || PartitionGrowth.INTERNAL.contains(topic)
+        return set == null || PartitionGrowth.INTERNAL.contains(topic)
                 ? 0
                 : Long.parseLong(Objects.requireNonNullElse(TopicConfigRules.stored(Deletion.RETENTION, set), "0"));
     }

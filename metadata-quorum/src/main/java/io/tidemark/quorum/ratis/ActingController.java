@@ -8,6 +8,7 @@ import io.tidemark.model.codec.QueryCodec.QueryFailedException;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumQuery;
 import io.tidemark.model.metadata.QuorumQuery.MembersAnswer;
+import io.tidemark.model.metadata.QuorumReply;
 import io.tidemark.node.OtherClusterException;
 import io.tidemark.node.Threads;
 import io.tidemark.tls.NodeIdentity;
@@ -172,8 +173,10 @@ final class ActingController implements Closeable {
     }
 
     /** Makes one attempt; throws IOException if the command does not reach the log. */
-    void submit(QuorumCommand command) throws IOException {
-        ask(active, CommandCodec.encode(command), RaftClientRequest.writeRequestType());
+    QuorumReply submit(QuorumCommand command) throws IOException {
+        return CommandCodec.decodeAnswer(
+                        ask(active, CommandCodec.encode(command), RaftClientRequest.writeRequestType()))
+                .reply();
     }
 
     private byte[] ask(QuorumVoter controller, byte[] content, RaftClientRequest.Type type) throws IOException {

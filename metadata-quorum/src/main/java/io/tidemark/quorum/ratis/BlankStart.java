@@ -78,8 +78,8 @@ public final class BlankStart {
      * Blocks until the plan is known.
      *
      * @param given the cluster's id, if the operator or another directory of the node names it
-     * @param formerId the id that the cluster has if a release before 0.5 founded it. Such controllers can confirm an
-     *     id, but cannot tell theirs.
+     * @param formerId the id of a cluster with {@code quorum.rpc=netty}, whose controllers can confirm an id, but cannot
+     *     tell theirs
      * @param progress receives each new reason for waiting, and the decision
      */
     public static Plan plan(NodeConfig node, Optional<String> given, String formerId, Consumer<String> progress)

@@ -97,8 +97,8 @@ public final class ControllerClient implements Closeable {
     }
 
     /**
-     * Returns the id of the controller's cluster, which may differ from this client's. A controller before release 0.5
-     * and one with {@code quorum.rpc=netty} only confirm this client's id, or throw GroupMismatchException.
+     * Returns the id of the controller's cluster, which may differ from this client's. A controller with
+     * {@code quorum.rpc=netty} only confirms this client's id, or throws GroupMismatchException.
      */
     String clusterId() throws IOException {
         try {

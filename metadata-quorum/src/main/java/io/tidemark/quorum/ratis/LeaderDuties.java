@@ -2,6 +2,7 @@ package io.tidemark.quorum.ratis;
 
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.FenceReasons;
+import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumCommand.BrokerRef;
 import io.tidemark.node.Threads;
@@ -133,6 +134,13 @@ final class LeaderDuties implements AutoCloseable {
     private void duties(long term, ClusterImage image) {
         if (image.level() == 0) {
             commands.submit(first.command());
+            announcedTerm = term;
+            return;
+        }
+        if (MetadataLevel.needsMigration(image.level())) {
+            if (term != announcedTerm) {
+                LOG.warn(MetadataLevel.migrationAdvice(image.level()));
+            }
             announcedTerm = term;
             return;
         }

@@ -2,6 +2,7 @@ package io.tidemark.quorum.ratis;
 
 import io.tidemark.model.codec.RecordCodec;
 import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.NodeValues;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumQuery;
@@ -45,7 +46,9 @@ final class OwnReports {
 
     void tick(boolean active) {
         ClusterImage image = machine.applied().image();
-        if (image.level() == 0 || reporting.get() || clock.mono().ms() - lookedMs < PAUSE_MS) {
+        if (image.level() < MetadataLevel.LOWEST
+                || reporting.get()
+                || clock.mono().ms() - lookedMs < PAUSE_MS) {
             return;
         }
         lookedMs = clock.mono().ms();

@@ -13,6 +13,7 @@ import io.tidemark.model.metadata.Stamp;
 import io.tidemark.node.ClusterClock;
 import io.tidemark.node.Complaints;
 import io.tidemark.quorum.core.Decision;
+import io.tidemark.quorum.core.Migration;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.LongSupplier;
@@ -79,6 +80,9 @@ final class Proposals {
                         .map(why ->
                                 new QuorumReply.Refused(ErrorCode.NOT_CONTROLLER, "controller " + nodeId + ": " + why))
                         .orElse(null);
+            }
+            if (refusal == null) {
+                refusal = Migration.refusal(applied.get(), command);
             }
             if (refusal == null) {
                 refusal = decisions.refuseAgain(command, clock.mono());

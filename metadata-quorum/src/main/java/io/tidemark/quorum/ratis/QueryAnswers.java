@@ -154,9 +154,7 @@ final class QueryAnswers {
                 beat.fenced(),
                 beat.shouldShutDown(),
                 here.image().index(),
-                here.image().level() >= MetadataLevel.CONTROLLER_CLOCK
-                        ? time.cluster().earliestMs()
-                        : 0);
+                time.cluster().earliestMs());
     }
 
     static Message message(byte[] bytes) {

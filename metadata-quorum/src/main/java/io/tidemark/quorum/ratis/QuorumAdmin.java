@@ -5,6 +5,7 @@ import io.tidemark.config.QuorumVoter;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumQuery.Member;
 import io.tidemark.model.metadata.QuorumQuery.MembersAnswer;
+import io.tidemark.model.metadata.QuorumReply;
 import io.tidemark.quorum.ratis.Attempts.Refused;
 import io.tidemark.tls.NodeIdentity;
 import java.io.Closeable;
@@ -103,10 +104,10 @@ public final class QuorumAdmin implements Closeable {
         return members;
     }
 
-    /** Sends a command to the active controller once. The metadata shows whether it has taken effect. */
-    void submit(QuorumCommand command) throws IOException {
+    /** Sends a command to the active controller once. */
+    QuorumReply submit(QuorumCommand command) throws IOException {
         members();
-        acting.submit(command);
+        return acting.submit(command);
     }
 
     /** Retries the decision on the latest members, whenever no change is in progress, until it returns. */
@@ -292,7 +293,7 @@ public final class QuorumAdmin implements Closeable {
         return members.voters().stream().anyMatch(member -> member.id() == id);
     }
 
-    private static List<QuorumVoter> voters(MembersAnswer members) {
+    static List<QuorumVoter> voters(MembersAnswer members) {
         return members.voters().stream().map(QuorumAdmin::voter).toList();
     }
 

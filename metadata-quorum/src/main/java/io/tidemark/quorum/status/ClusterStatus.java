@@ -7,6 +7,7 @@ import io.tidemark.model.metadata.ConfigResource;
 import io.tidemark.model.metadata.Departure;
 import io.tidemark.model.metadata.Departures;
 import io.tidemark.model.metadata.DiskProblems;
+import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.PossibleLoss;
 import io.tidemark.model.metadata.QuorumQuery.StatusAnswer;
@@ -14,7 +15,6 @@ import io.tidemark.model.metadata.TopicState;
 import io.tidemark.node.FindingKind;
 import io.tidemark.node.HealthFinding;
 import io.tidemark.node.NodeFacts;
-import io.tidemark.node.Versions;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -33,7 +33,6 @@ import java.util.stream.Stream;
  * @param image that of the active controller, else the latest one; null if no controller answered
  * @param nodes the reports of the nodes about their health; empty if they were not asked
  * @param facts what the nodes report about themselves, by id; without those that were not asked or did not answer
- * @param levels the highest metadata level of each controller whose facts do not tell its version, by id
  * @param departures how absent brokers left the service, as far as it was looked up
  */
 public record ClusterStatus(
@@ -43,7 +42,6 @@ public record ClusterStatus(
         List<Partition> partitions,
         List<NodeAnswer> nodes,
         Map<Integer, NodeFacts> facts,
-        Map<Integer, Integer> levels,
         Departures departures) {
 
     /** A status without the facts and the departures, which are looked up later. */
@@ -53,15 +51,7 @@ public record ClusterStatus(
             ClusterImage image,
             List<Partition> partitions,
             List<NodeAnswer> nodes) {
-        this(
-                controllers,
-                leaderId,
-                image,
-                partitions,
-                nodes,
-                Map.of(),
-                Map.of(),
-                new Departures(ZoneId.systemDefault()));
+        this(controllers, leaderId, image, partitions, nodes, Map.of(), new Departures(ZoneId.systemDefault()));
     }
 
     /**
@@ -211,26 +201,29 @@ public record ClusterStatus(
         Map<Integer, NodeAnswer> byId = later.stream().collect(Collectors.toMap(NodeAnswer::id, answer -> answer));
         List<NodeAnswer> all =
                 nodes.stream().map(node -> byId.getOrDefault(node.id(), node)).toList();
-        return new ClusterStatus(controllers, leaderId, image, partitions, all, facts, levels, departures);
+        return new ClusterStatus(controllers, leaderId, image, partitions, all, facts, departures);
     }
 
-    ClusterStatus with(Map<Integer, NodeFacts> reported, Map<Integer, Integer> controllerLevels) {
-        return new ClusterStatus(
-                controllers, leaderId, image, partitions, nodes, reported, controllerLevels, departures);
+    ClusterStatus with(Map<Integer, NodeFacts> reported) {
+        return new ClusterStatus(controllers, leaderId, image, partitions, nodes, reported, departures);
     }
 
     ClusterStatus with(Departures known) {
-        return new ClusterStatus(controllers, leaderId, image, partitions, nodes, facts, levels, known);
+        return new ClusterStatus(controllers, leaderId, image, partitions, nodes, facts, known);
     }
 
     /** Returns null if the version is unknown. */
     String version(Controller controller) {
-        return Versions.of(facts.get(controller.id()), levels.getOrDefault(controller.id(), 0));
+        return versionOf(controller.id());
     }
 
     /** Returns null if the version is unknown. */
     String version(BrokerState broker) {
-        return Versions.of(facts.get(broker.id()), broker);
+        return versionOf(broker.id());
+    }
+
+    private String versionOf(int node) {
+        return facts.containsKey(node) ? facts.get(node).version() : null;
     }
 
     /** How the absent brokers left the service. Must not be called without an image. */
@@ -315,6 +308,9 @@ public record ClusterStatus(
                 problems.add(FindingKind.NODE_DOWN.of("controller " + controller.id() + " (" + controller.address()
                         + ") does not answer: " + controller.problem()));
             }
+        }
+        if (image != null && MetadataLevel.needsMigration(image.level())) {
+            problems.add(FindingKind.NO_ACTIVE_CONTROLLER.of(MetadataLevel.migrationAdvice(image.level())));
         }
         if (leaderId < 0) {
             problems.add(FindingKind.NO_ACTIVE_CONTROLLER.of(

@@ -4,14 +4,10 @@ import io.tidemark.config.Key;
 import io.tidemark.config.Keys;
 import io.tidemark.config.TopicKeys;
 import io.tidemark.model.WholeNumbers;
-import io.tidemark.model.metadata.BalanceSettings;
 import io.tidemark.model.metadata.BrokerDefaults;
 import io.tidemark.model.metadata.BrokerKeys;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ConfigResource;
-import io.tidemark.model.metadata.Deletion;
-import io.tidemark.model.metadata.MetadataLevel;
-import io.tidemark.model.metadata.RackSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -38,7 +34,7 @@ final class IdleSettings {
         image.configs()
                 .forEach((resource, settings) -> settings.forEach((key, value) -> {
                     String reason = switch (resource.type()) {
-                        case BROKER -> ofBrokers(resource, key, value, image.level());
+                        case BROKER -> ofBrokers(resource, key, value);
                         case TOPIC -> ofTopic(key, value);
                         case GROUP, CLIENT_METRICS, FILE -> null;
                     };
@@ -63,7 +59,7 @@ final class IdleSettings {
     }
 
     /** The value of an unknown key may be a secret, so no reason repeats it. */
-    private static String ofBrokers(ConfigResource resource, String key, String value, int level) {
+    private static String ofBrokers(ConfigResource resource, String key, String value) {
         String topicKey = BrokerDefaults.topicKey(key);
         if (topicKey == null && !BrokerKeys.contains(key)) {
             return BrokerKeys.unknown(key)
@@ -75,12 +71,6 @@ final class IdleSettings {
             return "only the whole cluster can have this key";
         } else if (!(topicKey == null ? BrokerKeys.legal(key, value) : isInRange(Keys.get(key), value))) {
             return "'" + value + "' is not a valid value";
-        } else if (key.equals(Deletion.RETENTION) && !value.equals("0")) {
-            return MetadataLevel.undoProblem(level);
-        } else if (RackSettings.KEYS.contains(key)) {
-            return MetadataLevel.racksProblem(level);
-        } else if (key.equals(BalanceSettings.MODE) && value.equals("on")) {
-            return MetadataLevel.balancerProblem(level);
         }
         return topicKey == null ? null : ofTopic(topicKey, value);
     }

@@ -185,10 +185,7 @@ record NodeAnswer(
                 troubles.add("has a problem that it names only to a caller with a token or a certificate; see its log");
             }
         } else if (alive.status() == 200) {
-            // Nodes of earlier versions do not have this page.
-            if (problems.status() != 404) {
-                missing("does not report its problems: ", problems, troubles);
-            }
+            missing("does not report its problems: ", problems, troubles);
             missing("does not report its warnings: ", warnings, troubles);
         }
         return new NodeAnswer(

@@ -4,7 +4,6 @@ import com.google.common.math.LongMath;
 import io.tidemark.model.Quantities;
 import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ClusterImage;
-import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.RackSettings;
 import io.tidemark.model.metadata.TopicState;
@@ -109,8 +108,7 @@ public record RackForecast(List<Row> racks, List<String> notes) {
         List<String> notes = unplaced.isEmpty()
                 ? List.of()
                 : List.of("the nodes " + new TreeSet<>(unplaced) + " have reported no rack, so they count as surviving"
-                        + " every loss; set their broker.rack"
-                        + (image.level() < MetadataLevel.RACKS ? ", and raise the metadata level" : ""));
+                        + " every loss; set their broker.rack");
         return new RackForecast(
                 losses.values().stream()
                         .map(loss -> loss.row(controllers, named))

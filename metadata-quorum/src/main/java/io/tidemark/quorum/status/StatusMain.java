@@ -7,15 +7,14 @@ import io.tidemark.model.codec.Json;
 import io.tidemark.model.codec.QueryCodec;
 import io.tidemark.model.codec.UnreadableException;
 import io.tidemark.model.metadata.BrokerState;
+import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.MetadataLevel;
-import io.tidemark.model.metadata.QuorumQuery;
 import io.tidemark.node.ClusterCommand;
 import io.tidemark.node.Durations;
 import io.tidemark.node.FindingKind;
 import io.tidemark.node.NodeFacts;
 import io.tidemark.node.ProcessStart;
 import io.tidemark.node.TerminalStream;
-import io.tidemark.node.Versions;
 import io.tidemark.quorum.ratis.ControllerClient;
 import io.tidemark.quorum.ratis.QuorumAdmin;
 import io.tidemark.tls.Operator;
@@ -137,9 +136,10 @@ public final class StatusMain implements Callable<Integer> {
     private boolean diff;
 
     @Option(
-            names = "--keep-heaps",
-            description = "only fail if a restart would take its heap from a node of --launches")
-    private boolean keepHeaps;
+            names = "--may-restart",
+            description =
+                    "only fail if a node of --launches would lose its heap in a restart, or could not run the cluster")
+    private boolean mayRestart;
 
     @Option(names = "--racks", description = "only show what the loss of each rack would cost")
     private boolean racks;
@@ -183,8 +183,8 @@ public final class StatusMain implements Callable<Integer> {
         if (diff) {
             return diff();
         }
-        if (keepHeaps) {
-            return keepHeaps();
+        if (mayRestart) {
+            return mayRestart();
         }
         if (toStop != null) {
             return safeToStop();
@@ -212,25 +212,7 @@ public final class StatusMain implements Callable<Integer> {
         CompletableFuture<Map<Integer, NodeFacts>> facts = CompletableFuture.supplyAsync(() -> NodeAnswer.facts(asked));
         List<StatusProbe.Result> answers = StatusProbe.ask(voters(), clusterId, transport());
         ClusterStatus status = withDepartures(ClusterStatus.of(answers));
-        Map<Integer, Integer> levels = answers.stream()
-                .filter(result -> result.answer() != null)
-                .map(StatusProbe.Result::controller)
-                .filter(controller -> !Versions.isReported(facts.join().get(controller.id())))
-                .collect(Collectors.toMap(QuorumVoter::id, this::levelOf));
-        return status.with(facts.join(), levels);
-    }
-
-    /** Returns the highest metadata level that the controller reads, or 0 if it does not answer. */
-    private int levelOf(QuorumVoter controller) {
-        try (ControllerClient client =
-                new ControllerClient(controller, voters(), clusterId, transport(), SEARCH_TIMEOUT_MS)) {
-            return QueryCodec.decodeLevels(client.ask(new QuorumQuery.Levels())).latest();
-        } catch (QueryCodec.QueryFailedException e) {
-            // The first release does not know the query.
-            return MetadataLevel.OLDEST;
-        } catch (IOException | UnreadableException e) {
-            return 0;
-        }
+        return status.with(facts.join());
     }
 
     /** Looks up how the absent brokers left, if there are any. */
@@ -289,11 +271,14 @@ public final class StatusMain implements Callable<Integer> {
                 voters(), clusterId, transport(), Operator.current().identity(), StatusProbe.TIMEOUT_MS);
     }
 
-    private int keepHeaps() {
-        List<String> refusals = new LaunchReports(launches)
-                .await(LAUNCHES).stream()
-                        .flatMap(node -> NodeDiff.lostHeap(node).stream())
-                        .toList();
+    private int mayRestart() throws InterruptedException {
+        LaunchReports reports = new LaunchReports(launches);
+        ClusterImage image = ClusterStatus.of(ask(HEALTH_TIMEOUT_MS)).image();
+        List<String> refusals = new ArrayList<>();
+        if (image != null && MetadataLevel.needsMigration(image.level())) {
+            refusals.add(MetadataLevel.migrationAdvice(image.level()));
+        }
+        reports.await(LAUNCHES).forEach(node -> NodeDiff.lostHeap(node).ifPresent(refusals::add));
         refusals.forEach(out::println);
         return refusals.isEmpty() ? 0 : 1;
     }

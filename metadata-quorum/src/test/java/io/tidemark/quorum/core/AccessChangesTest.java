@@ -99,22 +99,6 @@ class AccessChangesTest {
         assertThat(cluster.lastRecords).isEmpty();
     }
 
-    /** U4.11. */
-    @Test
-    void nothingIsWrittenBelowLevel3() {
-        cluster = new TestCluster();
-        refused(
-                new Bootstrap(2, Map.of(), List.of(new UserScramCredentialSet(ALICE, KEYS)), ScramSecrets.random()),
-                ErrorCode.INVALID_REQUEST,
-                "level 3");
-        cluster.run(new Bootstrap(2, Map.of()));
-        for (QuorumCommand command : oneOfEach()) {
-            refused(command, ErrorCode.UNSUPPORTED_VERSION, "upgrade --feature tidemark.metadata.level=3");
-        }
-        cluster.run(new QuorumCommand.FinalizeLevel(MetadataLevel.FEATURE, 3, Map.of(101, 3), false, CLIENT));
-        assertThat(errors(readers(0, 1))).containsExactly(ErrorCode.NONE);
-    }
-
     /** U3.8. */
     @Test
     void causeNamesTheCommandAndThePrincipal() {

@@ -12,12 +12,8 @@ import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.CopyState;
 import io.tidemark.model.metadata.Deletion;
 import io.tidemark.model.metadata.ErrorCode;
-import io.tidemark.model.metadata.FileDefaults;
 import io.tidemark.model.metadata.LastBackup;
 import io.tidemark.model.metadata.LeaderHistory;
-import io.tidemark.model.metadata.MetadataEntry;
-import io.tidemark.model.metadata.MetadataLevel;
-import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.Protection;
 import io.tidemark.model.metadata.QuorumCommand;
@@ -218,15 +214,8 @@ class BackupDecisionsTest {
     }
 
     @Test
-    void m21_producerIdsJumpAndBackupsBeginOnlyWithTheirLevel() {
-        c = new TestCluster();
-        c.run(new QuorumCommand.Bootstrap(MetadataLevel.BACKUPS - 1, Map.of()));
-        c.start(1);
+    void m21_producerIdsComeFromARangeOfTheClustersOwn() {
         QuorumCommand allocate = new QuorumCommand.AllocateProducerIds(1, c.epoch(1));
-        assertThat(c.run(allocate)).isEqualTo(new QuorumReply.ProducerIds(0, Controller.PRODUCER_ID_BLOCK));
-        assertThat(List.of(begin("k", false, copy("a", 1)), note(1, true))).containsOnly(ErrorCode.UNSUPPORTED_VERSION);
-        c.run(new QuorumCommand.FinalizeLevel(
-                MetadataLevel.FEATURE, MetadataLevel.BACKUPS, Map.of(101, MetadataLevel.LATEST), false, ""));
         QuorumReply ofATwin = c.decide(allocate).reply();
         assertThat(c.run(allocate)).isNotEqualTo(ofATwin);
         assertThat(c.image.nextProducerId()).isBetween(1L << 40, 1L << 52);
@@ -242,41 +231,6 @@ class BackupDecisionsTest {
         note(1, true);
         note(Long.MAX_VALUE, false);
         assertThat(c.image.backups().last()).isEqualTo(new LastBackup(c.wall.ms(), 5, false, 1, 0, 0));
-    }
-
-    @ParameterizedTest
-    @CsvSource({"5, false", "6, true"})
-    void numbersOfTopicsAndDefaultsOfFilesWaitForTheirLevel(int level, boolean written) {
-        ClusterImage image = ClusterImage.EMPTY.apply(
-                1,
-                new MetadataEntry(
-                        -1,
-                        0,
-                        new MetadataEntry.Cause("test", -1, -1, "", ""),
-                        List.of(new MetadataRecord.LevelFinalized(level)),
-                        new QuorumReply.Done()));
-        c.image = image;
-        run(new QuorumCommand.NoteBackup(new BackupOrder.Note(1, 0, true), 2, 3, ""));
-        assertThat(c.image.backups().last().clusterTopics()).isEqualTo(written ? 3 : 0);
-
-        FileDefaults file = new FileDefaults(true, Map.of("retention.ms", "1"));
-        QuorumCommand.RegisterBroker register = new QuorumCommand.RegisterBroker(
-                        TestCluster.CLUSTER_ID,
-                        9,
-                        "run",
-                        List.of("disk"),
-                        List.of(),
-                        "",
-                        -1,
-                        "",
-                        false,
-                        1,
-                        6,
-                        List.of())
-                .with(file);
-        assertThat(register.at(level).fileDefaults().known()).isEqualTo(written);
-        run(register);
-        assertThat(c.image.broker(9).fileDefaults()).isEqualTo(written ? file : FileDefaults.UNKNOWN);
     }
 
     @Test

@@ -13,7 +13,6 @@ import io.tidemark.model.metadata.QuorumCommand.ConfigEdit.Kind;
 import io.tidemark.model.metadata.QuorumReply.Rows;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -323,22 +322,6 @@ class ConfigChangesTest {
         }
         assertThat(alter(change(ConfigResource.broker(77), set("log.retention.ms", "5"))))
                 .containsExactly(ErrorCode.BROKER_ID_NOT_REGISTERED);
-    }
-
-    @Test
-    void keysOfStreamsGroupsWaitForTheirLevel() {
-        Map<String, String> standby = Map.of("streams.num.standby.replicas", "1");
-        assertThat(GroupConfigRules.problem(standby, 3)).contains("tidemark.metadata.level=4");
-        assertThat(GroupConfigRules.problem(standby, 4)).isNull();
-    }
-
-    @Test
-    void keysOfShareGroupsWaitForTheirLevel() {
-        for (String key : List.of("share.delivery.count.limit", "errors.deadletterqueue.topic.name")) {
-            assertThat(GroupConfigRules.problem(Map.of(key, "3"), 3))
-                    .contains("share groups need tidemark.metadata.level=4");
-            assertThat(GroupConfigRules.problem(Map.of(key, "3"), 4)).isNull();
-        }
     }
 
     @Test

@@ -14,12 +14,12 @@ import org.junit.jupiter.api.Test;
 
 @Tag("core")
 class FeatureLevelsTest {
-    private static final Map<Integer, Integer> ALL_READ_2 = Map.of(101, 2, 102, 2, 103, 2);
+    private static final Map<Integer, Integer> ALL_READ_7 = Map.of(101, 7, 102, 7, 103, 7);
 
     /** A cluster with two fenced brokers: one reads up to {@code levels}, the other every level of this version. */
-    private static TestCluster atLevel1(int levels) {
+    private static TestCluster atLevel6(int levels) {
         TestCluster cluster = new TestCluster();
-        cluster.run(new Bootstrap(1, Map.of()));
+        cluster.run(new Bootstrap(6, Map.of()));
         cluster.register(1, 1, levels);
         cluster.register(2, 1, MetadataLevel.LATEST);
         return cluster;
@@ -40,37 +40,37 @@ class FeatureLevelsTest {
 
     @Test
     void theLevelRisesWhenEveryNodeReadsIt() {
-        TestCluster cluster = atLevel1(2);
-        assertThat(cluster.run(raise(2, ALL_READ_2))).isEqualTo(new QuorumReply.Done());
-        assertThat(cluster.lastRecords).containsExactly(new LevelFinalized(2));
-        assertThat(cluster.image.level()).isEqualTo(2);
+        TestCluster cluster = atLevel6(7);
+        assertThat(cluster.run(raise(7, ALL_READ_7))).isEqualTo(new QuorumReply.Done());
+        assertThat(cluster.lastRecords).containsExactly(new LevelFinalized(7));
+        assertThat(cluster.image.level()).isEqualTo(7);
 
-        assertThat(cluster.run(raise(2, ALL_READ_2))).isEqualTo(new QuorumReply.Done());
+        assertThat(cluster.run(raise(7, ALL_READ_7))).isEqualTo(new QuorumReply.Done());
         assertThat(cluster.lastRecords).as("it is there already").isEmpty();
     }
 
     @Test
     void oneNodeThatDoesNotReadItHoldsTheLevelDown() {
-        refused(atLevel1(1), raise(2, ALL_READ_2), "broker 1 (reads 1)");
-        refused(atLevel1(2), raise(2, Map.of(101, 2, 102, 1, 103, 2)), "controller 102 (reads 1)");
-        refused(atLevel1(2), raise(2, Map.of(101, 2, 102, 2, 103, 0)), "controller 103 (reads 0)");
+        refused(atLevel6(6), raise(7, ALL_READ_7), "broker 1 (reads 6)");
+        refused(atLevel6(7), raise(7, Map.of(101, 7, 102, 6, 103, 7)), "controller 102 (reads 6)");
+        refused(atLevel6(7), raise(7, Map.of(101, 7, 102, 7, 103, 0)), "controller 103 (reads 0)");
     }
 
     @Test
     void lowerAndUnknownLevelsAreRefused() {
-        TestCluster cluster = atLevel1(2);
+        TestCluster cluster = atLevel6(7);
         refused(cluster, raise(MetadataLevel.LATEST + 1, Map.of(101, 99)), "reads 1 to");
-        refused(cluster, new FinalizeLevel("metadata.version", 2, ALL_READ_2, false, "admin"), "no feature");
-        cluster.run(raise(2, ALL_READ_2));
-        refused(cluster, raise(1, ALL_READ_2), "cannot be lowered");
+        refused(cluster, new FinalizeLevel("metadata.version", 2, ALL_READ_7, false, "admin"), "no feature");
+        cluster.run(raise(7, ALL_READ_7));
+        refused(cluster, raise(6, ALL_READ_7), "cannot be lowered");
     }
 
     @Test
     void validateOnlyChangesNothing() {
-        TestCluster cluster = atLevel1(2);
-        assertThat(cluster.run(new FinalizeLevel(MetadataLevel.FEATURE, 2, ALL_READ_2, true, "admin")))
+        TestCluster cluster = atLevel6(7);
+        assertThat(cluster.run(new FinalizeLevel(MetadataLevel.FEATURE, 7, ALL_READ_7, true, "admin")))
                 .isEqualTo(new QuorumReply.Done());
-        assertThat(cluster.image.level()).isEqualTo(1);
-        refused(cluster, new FinalizeLevel(MetadataLevel.FEATURE, 2, Map.of(101, 1), true, "admin"), "controller 101");
+        assertThat(cluster.image.level()).isEqualTo(6);
+        refused(cluster, new FinalizeLevel(MetadataLevel.FEATURE, 7, Map.of(101, 6), true, "admin"), "controller 101");
     }
 }

@@ -83,15 +83,13 @@ class IsrChangesTest {
 
     /** B25. */
     @Test
-    void slowLeaderIsReplacedOnlyIfTwoMembersRemainAndTheLevelAllowsIt() {
+    void slowLeaderIsReplacedOnlyIfTwoMembersRemain() {
         c.liveSessions.addAll(List.of(1, 2, 4));
         c.propose(1, handOver(2, 4, 1));
         assertThat(c.m()).startsWith("M{L=1 LE=0 PE=3 ISR=[1, 4]");
         c.propose(1, proposal(c.partition(), 0, 3, false, 1, 2, 4));
-        c.propose(1, handOver(4, 4, 2, 1).at(1));
-        assertThat(c.m()).startsWith("M{L=1 LE=0 PE=5 ISR=[1, 2, 4]");
-        assertThat(c.propose(1, handOver(5, 4, 2, 1).at(2)).error()).isEqualTo(ErrorCode.NEW_LEADER_ELECTED);
-        assertThat(c.m()).startsWith("M{L=4 LE=1 PE=6 ISR=[2, 4]");
+        assertThat(c.propose(1, handOver(4, 4, 2, 1)).error()).isEqualTo(ErrorCode.NEW_LEADER_ELECTED);
+        assertThat(c.m()).startsWith("M{L=4 LE=1 PE=5 ISR=[2, 4]");
     }
 
     private IsrProposal longerLog(IsrMember successor) {

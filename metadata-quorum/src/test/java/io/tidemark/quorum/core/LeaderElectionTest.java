@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.Floor;
-import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.PartitionState;
 import java.util.HashSet;
 import java.util.List;
@@ -59,7 +58,7 @@ class LeaderElectionTest {
                 Floor.NONE,
                 List.of(),
                 Integer.parseInt(f[0]));
-        String after = new PartitionChange(state, MetadataLevel.LATEST, Table.ids(f[5])::contains)
+        String after = new PartitionChange(state, Table.ids(f[5])::contains)
                 .mode(LeaderElection.Mode.valueOf(f[2]))
                 .targetIsr(Table.ids(f[3]))
                 .forgetting(new HashSet<>(Table.ids(f[4])))

@@ -13,7 +13,6 @@ import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.Floor;
 import io.tidemark.model.metadata.LossNotice;
 import io.tidemark.model.metadata.MetadataEntry;
-import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.PossibleLoss;
 import io.tidemark.model.metadata.QuorumCommand;
@@ -270,21 +269,6 @@ class LossRulesTest {
         c.register(1, Return.UNCLEAN);
         comeBack(empty(1, true));
         assertThat(offsets()).isEqualTo("0..");
-    }
-
-    @Test
-    void nothingNewIsWrittenBelowTheLevel() {
-        c = new TestCluster();
-        c.run(new QuorumCommand.Bootstrap(MetadataLevel.LOSS_NOTICES - 1, Map.of()));
-        c.start(1);
-        c.createTopic("t", List.of(List.of(1)), Map.of());
-        c.run(TestCluster.with(c.returning(1, Return.UNCLEAN), List.of(empty(1, true))));
-        assertThat(c.state().report(1).unwritten()).isFalse();
-        c.unfence(1);
-        assertThat(c.state().recovering()).isTrue();
-        assertThat(dismiss("", -1, Long.MAX_VALUE)).isEqualTo(ErrorCode.INVALID_REQUEST);
-        assertThat(c.entries.stream().flatMap(entry -> entry.records().stream()))
-                .noneMatch(MetadataRecord.OfLoss.class::isInstance);
     }
 
     @Test

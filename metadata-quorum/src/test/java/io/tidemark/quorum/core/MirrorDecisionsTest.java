@@ -465,7 +465,7 @@ class MirrorDecisionsTest {
         follow(source("a", 2, 900));
         assertThat(a().partition(0).copy()).isEqualTo(state.copy());
         snapshotHoldsTheSameState();
-        MetadataRecord recovered = new PartitionChange(a().partition(0), MetadataLevel.LATEST, broker -> true)
+        MetadataRecord recovered = new PartitionChange(a().partition(0), broker -> true)
                 .recovering(false)
                 .build()
                 .orElseThrow();
@@ -515,15 +515,15 @@ class MirrorDecisionsTest {
         step(Kind.FORCE);
         assertThat(a().partition(0).copy().refusesProducer(0)).isFalse();
         c = new TestCluster();
-        c.run(new QuorumCommand.Bootstrap(MetadataLevel.MIRRORS - 1, Map.of()));
+        c.run(new QuorumCommand.Bootstrap(MetadataLevel.UNIQUE_PRODUCER_IDS - 1, Map.of()));
         List.of(1, 2, 3).forEach(c::start);
-        c.run(new QuorumCommand.AllocateProducerIds(1, c.epoch(1)));
-        assertThat(start("*")).isEqualTo(ErrorCode.UNSUPPORTED_VERSION);
         c.fold(new MetadataEntry(
                 c.image.tip(),
                 0,
                 c.lastCause,
-                List.of(new MetadataRecord.LevelFinalized(MetadataLevel.MIRRORS)),
+                List.of(
+                        new MetadataRecord.ProducerIdsAllocated(1, c.epoch(1), 1_000),
+                        new MetadataRecord.LevelFinalized(MetadataLevel.LOWEST)),
                 new QuorumReply.Done()));
         c.run(new QuorumCommand.AllocateProducerIds(1, c.epoch(1)));
         copyOneTopic();

@@ -122,12 +122,4 @@ class OutdatedReportsTest {
         assertThat(c.state().leader()).isEqualTo(2);
         assertThat(missingFrom()).containsExactly(0L);
     }
-
-    /** Brokers cannot report again at that level, and older controllers must be able to read the entries. */
-    @Test
-    void belowItsLevelTheReportOfTheRegistrationCounts() {
-        firstLoss(MetadataLevel.OUTDATED_REPORTS - 1, true, 60);
-        secondLoss();
-        assertThat(c.state().leader()).isEqualTo(1);
-    }
 }

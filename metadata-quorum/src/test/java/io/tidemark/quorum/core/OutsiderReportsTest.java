@@ -235,14 +235,6 @@ class OutsiderReportsTest {
     }
 
     @Test
-    void belowItsLevelOnlyTheMembersCount() {
-        isrOfTwo(MetadataLevel.REPORTS_OF_ALL_REPLICAS - 1, 3, 1, 2, 3);
-        loseIsr();
-        assertThat(c.state().leader()).isEqualTo(1);
-        assertThat(c.run(reportOf(3, 120, 120, 0, 0))).isInstanceOf(QuorumReply.Refused.class);
-    }
-
-    @Test
     void commandsSurviveTheirEncoding() {
         lostIsrOfThree();
         for (QuorumCommand command :

@@ -10,7 +10,6 @@ import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ConfigResource;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.Floor;
-import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.RackRule;
@@ -26,7 +25,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** The controllers' rules for partitions that want several racks. The brokers 1, 2 and 5 are in east, and 3 and 4 in west. */
 @Tag("core")
@@ -140,19 +138,6 @@ class RackRulesTest {
 
     private String create(QuorumCommand.NewTopic topic) {
         return c.run(new QuorumCommand.CreateTopics(List.of(topic), false, "")).toString();
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {RackSettings.MIN, RackSettings.WAIVE, RackSettings.PREFERRED})
-    void keysNeedTheirMetadataLevel(String key) {
-        TestCluster older = new TestCluster();
-        older.run(new QuorumCommand.Bootstrap(MetadataLevel.BACKUPS, Map.of()));
-        older.start(1);
-        older.createTopic("t", List.of(List.of(1)), Map.of());
-        for (ConfigResource resource : List.of(TOPIC, ConfigResource.CLUSTER_DEFAULT)) {
-            assertThat(older.configure(resource, key, "2").message()).contains("level=6");
-        }
-        assertThat(ControllerRacks.isNews(older.image, 101, "east")).isFalse();
     }
 
     @Test

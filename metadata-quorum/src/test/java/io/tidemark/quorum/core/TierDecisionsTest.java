@@ -11,7 +11,6 @@ import io.tidemark.model.metadata.ConfigResource;
 import io.tidemark.model.metadata.Deletion;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.LocalChanges;
-import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumCommand.CommitPointers;
 import io.tidemark.model.metadata.QuorumCommand.ConfigEdit;
@@ -242,23 +241,5 @@ class TierDecisionsTest {
             assertThat(create(topic, false)).isEqualTo(ErrorCode.NONE);
             assertThat(alter(ConfigResource.topic(topic), "TIER=true")).isEqualTo(ErrorCode.INVALID_CONFIG);
         }
-    }
-
-    @Test
-    void nothingOfTheTierIsWrittenBelowItsLevel() {
-        c = new TestCluster();
-        c.run(new QuorumCommand.Bootstrap(MetadataLevel.TIER - 1, Map.of()));
-        c.start(1);
-        assertThat(create("t", true)).isEqualTo(ErrorCode.INVALID_CONFIG);
-        create("t", false);
-        long tip = c.image.tip();
-        assertThat(alter(TOPIC, "TIER=true")).isEqualTo(ErrorCode.INVALID_CONFIG);
-        assertThat(run(new QuorumCommand.SetStoreId(1, c.epoch(1), "store"))).isEqualTo(ErrorCode.UNSUPPORTED_VERSION);
-        assertThat(run(new CommitPointers(
-                        1, c.epoch(1), List.of(new PointerCommit(c.partition(), 0, TierPointer.NONE.emptied())))))
-                .isEqualTo(ErrorCode.INVALID_CONFIG);
-        assertThat(c.entries.stream().skip(tip + 1))
-                .hasSize(3)
-                .allMatch(entry -> entry.records().isEmpty());
     }
 }

@@ -55,21 +55,6 @@ class UndoTest {
         assertThat(SnapshotCodec.decode(SnapshotCodec.encode(c.image)).digest()).isEqualTo(c.image.digest());
     }
 
-    @ParameterizedTest
-    @CsvSource({"3, 1000, false", "3, 0, true", "4, 1000, true"})
-    void clusterTakesNoRetentionThatItsLevelCannotKeep(int level, String ms, boolean taken) {
-        TestCluster other = new TestCluster();
-        other.run(new QuorumCommand.Bootstrap(level, Map.of()));
-        QuorumCommand.ConfigEdit edit =
-                new QuorumCommand.ConfigEdit(QuorumCommand.ConfigEdit.Kind.SET, Deletion.RETENTION, ms);
-        other.run(new QuorumCommand.AlterConfigs(
-                List.of(new QuorumCommand.ConfigChange(ConfigResource.CLUSTER_DEFAULT, false, List.of(edit))),
-                false,
-                ""));
-        assertThat(other.image.configs(ConfigResource.CLUSTER_DEFAULT).containsKey(Deletion.RETENTION))
-                .isEqualTo(taken);
-    }
-
     @Test
     void withoutARetentionAndForInternalTopicsDeletingErases() {
         c.createTopic("__consumer_offsets", List.of(List.of(1)), Map.of(Deletion.RETENTION, "5"));

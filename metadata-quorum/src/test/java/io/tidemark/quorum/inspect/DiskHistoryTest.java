@@ -43,7 +43,7 @@ class DiskHistoryTest {
     @BeforeEach
     void write() throws Exception {
         try (FixtureLog log = new FixtureLog(root)) {
-            log.run(new QuorumCommand.Bootstrap(MetadataLevel.DISKS, Map.of()));
+            log.run(new QuorumCommand.Bootstrap(MetadataLevel.LOWEST, Map.of()));
             for (int id = 1; id <= 2; id++) {
                 long epoch = log.run(QuorumCommand.RegisterBroker.of(
                         FixtureLog.CLUSTER,

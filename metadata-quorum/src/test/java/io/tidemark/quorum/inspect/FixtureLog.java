@@ -7,6 +7,7 @@ import io.tidemark.model.codec.SnapshotCodec;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.Endpoint;
 import io.tidemark.model.metadata.MetadataEntry;
+import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumCommand.BrokerRef;
@@ -257,7 +258,7 @@ final class FixtureLog implements AutoCloseable {
     // --- a cluster's life
 
     void bootstrap() {
-        run(new QuorumCommand.Bootstrap(1, Map.of("min.insync.replicas", "2")));
+        run(new QuorumCommand.Bootstrap(MetadataLevel.LOWEST, Map.of("min.insync.replicas", "2")));
     }
 
     /** Registers and unfences a broker. */
@@ -276,9 +277,10 @@ final class FixtureLog implements AutoCloseable {
                 -1,
                 "boot",
                 true,
-                1,
-                1,
-                List.of()));
+                MetadataLevel.LOWEST,
+                MetadataLevel.LOWEST,
+                List.of(),
+                new QuorumCommand.DirectoryState(epochs.getOrDefault(id, -1L), List.of())));
         epochs.put(id, epoch);
         unfence(id);
     }

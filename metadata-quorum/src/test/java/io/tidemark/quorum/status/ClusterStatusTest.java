@@ -234,28 +234,21 @@ class ClusterStatusTest {
     /** An empty first column is the cluster's default, and an empty last one means no warning. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-              | undo.retention.ms     | 1d      | 4 | '''1d'' is not a valid value'
-              | undo.retention.ms     | 1000    | 3 | raise the level
-              | undo.retention.ms     | 1000    | 4 |
-            1 | undo.retention.ms     | 1000    | 4 | only the whole cluster
-              | balance.mode          | ON      | 4 | '''ON'' is not a valid value'
-              | balance.mode          | on      | 3 | raise the level
-            1 | log.dir.balance.enable | no     | 4 | for broker 1
-            1 | console.read.only     | true    | 4 | only from its file
-              | num.io.threads        | 8       | 4 | does not use
-              | some.plugin.secret    | hunter2 | 4 | no node knows the key
-              | log.preallocate       | true    | 4 | grow as they are written
-              | log.preallocate       | false   | 4 |
-              | max.connections       | 5       | 4 |
+              | undo.retention.ms     | 1d      | '''1d'' is not a valid value'
+              | undo.retention.ms     | 1000    |
+            1 | undo.retention.ms     | 1000    | only the whole cluster
+              | balance.mode          | ON      | '''ON'' is not a valid value'
+            1 | log.dir.balance.enable | no     | for broker 1
+            1 | console.read.only     | true    | only from its file
+              | num.io.threads        | 8       | does not use
+              | some.plugin.secret    | hunter2 | no node knows the key
+              | log.preallocate       | true    | grow as they are written
+              | log.preallocate       | false   |
+              | max.connections       | 5       |
             """)
-    void storedSettingWithoutEffectIsAWarning(String broker, String key, String value, int level, String words) {
+    void storedSettingWithoutEffectIsAWarning(String broker, String key, String value, String words) {
         ConfigResource owner = new ConfigResource(ConfigResource.Type.BROKER, broker == null ? "" : broker);
-        ClusterImage image = image().apply(
-                        2,
-                        entry(
-                                1,
-                                new MetadataRecord.LevelFinalized(level),
-                                new MetadataRecord.ConfigSet(owner, key, value)));
+        ClusterImage image = image().apply(2, entry(1, new MetadataRecord.ConfigSet(owner, key, value)));
         assertThat(ClusterStatus.of(List.of(answer(101, 101, image))).warnings())
                 .hasSize(words == null ? 0 : 1)
                 .allSatisfy(warning -> assertThat(warning).contains(key, words).doesNotContain("hunter2"));

@@ -136,19 +136,17 @@ class StatusTextTest {
                 new StatusProbe.Result(new QuorumVoter(102, "127.0.0.1", 9102), null, "connection refused")));
         NodeFacts.Copy copy = new NodeFacts.Copy("orders-2", 4, 14_862, 32_492);
         return status.with(departures)
-                .with(
-                        Map.of(
-                                101, new NodeFacts("0.1.0-SNAPSHOT", null, 260_000, -1, 40 * GIB, 60 * GIB, List.of()),
-                                1,
-                                        new NodeFacts(
-                                                "1.1",
-                                                "0a1b2c3d",
-                                                93_900_000,
-                                                3 * GIB / 2,
-                                                40 * GIB,
-                                                60 * GIB,
-                                                List.of(copy))),
-                        Map.of(101, 4));
+                .with(Map.of(
+                        101, new NodeFacts("0.3", null, 260_000, -1, 40 * GIB, 60 * GIB, List.of()),
+                        1,
+                                new NodeFacts(
+                                        "1.1",
+                                        "0a1b2c3d",
+                                        93_900_000,
+                                        3 * GIB / 2,
+                                        40 * GIB,
+                                        60 * GIB,
+                                        List.of(copy))));
     }
 
     @Test
@@ -164,8 +162,8 @@ class StatusTextTest {
                         broker      address               leaders  replicas  data       disk free  version         commit    up          state
                         1           127.0.0.1:9001        3        3         1.5 GiB    40.0 GiB   1.1             0a1b2c3d  1 d 2 h     in service
                         2           127.0.0.1:9002        0        2         -          -          -               -         -           stopped in order at 17:53:06
-                        3           127.0.0.1:9003        0        1         -          -          0.1             -         -           in service
-                        4           127.0.0.1:9004        0        1         -          -          0.1             -         -           in service
+                        3           127.0.0.1:9003        0        1         -          -          -               -         -           in service
+                        4           127.0.0.1:9004        0        1         -          -          -               -         -           in service
 
                         1 topic, 3 partitions
                         acks=all refused on 2 partitions: 1 in sync, min ISR 2; broker 2 stopped in order at 17:53:06 (orders-0, orders-1)

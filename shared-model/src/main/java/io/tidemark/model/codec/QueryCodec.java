@@ -25,7 +25,6 @@ import io.tidemark.model.codec.proto.StatusAnswerP;
 import io.tidemark.model.codec.proto.StoredEntryP;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ErrorCode;
-import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.QuorumQuery;
 import java.util.ArrayList;
 import java.util.List;
@@ -219,10 +218,8 @@ public final class QueryCodec {
                 .setCommitIndex(answer.commitIndex())
                 .setEndIndex(answer.endIndex())
                 .setChanging(answer.changing())
-                .setRecovery(recovery(answer.recovery()));
-        if (answer.level() > MetadataLevel.OLDEST) {
-            members.setLevel(answer.level());
-        }
+                .setRecovery(recovery(answer.recovery()))
+                .setLevel(answer.level());
         answer.voters().forEach(member -> members.addVoters(member(member)));
         answer.followers().forEach(member -> members.addFollowers(member(member)));
         return QuorumQueryAnswerP.newBuilder().setMembers(members).build().toByteArray();
@@ -284,7 +281,7 @@ public final class QueryCodec {
                 answer.getChanging(),
                 members(answer.getFollowersList()),
                 recovery(answer.getRecovery()),
-                Math.max(answer.getLevel(), MetadataLevel.OLDEST));
+                answer.getLevel());
     }
 
     public static byte[] encode(QuorumQuery.LevelsAnswer answer) {

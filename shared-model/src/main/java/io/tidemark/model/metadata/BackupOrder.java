@@ -30,7 +30,7 @@ public sealed interface BackupOrder {
     /** Tells the cluster of a backup; see {@link LastBackup}. */
     record Note(long timeMs, long intervalMs, boolean complete) implements BackupOrder {}
 
-    /** A {@link Note} with the numbers of topics. Brokers know it from {@link MetadataLevel#BACKUP_TOPICS} on. */
+    /** A {@link Note} with the numbers of topics.  */
     record CountedNote(Note note, int topics, int clusterTopics) implements BackupOrder {}
 
     /**

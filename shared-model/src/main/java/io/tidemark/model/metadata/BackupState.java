@@ -37,7 +37,7 @@ public final class BackupState {
         return restores;
     }
 
-    /** The number of producer ids that this cluster gave out before {@link MetadataLevel#BACKUPS}, counting from 0 (M21). */
+    /** The number of producer ids that this cluster gave out before {@link MetadataLevel#UNIQUE_PRODUCER_IDS}, counting from 0 (M21). */
     public long countedIds() {
         return countedIds;
     }

@@ -49,14 +49,9 @@ public record CopyState(
 
     /**
      * Producer ids from here on lie in a range that their cluster has drawn at random. Lower ones were counted from 0,
-     * below {@link MetadataLevel#BACKUPS}, so other clusters have given them out too (M21).
+     * below {@link MetadataLevel#UNIQUE_PRODUCER_IDS}, so other clusters have given them out too (M21).
      */
     public static final long FIRST_UNIQUE_PRODUCER_ID = 1L << 40;
-
-    /** Returns the lowest producer id that a cluster of that metadata level gives out. */
-    public static long lowestProducerId(int level) {
-        return level >= MetadataLevel.BACKUPS ? FIRST_UNIQUE_PRODUCER_ID : 0;
-    }
 
     /** Returns the state of a partition that a restore has created. */
     public static CopyState begun(boolean foreign) {

@@ -7,7 +7,7 @@ import java.util.Map;
  * The values of a broker's file that requests can override, or with which records can be lost. The broker registers them, so that
  * {@link ClusterDefaults} and {@link BrokerFiles} do not depend on which brokers run.
  *
- * @param known false if the broker has registered below {@link MetadataLevel#FILE_DEFAULTS}
+ * @param known false if the broker has not registered since the cluster got metadata level 6
  * @param values by the keys of topics, where topics have one
  */
 public record FileDefaults(boolean known, Map<String, String> values) {

@@ -393,7 +393,7 @@ public final class ImageBuilder {
         PartitionState after = before.with(changed);
         // The records of a copied partition have the source's epochs, which say nothing about elections here (M10).
         if (level >= MetadataLevel.LOG_COMPARISON && !before.copy().copied()) {
-            boolean isShort = level >= MetadataLevel.LASTING_LOSS && clusterDefault(LeaderHistory.SHORT_KEY) != null;
+            boolean isShort = clusterDefault(LeaderHistory.SHORT_KEY) != null;
             after = after.withHistory(before.history().after(before, after, changed.longerLog(), level, isShort));
         }
         CopyState copy = after.copy();
@@ -413,7 +413,7 @@ public final class ImageBuilder {
 
     private void finalizeLevel(String feature, int newLevel) {
         if (feature.equals(MetadataLevel.FEATURE)) {
-            if (level < MetadataLevel.BACKUPS && newLevel >= MetadataLevel.BACKUPS) {
+            if (level < MetadataLevel.UNIQUE_PRODUCER_IDS && newLevel >= MetadataLevel.UNIQUE_PRODUCER_IDS) {
                 backups = backups.withCountedIds(nextProducerId);
             }
             level = newLevel;

@@ -162,7 +162,7 @@ public sealed interface MetadataRecord {
     /** Allocates all producer ids below {@code nextProducerId}. */
     record ProducerIdsAllocated(int brokerId, long brokerEpoch, long nextProducerId) implements MetadataRecord {}
 
-    /** Adds an ACL (U3.7). This record and the following ones need {@link MetadataLevel#ACCESS}. */
+    /** Adds an ACL (U3.7). */
     record AclCreated(UUID id, Acl acl) implements MetadataRecord {
         /** Takes the two halves of the id, for a core that draws them from its seed. */
         public static AclCreated of(long high, long low, Acl acl) {
@@ -184,13 +184,13 @@ public sealed interface MetadataRecord {
     /** Sets the secret for the salts of unknown users (U2.6), once, in the entry of the first credential. */
     record ClusterSecretSet(Secret secret) implements MetadataRecord {}
 
-    /** Begins or ends the retirement of a broker. Needs {@link MetadataLevel#BALANCER}. */
+    /** Begins or ends the retirement of a broker. */
     record BrokerRetiring(int brokerId, boolean retiring) implements MetadataRecord {}
 
-    /** Notes the {@code broker.rack} of a controller; an empty rack removes the note. Needs {@link MetadataLevel#RACKS}. */
+    /** Notes the {@code broker.rack} of a controller; an empty rack removes the note. */
     record ControllerPlaced(int controllerId, String rack) implements MetadataRecord {}
 
-    /** The records that need {@link MetadataLevel#UNDO}. */
+    /** The records that keep and restore deleted topics. */
     sealed interface OfUndo extends MetadataRecord {
         TopicId topicId();
     }
@@ -206,7 +206,7 @@ public sealed interface MetadataRecord {
     /** Removes all saved offsets of a topic. */
     record OffsetsDropped(TopicId topicId) implements OfUndo {}
 
-    /** The records that need {@link MetadataLevel#DISKS}. */
+    /** The records about the brokers' data directories. */
     sealed interface OfDisks extends MetadataRecord {
         int brokerId();
     }
@@ -232,10 +232,10 @@ public sealed interface MetadataRecord {
         }
     }
 
-    /** Replaces the note of the last backup. Needs {@link MetadataLevel#BACKUPS}. */
+    /** Replaces the note of the last backup. */
     record BackupNoted(LastBackup note) implements MetadataRecord {}
 
-    /** The records of a restore from a backup (W9). They need {@link MetadataLevel#BACKUPS}. */
+    /** The records of a restore from a backup (W9). */
     sealed interface OfRestore extends MetadataRecord {
         TopicId topicId();
     }
@@ -253,7 +253,7 @@ public sealed interface MetadataRecord {
     /** Takes a topic out of {@link BackupState#restores}. */
     record RestoreFinished(TopicId topicId) implements OfRestore {}
 
-    /** The records of mirrors. They need {@link MetadataLevel#MIRRORS}. */
+    /** The records of mirrors. */
     sealed interface OfMirror extends MetadataRecord {}
 
     /** Creates or replaces a mirror. */
@@ -287,7 +287,7 @@ public sealed interface MetadataRecord {
     /** Notes the name and the version of a {@link MirrorOrder.Seal}, so that an earlier one is refused if it comes late. */
     record SealOrdered(TopicId topicId, String by, long version) implements OfMirrorTopic {}
 
-    /** The records of the cold tier. They need {@link MetadataLevel#TIER}. */
+    /** The records of the cold tier. */
     sealed interface OfTier extends MetadataRecord {}
 
     /** Sets the id of the store, once (H5). */
@@ -305,7 +305,7 @@ public sealed interface MetadataRecord {
     /** Removes the note of an erased topic, whose files have left the store (H13). */
     record ErasureForgotten(TopicId topicId) implements OfTier {}
 
-    /** The records about {@link LossNotice}s. They need {@link MetadataLevel#LOSS_NOTICES}. */
+    /** The records about {@link LossNotice}s. */
     sealed interface OfLoss extends MetadataRecord {}
 
     /** Follows an unclean election, and adds its notice. The fold adds the leader epoch, the index and the time. */

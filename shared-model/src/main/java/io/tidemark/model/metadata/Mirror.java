@@ -242,7 +242,7 @@ public record Mirror(
         return settings.matches(topic) && !dropped.contains(topic);
     }
 
-    /** True if the mirror may have a copy of this name: version 0.4 also copies the {@link ProviderTopics}. */
+    /** True if the mirror may have a copy of this name: a mirror of release 0.4 has also copied the {@link ProviderTopics}. */
     public boolean mayHave(String topic) {
         return settings.fits(topic) && !dropped.contains(topic);
     }

@@ -83,13 +83,7 @@ public record MirrorStatus(
             List<String> busyShareGroups,
             List<String> missingUsers,
             List<String> aheadGroups,
-            List<String> groupWarnings) {
-        /** A broker of 0.4 sends neither of the last two lists. */
-        public DriverReport {
-            aheadGroups = aheadGroups == null ? List.of() : aheadGroups;
-            groupWarnings = groupWarnings == null ? List.of() : groupWarnings;
-        }
-    }
+            List<String> groupWarnings) {}
 
     /** Returns {@link DriverReport#groupWarnings}, which are among the notes too; none if no driver has reported. */
     public List<String> groupWarnings() {

@@ -7,7 +7,7 @@ import java.util.function.Predicate;
 /**
  * The description of {@link OwnResource#MIRROR}: the part of one broker's image on which the mirror tool decides its orders.
  *
- * @param level the metadata level; below {@link MetadataLevel#MIRRORS} all orders are refused
+ * @param level the metadata level, which the tool of release 0.5 checks
  * @param topics also those without a mirror, in the order of their names
  */
 public record MirrorView(int level, List<Mirror> mirrors, List<Topic> topics) {

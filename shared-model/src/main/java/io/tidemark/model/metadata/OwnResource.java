@@ -81,7 +81,7 @@ public final class OwnResource {
      * @param nameTaken true if another topic has the name now
      * @param absentBrokers they have replicas, and cannot erase them until they are back
      * @param awaitedBrokers they have replicas of partitions without a leader
-     * @param lostPartitions they have lost their last complete copy since the deletion; an older broker names none
+     * @param lostPartitions they have lost their last complete copy since the deletion
      * @param restoring true if the topic was not deleted: a restore from a backup began to fill it at {@code deletedMs}
      */
     public record DeletedTopic(

@@ -18,11 +18,6 @@ public record Placing(boolean pinned, MoveReason move, boolean grows) {
         this(pinned, move, false);
     }
 
-    /** Below {@link MetadataLevel#BALANCER} nothing records a client's choice. */
-    public static Placing byClient(int level) {
-        return level >= MetadataLevel.BALANCER ? PINNED : FREE;
-    }
-
     public boolean moving() {
         return move != MoveReason.NONE;
     }

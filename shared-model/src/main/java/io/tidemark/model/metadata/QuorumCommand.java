@@ -21,17 +21,8 @@ public sealed interface QuorumCommand {
 
         String client();
 
-        /** Returns the refusal at that metadata level, whatever the rows contain; null if there is none (U4.11). */
-        default QuorumReply.Refused refusalAt(int level) {
-            if (level < MetadataLevel.ACCESS) {
-                return new QuorumReply.Refused(
-                        ErrorCode.UNSUPPORTED_VERSION,
-                        "ACLs, SCRAM credentials and quotas need metadata level " + MetadataLevel.ACCESS
-                                + ", but the cluster has level " + level
-                                + "; once all nodes run this version, raise it:"
-                                + " tidemark kafka features upgrade --feature " + MetadataLevel.FEATURE + "="
-                                + MetadataLevel.ACCESS);
-            }
+        /** Returns the refusal of a command with too many rows; null if there is none. */
+        default QuorumReply.Refused refusalOfSize() {
             return rows() <= MAX_ROWS
                     ? null
                     : new QuorumReply.Refused(
@@ -51,7 +42,7 @@ public sealed interface QuorumCommand {
      * @param nothingCut true if recovery found everything that the last run had acknowledged, except in the doubted logs
      *     of {@code directory}
      * @param reports describe the broker's logs, for seats that wait for a floor; may be empty
-     * @param directory evidence against the data directory; from {@link MetadataLevel#EVIDENCE_PER_LOG} on
+     * @param directory evidence against the data directory
      * @param disks replaces the evidence and the reports above if {@code log.dirs} has several directories
      */
     record RegisterBroker(
@@ -139,7 +130,7 @@ public sealed interface QuorumCommand {
                     FileDefaults.UNKNOWN);
         }
 
-        /** Registers a broker of this version. A single directory gets the form that every level reads. */
+        /** Registers a broker of this version. A single directory needs no list of disks. */
         public static RegisterBroker of(
                 String clusterId,
                 int brokerId,
@@ -161,7 +152,7 @@ public sealed interface QuorumCommand {
                     only.previousBrokerEpoch(),
                     single ? only.disk().evidence() : "",
                     only.nothingCut(),
-                    MetadataLevel.OLDEST,
+                    MetadataLevel.LOWEST,
                     MetadataLevel.LATEST,
                     only.logs(),
                     only.doubts(),
@@ -200,34 +191,6 @@ public sealed interface QuorumCommand {
                             nothingCut,
                             directory,
                             reports));
-        }
-
-        /**
-         * Returns the command for controllers of that metadata level. Below {@link MetadataLevel#EVIDENCE_PER_LOG} they
-         * trust all logs of a broker or none, so one doubted log makes all of them doubtful. A controller of 0.1
-         * refuses a command with a field that it does not know.
-         */
-        public RegisterBroker at(int level) {
-            boolean perLog = level >= MetadataLevel.EVIDENCE_PER_LOG;
-            boolean trusted = perLog || directory.doubted().isEmpty();
-            return new RegisterBroker(
-                    clusterId,
-                    brokerId,
-                    incarnationId,
-                    directoryIds,
-                    level >= MetadataLevel.HEALTH_ENDPOINT ? endpoints : Endpoint.listeners(endpoints),
-                    rack,
-                    trusted ? previousBrokerEpoch : -1,
-                    bootEvidence,
-                    nothingCut && trusted,
-                    minLevel,
-                    maxLevel,
-                    level >= MetadataLevel.LOSS_NOTICES
-                            ? reports
-                            : reports.stream().map(SeatReport::maybeWritten).toList(),
-                    perLog ? directory : DirectoryState.UNKNOWN,
-                    disks,
-                    level >= MetadataLevel.FILE_DEFAULTS ? fileDefaults : FileDefaults.UNKNOWN);
         }
     }
 
@@ -324,7 +287,7 @@ public sealed interface QuorumCommand {
 
     record SaveOffsets(TopicId topicId, List<SavedOffset> offsets) implements QuorumCommand {}
 
-    /** The commands that need {@link MetadataLevel#BACKUPS}. Each carries a {@link BackupOrder} to the controllers. */
+    /** The commands of backups and restores. Each carries a {@link BackupOrder} to the controllers. */
     sealed interface OfBackup extends QuorumCommand {
         String client();
     }
@@ -347,10 +310,10 @@ public sealed interface QuorumCommand {
 
     record FinishRestore(String key, String client) implements OfBackup {}
 
-    /** Carries an order of the mirror tool or of the driver. Needs {@link MetadataLevel#MIRRORS}. */
+    /** Carries an order of the mirror tool or of the driver. */
     record OrderMirror(MirrorOrder order, String client) implements QuorumCommand {}
 
-    /** The commands of brokers about the cold tier. They need {@link MetadataLevel#TIER}. */
+    /** The commands of brokers about the cold tier. */
     sealed interface OfTier extends QuorumCommand {
         int brokerId();
 
@@ -510,13 +473,6 @@ public sealed interface QuorumCommand {
         /** The reason of a proposal that removes a slow replica. */
         public static String slow(int replica, String evidence) {
             return "replica " + replica + " is slow: " + evidence;
-        }
-
-        /** Returns what controllers at that level can read: a hand-over becomes a cancellation, which changes nothing. */
-        public IsrProposal at(int level) {
-            return kind != Kind.HAND_OVER || level >= MetadataLevel.HAND_OVER
-                    ? this
-                    : new IsrProposal(id, leaderEpoch, partitionEpoch, isr, recovering, Kind.CANCEL, floor, reason);
         }
     }
 

@@ -20,9 +20,9 @@ public sealed interface QuorumQuery {
      * @param term of the controller that answered
      * @param caughtUp true if the broker has applied its own registration
      * @param shouldShutDown true if the broker may stop now (R7.11)
-     * @param metadataIndex last entry that the controller has applied; 0 from versions that do not send it
+     * @param metadataIndex last entry that the controller has applied
      * @param wallClockMs the cluster's time, with which a broker of release 0.5 compares its clock. This is not the
-     *     timestamp of an entry, since those never go back. 0 below {@link MetadataLevel#CONTROLLER_CLOCK}
+     *     timestamp of an entry, since those never go back
      */
     record HeartbeatAnswer(
             ErrorCode error,
@@ -224,7 +224,7 @@ public sealed interface QuorumQuery {
      * @param voters the members of the quorum, including the active controller; during a change both the old and the
      *     new members
      * @param changing true while a change of the members is in progress
-     * @param level the cluster's finalized metadata level
+     * @param level the cluster's finalized metadata level; 0 before its first entry
      * @param followers the brokers that have sent a heartbeat to this controller since it became active
      */
     record MembersAnswer(

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Reads the topic settings about racks from an image. They have no effect below {@link MetadataLevel#RACKS}. An earlier
- * version may have stored any text under these keys as the cluster's default, so an illegal value counts as none.
+ * Reads the topic settings about racks from an image. An old release may have stored any text under these keys
+ * as the cluster's default, so an illegal value counts as none.
  */
 public final class RackSettings {
     public static final String MIN = "min.insync.racks";
@@ -49,12 +49,12 @@ public final class RackSettings {
     }
 
     public static int min(ClusterImage image, String topic) {
-        return min(value(image, topic, MIN));
+        return min(image.topicConfig(topic, MIN));
     }
 
     /** Returns the milliseconds after which the topic goes on without a lost rack, or {@link #NEVER}. */
     public static long waiveMs(ClusterImage image, String topic) {
-        String value = value(image, topic, WAIVE);
+        String value = image.topicConfig(topic, WAIVE);
         Long ms = value == null ? null : Longs.tryParse(value.strip());
         if (ms != null) {
             return Math.max(NEVER, ms);
@@ -71,7 +71,7 @@ public final class RackSettings {
 
     /** @param topic empty for the cluster's default */
     public static List<String> preferred(ClusterImage image, String topic) {
-        return preferredIn(image, value(image, topic, PREFERRED));
+        return preferredIn(image, image.topicConfig(topic, PREFERRED));
     }
 
     /** Returns the racks in a value of {@link #PREFERRED} as the brokers spell them. */
@@ -97,10 +97,9 @@ public final class RackSettings {
         if (configured(image, "") == RackRule.UNSET && image.racks().haveTwoPairs()) {
             return true;
         }
-        return image.level() >= MetadataLevel.RACKS
-                && image.configs().values().stream()
-                        .anyMatch(values -> min(values.get(MIN)) > 1
-                                || !preferred(values.get(PREFERRED)).isEmpty());
+        return image.configs().values().stream()
+                .anyMatch(values -> min(values.get(MIN)) > 1
+                        || !preferred(values.get(PREFERRED)).isEmpty());
     }
 
     /** False if this setting needs more racks than these, or names another. True for every other key. */
@@ -113,9 +112,5 @@ public final class RackSettings {
             case PREFERRED -> racks.containsAll(preferred(value));
             default -> true;
         };
-    }
-
-    private static String value(ClusterImage image, String topic, String key) {
-        return image.level() < MetadataLevel.RACKS ? null : image.topicConfig(topic, key);
     }
 }

@@ -431,7 +431,7 @@ class ClusterImageTest {
         changes.add(new MetadataRecord.ReplicasPlaced(3, Site.in("a"), List.of(P0, U0), true));
         ClusterImage base = after(
                 cluster(),
-                new MetadataRecord.LevelFinalized(MetadataLevel.DISKS),
+                new MetadataRecord.LevelFinalized(MetadataLevel.LOWEST),
                 changes.get(0),
                 new MetadataRecord.ReplicasPlaced(3, Site.in("y"), List.of(P0, P1), false));
 

@@ -1,6 +1,5 @@
 package io.tidemark.broker.api.admin;
 
-import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumCommand.AccessChange;
@@ -8,7 +7,6 @@ import io.tidemark.model.metadata.QuorumReply;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
 
@@ -22,19 +20,16 @@ final class AccessChanges {
             "the controllers did not answer in time: the change may or may not have been made");
 
     private final QuorumRequest quorum;
-    private final Supplier<ClusterImage> image;
 
-    AccessChanges(QuorumRequest quorum, Supplier<ClusterImage> image) {
+    AccessChanges(QuorumRequest quorum) {
         this.quorum = quorum;
-        this.image = image;
     }
 
     /**
-     * Passes the reply to {@code then}, on any thread, once this broker's image has the change. The broker checks the
-     * metadata level itself, because a controller of an earlier version cannot read the command (R7.99).
+     * Passes the reply to {@code then}, on any thread, once this broker's image has the change.
      */
     <C extends QuorumCommand & AccessChange> void submit(C command, Consumer<QuorumReply> then) {
-        QuorumReply refusal = command.refusalAt(image.get().level());
+        QuorumReply refusal = command.refusalOfSize();
         if (refusal != null) {
             then.accept(refusal);
         } else {

@@ -58,7 +58,7 @@ public final class AdminApis {
                 new Cordons(broker.brokerId(), disks.config(), image, broker.waiter()),
                 broker.brokerId());
         OwnRequests own = new OwnRequests(resources, quorum, broker.blocking());
-        return registerAccess(apis, broker, new AccessChanges(quorum, image))
+        return registerAccess(apis, broker, new AccessChanges(quorum))
                 .register(
                         ApiKeys.METADATA,
                         new MetadataHandler(image, broker.clusterId(), broker.brokerId(), autoCreation))
@@ -84,9 +84,7 @@ public final class AdminApis {
                 .register(ApiKeys.LIST_CONFIG_RESOURCES, new ListConfigResourcesHandler(image))
                 .register(ApiKeys.ELECT_LEADERS, new ElectLeadersHandler(image, quorum))
                 .register(ApiKeys.DESCRIBE_QUORUM, new DescribeQuorumHandler(image, broker.members()))
-                .register(
-                        ApiKeys.UPDATE_FEATURES,
-                        new UpdateFeaturesHandler(image, quorum, broker.members(), apis.features()))
+                .register(ApiKeys.UPDATE_FEATURES, new UpdateFeaturesHandler(quorum, broker.members(), apis.features()))
                 .register(ApiKeys.UNREGISTER_BROKER, new UnregisterBrokerHandler(quorum))
                 .register(ApiKeys.ALTER_PARTITION_REASSIGNMENTS, new AlterPartitionReassignmentsHandler(image, quorum))
                 .register(ApiKeys.LIST_PARTITION_REASSIGNMENTS, new ListPartitionReassignmentsHandler(image))

@@ -238,8 +238,7 @@ final class AlterConfigsHandlers {
     }
 
     private void askForSubscription(TopicChange<ConfigChange> change, Wish wish) {
-        ApiError refusal =
-                Subscriptions.refusal(wish.name(), wish.edits(), image.get().level());
+        ApiError refusal = Subscriptions.refusal(wish.name(), wish.edits());
         if (refusal.isFailure()) {
             refuse(change, wish, refusal.error(), refusal.message());
         } else {

@@ -7,7 +7,6 @@ import io.tidemark.broker.security.access.Rights;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.BackupOrder;
 import io.tidemark.model.metadata.ClusterImage;
-import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.OwnResource;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.QuorumCommand;
@@ -40,10 +39,6 @@ public record BackupHandler(Supplier<ClusterImage> images, LongSupplier offsetsM
     @Override
     public void authorize(Rights rights, AclOperation operation) {
         OwnHandler.super.authorize(rights, AclOperation.ALTER);
-        String tooOld = MetadataLevel.backupProblem(images.get().level());
-        if (tooOld != null) {
-            throw Errors.UNSUPPORTED_VERSION.exception(tooOld);
-        }
     }
 
     @Override
@@ -83,9 +78,7 @@ public record BackupHandler(Supplier<ClusterImage> images, LongSupplier offsetsM
         if (order instanceof BackupOrder.Note note) {
             return new QuorumCommand.NoteBackup(note, client);
         } else if (order instanceof BackupOrder.CountedNote counted) {
-            return images.get().level() < MetadataLevel.BACKUP_TOPICS
-                    ? new QuorumCommand.NoteBackup(counted.note(), client)
-                    : new QuorumCommand.NoteBackup(counted.note(), counted.topics(), counted.clusterTopics(), client);
+            return new QuorumCommand.NoteBackup(counted.note(), counted.topics(), counted.clusterTopics(), client);
         } else if (order instanceof BackupOrder.Begin begin) {
             checkRows(begin.topics().size());
             begin.topics().forEach(topic -> topic.configs().values().forEach(BackupHandler::checkText));

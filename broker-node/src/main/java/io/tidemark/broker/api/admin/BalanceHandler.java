@@ -6,7 +6,6 @@ import io.tidemark.broker.controllers.QuorumMembership;
 import io.tidemark.broker.security.access.Rights;
 import io.tidemark.model.metadata.BalanceReport;
 import io.tidemark.model.metadata.ClusterImage;
-import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.OwnResource;
 import io.tidemark.model.metadata.QuorumCommand;
 import java.util.Map;
@@ -24,7 +23,6 @@ import org.apache.kafka.common.resource.ResourceType;
 public record BalanceHandler(Supplier<ClusterImage> image, QuorumMembership controllers) implements OwnHandler {
     @Override
     public CompletionStage<BalanceReport> describe(Rights rights, Map<String, String> parameters) {
-        requireLevel();
         return controllers.balance().handle((report, failure) -> {
             if (failure != null) {
                 throw Errors.REQUEST_TIMED_OUT.exception(
@@ -36,7 +34,6 @@ public record BalanceHandler(Supplier<ClusterImage> image, QuorumMembership cont
 
     @Override
     public QuorumCommand order(Rights rights, String client, String verb, String value) {
-        requireLevel();
         Integer broker = Ints.tryParse(value);
         if (verb.equals(OwnResource.UNPIN)) {
             return new QuorumCommand.Unpin(value, client);
@@ -59,12 +56,5 @@ public record BalanceHandler(Supplier<ClusterImage> image, QuorumMembership cont
                 + (retire.retiring() && now.broker(retire.brokerId()) != null
                         ? " cannot retire: too few brokers would stay for the replicas; first add a broker"
                         : " is not registered");
-    }
-
-    private void requireLevel() {
-        String tooOld = MetadataLevel.balancerProblem(image.get().level());
-        if (tooOld != null) {
-            throw Errors.INVALID_REQUEST.exception(tooOld);
-        }
     }
 }

@@ -7,7 +7,6 @@ import io.tidemark.model.metadata.BrokerKeys;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ConfigResource;
 import io.tidemark.model.metadata.DiskState;
-import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.QuorumCommand.ConfigEdit;
 import java.nio.file.Path;
 import java.util.List;
@@ -31,10 +30,8 @@ record Cordons(int brokerId, DiskConfig config, Supplier<ClusterImage> image, Me
         return edits.stream()
                 .filter(edit -> edit.key().equals(DiskConfig.CORDONED) && edit.kind() != ConfigEdit.Kind.DELETE)
                 .findFirst()
-                .flatMap(edit -> Optional.ofNullable(
-                                MetadataLevel.disksProblem(image.get().level()))
-                        .map(tooOld -> new ApiError(Errors.INVALID_CONFIG, tooOld))
-                        .or(() -> problem(resource, edit).map(why -> new ApiError(Errors.INVALID_REQUEST, why))));
+                .flatMap(edit -> problem(resource, edit))
+                .map(why -> new ApiError(Errors.INVALID_REQUEST, why));
     }
 
     private Optional<String> problem(ConfigResource resource, ConfigEdit edit) {
@@ -64,7 +61,7 @@ record Cordons(int brokerId, DiskConfig config, Supplier<ClusterImage> image, Me
 
     private void watch(CompletableFuture<Void> reported) {
         ClusterImage now = image.get();
-        if (reported.isDone() || now.level() < MetadataLevel.DISKS || isReported(now)) {
+        if (reported.isDone() || isReported(now)) {
             reported.complete(null);
         } else {
             waiter.whenApplied(now.index() + 1).thenRun(() -> watch(reported));

@@ -4,7 +4,6 @@ import com.google.common.base.Strings;
 import io.tidemark.broker.api.OwnHandler;
 import io.tidemark.broker.security.access.Rights;
 import io.tidemark.model.metadata.ClusterImage;
-import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.OwnResource;
 import io.tidemark.model.metadata.PossibleLoss;
 import io.tidemark.model.metadata.QuorumCommand;
@@ -36,7 +35,6 @@ public record LossHandler(Supplier<ClusterImage> image) implements OwnHandler {
 
     @Override
     public CompletionStage<List<PossibleLoss>> describe(Rights rights, Map<String, String> parameters) {
-        requireLevel();
         return CompletableFuture.completedFuture(PossibleLoss.visibleIn(
                 image.get(),
                 rights.hasOnCluster(AclOperation.ALTER),
@@ -45,7 +43,6 @@ public record LossHandler(Supplier<ClusterImage> image) implements OwnHandler {
 
     @Override
     public QuorumCommand order(Rights rights, String client, String verb, String value) {
-        requireLevel();
         Matcher words = ORDER.matcher(value);
         if (!verb.equals(OwnResource.DISMISS) || !words.matches()) {
             throw Errors.INVALID_REQUEST.exception(OwnResource.LOSS + " takes dismiss=INDEX [TOPIC [PARTITION]]");
@@ -55,12 +52,5 @@ public record LossHandler(Supplier<ClusterImage> image) implements OwnHandler {
                 words.group(3) == null ? -1 : Integer.parseInt(words.group(3)),
                 Long.parseLong(words.group(1)),
                 client);
-    }
-
-    private void requireLevel() {
-        String tooOld = MetadataLevel.lossProblem(image.get().level());
-        if (tooOld != null) {
-            throw Errors.INVALID_REQUEST.exception(tooOld);
-        }
     }
 }

@@ -3,7 +3,6 @@ package io.tidemark.broker.api.admin;
 import io.tidemark.broker.api.OwnHandler;
 import io.tidemark.broker.security.access.Rights;
 import io.tidemark.model.metadata.ClusterImage;
-import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.Mirror;
 import io.tidemark.model.metadata.MirrorOrder;
 import io.tidemark.model.metadata.MirrorView;
@@ -16,7 +15,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.kafka.common.acl.AclOperation;
-import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;
 
 /**
@@ -24,14 +22,6 @@ import org.apache.kafka.common.resource.ResourceType;
  * controllers, and describes the mirrors and topics, so that the tool can choose its next order.
  */
 public record MirrorHandler(Supplier<ClusterImage> images, boolean hasStore) implements OwnHandler {
-    @Override
-    public void authorize(Rights rights, AclOperation operation) {
-        OwnHandler.super.authorize(rights, operation);
-        String tooOld = MetadataLevel.mirrorProblem(images.get().level());
-        if (tooOld != null && operation == AclOperation.ALTER) {
-            throw Errors.UNSUPPORTED_VERSION.exception(tooOld);
-        }
-    }
 
     /** A user who may give orders sees all topics, because a switch must name them all. */
     @Override

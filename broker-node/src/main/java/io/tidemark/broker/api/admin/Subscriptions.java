@@ -2,7 +2,6 @@ package io.tidemark.broker.api.admin;
 
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ConfigResource;
-import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.QuorumCommand.ConfigEdit;
 import java.util.List;
 import java.util.Map;
@@ -32,12 +31,8 @@ final class Subscriptions {
         return all;
     }
 
-    /** Returns NONE if the edits may go to the controllers. Those of an older version could not even read them. */
-    static ApiError refusal(String name, List<ConfigEdit> edits, int level) {
-        String tooOld = MetadataLevel.subscriptionProblem(level);
-        if (tooOld != null) {
-            return new ApiError(Errors.INVALID_REQUEST, tooOld);
-        }
+    /** Returns NONE if the edits may go to the controllers.  */
+    static ApiError refusal(String name, List<ConfigEdit> edits) {
         try {
             ClientMetricsConfigs.validate(
                     name,

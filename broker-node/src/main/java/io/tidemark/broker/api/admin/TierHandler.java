@@ -3,7 +3,6 @@ package io.tidemark.broker.api.admin;
 import io.tidemark.broker.api.OwnHandler;
 import io.tidemark.broker.security.access.Rights;
 import io.tidemark.model.metadata.ClusterImage;
-import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.OwnResource;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.TierView;
@@ -38,10 +37,6 @@ public record TierHandler(Supplier<ClusterImage> image, Function<Map<String, Str
 
     @Override
     public QuorumCommand order(Rights rights, String client, String verb, String value) {
-        String tooOld = MetadataLevel.tierProblem(image.get().level());
-        if (tooOld != null) {
-            throw Errors.UNSUPPORTED_VERSION.exception(tooOld);
-        }
         return JsonOrders.command(TierView.Order.class, OwnResource.TIER, verb, value, order -> {
             TierView.Adopt adopt = (TierView.Adopt) order;
             return new QuorumCommand.AdoptPointers(adopt.storeId(), adopt.partitions(), client);

@@ -4,14 +4,12 @@ import io.tidemark.broker.api.ApiHandler;
 import io.tidemark.broker.api.ClusterFeatures;
 import io.tidemark.broker.controllers.QuorumMembership;
 import io.tidemark.broker.net.Call;
-import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumReply;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
 import org.apache.kafka.common.requests.UpdateFeaturesRequest;
@@ -24,14 +22,11 @@ import org.apache.kafka.common.requests.UpdateFeaturesResponse;
  * invalid, none is changed.
  */
 final class UpdateFeaturesHandler implements ApiHandler {
-    private final Supplier<ClusterImage> image;
     private final QuorumRequest quorum;
     private final QuorumMembership members;
     private final ClusterFeatures features;
 
-    UpdateFeaturesHandler(
-            Supplier<ClusterImage> image, QuorumRequest quorum, QuorumMembership members, ClusterFeatures features) {
-        this.image = image;
+    UpdateFeaturesHandler(QuorumRequest quorum, QuorumMembership members, ClusterFeatures features) {
         this.features = features;
         this.quorum = quorum;
         this.members = members;
@@ -45,8 +40,7 @@ final class UpdateFeaturesHandler implements ApiHandler {
             if (update.feature().equals(MetadataLevel.FEATURE)) {
                 metadata = update;
             } else {
-                String problem = features.problemWith(
-                        update.feature(), update.versionLevel(), image.get().level());
+                String problem = features.problemWith(update.feature(), update.versionLevel());
                 if (problem != null) {
                     answer(call, new ApiError(Errors.INVALID_UPDATE_VERSION, problem));
                     return;
@@ -68,18 +62,16 @@ final class UpdateFeaturesHandler implements ApiHandler {
                 return;
             }
             List<Integer> silent = voters.keySet().stream()
-                    .filter(voter -> voters.get(voter) <= MetadataLevel.OLDEST)
+                    .filter(voter -> voters.get(voter) == 0)
                     .sorted()
                     .toList();
             if (!silent.isEmpty()) {
-                // One of them may be the active controller, and would not know the command.
                 answer(
                         call,
                         new ApiError(
                                 Errors.INVALID_UPDATE_VERSION,
                                 "controllers " + silent
-                                        + " did not report the metadata levels that they can read: they are down, or"
-                                        + " run an older version; start them with the new version first"));
+                                        + " did not report the metadata levels that they can read; start them"));
                 return;
             }
             QuorumCommand command = new QuorumCommand.FinalizeLevel(

@@ -3,7 +3,6 @@ package io.tidemark.broker.api.groups;
 import io.tidemark.broker.api.ApiHandler;
 import io.tidemark.broker.api.ClusterView;
 import io.tidemark.broker.coordinator.group.Groups;
-import io.tidemark.broker.coordinator.transaction.TransactionLevel;
 import io.tidemark.broker.net.Call;
 import io.tidemark.broker.security.access.Rights;
 import io.tidemark.model.metadata.ClusterImage;
@@ -38,39 +37,27 @@ final class FindCoordinatorHandler implements ApiHandler {
     private final Groups groups;
     private final Function<String, Optional<PartitionState>> transactions;
     private final Function<String, Optional<PartitionState>> shares;
-    private final TransactionLevel level;
 
     FindCoordinatorHandler(
             Supplier<ClusterImage> image,
             int brokerId,
             Groups groups,
             Function<String, Optional<PartitionState>> transactions,
-            Function<String, Optional<PartitionState>> shares,
-            TransactionLevel level) {
+            Function<String, Optional<PartitionState>> shares) {
         this.shares = shares;
         this.image = image;
         this.brokerId = brokerId;
         this.groups = groups;
         this.transactions = transactions;
-        this.level = level;
     }
 
     @Override
     public void handle(Call call) {
         FindCoordinatorRequestData request = ((FindCoordinatorRequest) call.body()).data();
-        if (request.keyType() == CoordinatorType.TRANSACTION.id() && !level.reached()) {
-            level.check().thenAccept(tooOld -> answer(call, request, tooOld));
-        } else {
-            answer(call, request, Optional.empty());
-        }
-    }
-
-    /** @param tooOld the reason why the cluster cannot have transactions (T1.5); no other answer has room for it */
-    private void answer(Call call, FindCoordinatorRequestData request, Optional<TransactionLevel.Refusal> tooOld) {
         ClusterView view = new ClusterView(image.get(), call.listenerName(), brokerId);
         FindCoordinatorResponseData response = new FindCoordinatorResponseData();
         if (call.body().version() < FIRST_WITH_MANY_KEYS) {
-            Coordinator found = find(request.keyType(), request.key(), view, call, tooOld);
+            Coordinator found = find(request.keyType(), request.key(), view, call);
             response.setErrorCode(found.errorCode())
                     .setErrorMessage(found.errorMessage())
                     .setNodeId(found.nodeId())
@@ -78,21 +65,16 @@ final class FindCoordinatorHandler implements ApiHandler {
                     .setPort(found.port());
         } else {
             for (String key : request.coordinatorKeys()) {
-                response.coordinators().add(find(request.keyType(), key, view, call, tooOld));
+                response.coordinators().add(find(request.keyType(), key, view, call));
             }
         }
         call.respond(new FindCoordinatorResponse(response));
     }
 
-    private Coordinator find(
-            byte type, String key, ClusterView view, Call call, Optional<TransactionLevel.Refusal> tooOld) {
+    private Coordinator find(byte type, String key, ClusterView view, Call call) {
         Errors refusal = refusal(type, key, call.rights());
         if (refusal != Errors.NONE) {
             return none(key, refusal);
-        }
-        if (tooOld.isPresent()) {
-            return none(key, Errors.forCode(tooOld.get().error().clientCode()))
-                    .setErrorMessage(tooOld.get().message());
         }
         Optional<PartitionState> partition;
         try {

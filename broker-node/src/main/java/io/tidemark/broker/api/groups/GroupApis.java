@@ -5,7 +5,6 @@ import io.tidemark.broker.api.ApiHandler;
 import io.tidemark.broker.api.ClientPatterns;
 import io.tidemark.broker.coordinator.group.GroupDemand;
 import io.tidemark.broker.coordinator.group.Groups;
-import io.tidemark.broker.coordinator.transaction.TransactionLevel;
 import io.tidemark.broker.net.Call;
 import io.tidemark.broker.security.access.Rights;
 import io.tidemark.model.metadata.ClusterImage;
@@ -57,13 +56,12 @@ public final class GroupApis {
             int brokerId,
             Groups groups,
             Function<String, Optional<PartitionState>> transactions,
-            Function<String, Optional<PartitionState>> shares,
-            TransactionLevel level) {
+            Function<String, Optional<PartitionState>> shares) {
         GroupApis handlers = new GroupApis(groups);
         NamedGroups named = new NamedGroups(handlers.calls);
         return apis.register(
                         ApiKeys.FIND_COORDINATOR,
-                        new FindCoordinatorHandler(image, brokerId, groups, transactions, shares, level))
+                        new FindCoordinatorHandler(image, brokerId, groups, transactions, shares))
                 .register(ApiKeys.JOIN_GROUP, handlers::join)
                 .register(ApiKeys.SYNC_GROUP, handlers::sync)
                 .register(ApiKeys.HEARTBEAT, handlers::heartbeat)

@@ -66,7 +66,7 @@ public final class ShareGroupApis {
      */
     private ApiHandler ifOffered(ApiHandler handler) {
         return call -> {
-            String reason = shares.refusal();
+            String reason = shares.settings().refusal();
             if (reason == null) {
                 handler.handle(call);
                 return;
@@ -81,8 +81,7 @@ public final class ShareGroupApis {
     private void state(Call call, ShareStates states, String listener) {
         if (!call.listenerName().equals(listener)) {
             refuse(call, Errors.CLUSTER_AUTHORIZATION_FAILED);
-        } else if (shares.refusal() != null) {
-            // The sender may have seen the new metadata level first.
+        } else if (shares.settings().refusal() != null) {
             refuse(call, Errors.COORDINATOR_NOT_AVAILABLE);
         } else {
             GroupCalls.respond(call, states.local().serve(call.body()));

@@ -26,7 +26,7 @@ public record ShareHandler(Queues queues, ShareSessions sessions, int maxBytes) 
     @Override
     public void handle(Call call) {
         ShareContext context = queues.context();
-        String off = context.refusal();
+        String off = context.settings().refusal();
         if (off != null) {
             refuse(call, Errors.UNSUPPORTED_VERSION, off);
             return;

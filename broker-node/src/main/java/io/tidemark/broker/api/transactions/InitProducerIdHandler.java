@@ -9,6 +9,7 @@ import io.tidemark.broker.core.transaction.Producer;
 import io.tidemark.broker.core.transaction.Request;
 import io.tidemark.broker.net.Call;
 import io.tidemark.broker.partition.ProducerRoom;
+import io.tidemark.model.metadata.CopyState;
 import io.tidemark.model.metadata.ErrorCode;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -79,7 +80,7 @@ public final class InitProducerIdHandler implements ApiHandler {
                             named,
                             request.transactionTimeoutMs(),
                             call.connectionId(),
-                            ids.lowestId(),
+                            CopyState.FIRST_UNIQUE_PRODUCER_ID,
                             room.admitsNewProducer()),
                     answer -> respond(call, answer.error(), answer.producer()));
         } else if (named.equals(Producer.NONE) && !room.admitsNewProducer()) {

@@ -5,17 +5,12 @@ import io.tidemark.broker.api.Gather;
 import io.tidemark.broker.coordinator.transaction.BrokerTags;
 import io.tidemark.broker.coordinator.transaction.LocalMarkers;
 import io.tidemark.broker.coordinator.transaction.TransactionContext;
-import io.tidemark.broker.coordinator.transaction.TransactionLevel;
 import io.tidemark.broker.core.transaction.Marker;
 import io.tidemark.broker.core.transaction.Producer;
 import io.tidemark.broker.net.Call;
 import io.tidemark.broker.partition.TransactionWrites;
-import io.tidemark.broker.partition.loop.PartitionLoop;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.TopicState;
-import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.WriteTxnMarkersRequestData.WritableTxnMarker;
 import org.apache.kafka.common.message.WriteTxnMarkersRequestData.WritableTxnMarkerTopic;
@@ -41,46 +36,13 @@ final class WriteMarkersHandler implements ApiHandler {
 
     @Override
     public void handle(Call call) {
-        if (context.level().reached()
-                || mayComeFromCoordinator(call)
-                        && markersOf(call).stream().allMatch(asked -> BrokerTags.Delivery.of(asked) != null)) {
-            write(call);
-            return;
-        }
-        // T1.5: an administrator's marker may be the first trace of transactions in a log.
-        PartitionLoop home = context.partitions().loop(call.loopIndex());
-        CompletableFuture<Optional<TransactionLevel.Refusal>> raised =
-                context.level().raise().toCompletableFuture();
-        if (call.onWorker()) {
-            raised.join(); // X22: the markers of a large request are passed on by this worker.
-        }
-        raised.thenAccept(refusal -> {
-            if (refusal.isEmpty() && call.onWorker()) {
-                write(call);
-            } else if (refusal.isEmpty()) {
-                home.execute(() -> write(call));
-            } else {
-                Errors error = Errors.forCode(refusal.get().error().clientCode());
-                call.respond(call.body().getErrorResponse(0, error.exception()));
-            }
-        });
-    }
-
-    private static List<WritableTxnMarker> markersOf(Call call) {
-        return ((WriteTxnMarkersRequest) call.body()).data().markers();
-    }
-
-    private boolean mayComeFromCoordinator(Call call) {
-        return call.listenerName().equals(context.listener())
-                && call.rights().hasOnCluster(AclOperation.CLUSTER_ACTION);
-    }
-
-    private void write(Call call) {
         WriteTxnMarkersResponseData response = new WriteTxnMarkersResponseData();
         Gather gather =
                 Gather.of(context.partitions(), call, () -> call.respond(new WriteTxnMarkersResponse(response)));
-        boolean betweenBrokers = mayComeFromCoordinator(call);
-        for (WritableTxnMarker asked : markersOf(call)) {
+        boolean betweenBrokers = call.listenerName().equals(context.listener())
+                && call.rights().hasOnCluster(AclOperation.CLUSTER_ACTION);
+        for (WritableTxnMarker asked :
+                ((WriteTxnMarkersRequest) call.body()).data().markers()) {
             WritableTxnMarkerResult result = new WritableTxnMarkerResult().setProducerId(asked.producerId());
             response.markers().add(result);
             BrokerTags.Delivery delivery = betweenBrokers ? BrokerTags.Delivery.of(asked) : null;

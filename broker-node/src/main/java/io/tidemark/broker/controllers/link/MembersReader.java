@@ -7,7 +7,6 @@ import io.tidemark.model.codec.ClockCodec;
 import io.tidemark.model.codec.QueryCodec;
 import io.tidemark.model.codec.UnreadableException;
 import io.tidemark.model.metadata.ClusterImage;
-import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.QuorumQuery;
 import io.tidemark.model.metadata.QuorumQuery.Members;
 import io.tidemark.model.metadata.QuorumQuery.MembersAnswer;
@@ -107,14 +106,7 @@ final class MembersReader implements AutoCloseable {
             }
             try {
                 byte[] answer = reply.getMessage().getContent().toByteArray();
-                QuorumQuery.HistoryAnswer history = QueryCodec.decodeHistory(answer);
-                if (history.entries().isEmpty() && history.committed() >= index) {
-                    // A controller of an older version counts entries as committed that arrived after it read its
-                    // files.
-                    askAgain(index, result, deadlineNanos);
-                } else {
-                    result.complete(EntryAt.of(index, history));
-                }
+                result.complete(EntryAt.of(index, QueryCodec.decodeHistory(answer)));
             } catch (QueryCodec.QueryFailedException e) {
                 // Too many brokers ask at the same time, as they do after an election, or the controller cannot read
                 // its files.
@@ -199,10 +191,7 @@ final class MembersReader implements AutoCloseable {
                     ? 0
                     : QueryCodec.decodeLevels(reply.getMessage().getContent().toByteArray())
                             .latest();
-        } catch (QueryCodec.QueryFailedException e) {
-            // Only controllers of the oldest level do not know the query.
-            return MetadataLevel.OLDEST;
-        } catch (UnreadableException e) {
+        } catch (QueryCodec.QueryFailedException | UnreadableException e) {
             return 0;
         }
     }

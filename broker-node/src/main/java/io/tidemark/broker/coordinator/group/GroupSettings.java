@@ -5,7 +5,6 @@ import io.tidemark.config.Key;
 import io.tidemark.config.NodeRole;
 import io.tidemark.model.TrustedTime;
 import io.tidemark.model.metadata.ClusterImage;
-import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.QuorumCommand;
 import java.util.List;
 import java.util.Map;
@@ -79,12 +78,11 @@ public final class GroupSettings {
         return retention;
     }
 
-    /** Q1.5: says why this broker serves no streams groups at that metadata level; empty if it does. */
-    Optional<String> streamsRefusal(int level) {
-        if (!streamsProtocol) {
-            return Optional.of("streams groups are turned off: add streams to " + PROTOCOLS + " of the brokers");
-        }
-        return Optional.ofNullable(MetadataLevel.streamsProblem(level));
+    /** Q1.5: says why this broker serves no streams groups ; empty if it does. */
+    Optional<String> streamsRefusal() {
+        return streamsProtocol
+                ? Optional.empty()
+                : Optional.of("streams groups are turned off: add streams to " + PROTOCOLS + " of the brokers");
     }
 
     /** True if groups may use the consumer protocol. */

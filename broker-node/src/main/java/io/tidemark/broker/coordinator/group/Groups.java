@@ -170,9 +170,9 @@ public final class Groups implements AutoCloseable {
         return settings.consumerProtocol();
     }
 
-    /** Says why this broker serves no streams groups now; empty if it does. */
+    /** Says why this broker serves no streams groups; empty if it does. */
     public Optional<String> streamsRefusal() {
-        return settings.streamsRefusal(image.get().level());
+        return settings.streamsRefusal();
     }
 
     public SavedOffsets savedOffsets() {

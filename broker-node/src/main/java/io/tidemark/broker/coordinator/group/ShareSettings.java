@@ -2,7 +2,6 @@ package io.tidemark.broker.coordinator.group;
 
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.DefaultReplicas;
-import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.QuorumCommand;
 import java.util.HashMap;
 import java.util.List;
@@ -69,11 +68,9 @@ public final class ShareSettings {
         return version;
     }
 
-    /** Says why this broker serves no share groups at that metadata level; null if it does (Q2.8). */
-    public String refusal(int level) {
-        return version == 0
-                ? "share groups are turned off: remove " + VERSION + "=0 from the brokers' files"
-                : MetadataLevel.shareProblem(level);
+    /** Says why this broker serves no share groups ; null if it does (Q2.8). */
+    public String refusal() {
+        return version == 0 ? "share groups are turned off: remove " + VERSION + "=0 from the brokers' files" : null;
     }
 
     public ShareGroupConfig limits() {

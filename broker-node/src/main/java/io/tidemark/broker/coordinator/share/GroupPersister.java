@@ -9,7 +9,6 @@ import io.tidemark.broker.core.share.ShareMemory;
 import io.tidemark.broker.core.share.Stamp;
 import io.tidemark.broker.partition.loop.PartitionLoop;
 import io.tidemark.model.metadata.ClusterImage;
-import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.node.MonoClock;
 import java.time.Duration;
@@ -152,7 +151,7 @@ public final class GroupPersister implements Persister {
     private StateStep stamp(StateKey key, int stateEpoch, long start, PeerOutcome initialized) {
         ClusterImage image = context.image().get();
         PartitionState partition = image.partition(key.id());
-        if (start <= 0 || partition == null || image.level() < MetadataLevel.STAMPED_SHARE_STATES) {
+        if (start <= 0 || partition == null) {
             return new Done(initialized);
         }
         ShareEffect.Write write = new ShareEffect.Write(new ShareMemory(start, List.of()), 0);

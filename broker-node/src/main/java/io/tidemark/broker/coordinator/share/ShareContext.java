@@ -23,9 +23,4 @@ public record ShareContext(
         QuorumPort quorum,
         QuorumPort policed,
         SharePeers peers,
-        LongSupplier wallClock) {
-    /** Says why this broker serves no share groups now; null if it does (Q2.8). */
-    public String refusal() {
-        return settings.refusal(image.get().level());
-    }
-}
+        LongSupplier wallClock) {}

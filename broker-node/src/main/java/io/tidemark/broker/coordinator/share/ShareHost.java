@@ -175,7 +175,7 @@ final class ShareHost implements MarkListener, Watcher, ShareLoad.Receiver {
     }
 
     private void write(ShareEffect.Write write) {
-        long end = place.stampsState() ? write.memory().end() : 0;
+        long end = write.memory().end();
         place.askCoordinator(place.writeRequest(core.stateEpoch(), write, stampedEnd), outcome -> {
             stampedEnd = outcome.succeeded() ? Math.max(stampedEnd, end) : stampedEnd;
             written(outcome);

@@ -78,7 +78,7 @@ final class ShareLoad {
         } else if (stored.end() > knownEnd) {
             // A lost marker lowers the last stable offset, but the records below the loss stay finished.
             offset(OffsetQuery.Bound.LATEST, false, latest -> rewind(Math.min(latest, knownEnd)));
-        } else if (stamp.isNone() && place.stampsState()) {
+        } else if (stamp.isNone()) {
             write(stored, loaded);
         } else {
             loaded.run();
@@ -132,13 +132,7 @@ final class ShareLoad {
                 stored.end(),
                 end);
         ShareMemory kept = stored.below(end);
-        if (place.replacesState()) {
-            place.askCoordinator(StateReplacement.mark(writeRequest(kept), stored.end()), ifWritten(this::start));
-        } else {
-            // A coordinator of release 0.4 can only erase all runs. A failure before the second call forgets them.
-            place.askCoordinator(
-                    place.key().initialize(stateEpoch, kept.start()), ifWritten(() -> write(kept, this::start)));
-        }
+        place.askCoordinator(StateReplacement.mark(writeRequest(kept), stored.end()), ifWritten(this::start));
     }
 
     private void write(ShareMemory memory, Runnable then) {

@@ -10,7 +10,6 @@ import io.tidemark.broker.partition.loop.PartitionLoop;
 import io.tidemark.broker.storage.io.AbortedTransaction;
 import io.tidemark.broker.storage.log.FileSlice;
 import io.tidemark.model.metadata.ErrorCode;
-import io.tidemark.model.metadata.MetadataLevel;
 import java.util.List;
 import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.Errors;
@@ -60,22 +59,10 @@ record SharePlace(
         states.ask(loop, SharePeers.Lane.STATE, key, request, then);
     }
 
-    /** True if the stored state gets a {@link Stamp} (Q4.16). */
-    boolean stampsState() {
-        return context.image().get().level() >= MetadataLevel.STAMPED_SHARE_STATES;
-    }
-
-    /** True if every coordinator knows the {@link StateReplacement}. */
-    boolean replacesState() {
-        return context.image().get().level() >= MetadataLevel.REPLACED_SHARE_STATES;
-    }
-
     /** @param stampedEnd the stored stamp has the epochs that end at or below this offset; 0 to write them all */
     AbstractRequest writeRequest(int stateEpoch, ShareEffect.Write write, long stampedEnd) {
-        Stamp stamp = stampsState()
-                ? Stamp.of(
-                        partition.replica().epochs(), stampedEnd, write.memory().end())
-                : Stamp.NONE;
+        Stamp stamp = Stamp.of(
+                partition.replica().epochs(), stampedEnd, write.memory().end());
         return key.write(currentEpoch(), stateEpoch, write, stamp);
     }
 

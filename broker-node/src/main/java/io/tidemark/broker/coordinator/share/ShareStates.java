@@ -28,7 +28,7 @@ public final class ShareStates {
      */
     public Optional<PartitionState> partitionOf(String key) {
         int hash = SharePartitionKey.getInstance(key).asCoordinatorKey().hashCode();
-        return context.refusal() == null ? local.partitionOf(hash) : Optional.empty();
+        return context.settings().refusal() == null ? local.partitionOf(hash) : Optional.empty();
     }
 
     /** False if no share group was ever used in the cluster. */

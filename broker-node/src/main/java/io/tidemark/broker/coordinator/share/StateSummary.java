@@ -5,7 +5,6 @@ import io.tidemark.broker.core.share.Stamp;
 import io.tidemark.broker.core.share.StampComparison;
 import io.tidemark.model.EpochAndOffset;
 import io.tidemark.model.metadata.ClusterImage;
-import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.PartitionState;
 import java.util.List;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetForLeaderPartition;
@@ -52,7 +51,7 @@ final class StateSummary {
         summary = outcome;
         row = StateKey.summaryIn(outcome);
         ClusterImage image = context.image().get();
-        if (row.startOffset() < 0 || image.level() < MetadataLevel.STAMPED_SHARE_STATES || !key.isIn(image)) {
+        if (row.startOffset() < 0 || !key.isIn(image)) {
             return new StateStep.Done(summary);
         }
         topic = image.topic(key.id().topicId()).name();

@@ -31,7 +31,6 @@ import java.util.function.LongFunction;
  */
 public final class CoordinatorHost implements MarkListener {
     private static final long LOOK_AGAIN_MS = 100;
-    private static final long RAISE_AGAIN_MS = 2_000;
 
     private final TransactionContext context;
     private final PartitionLoop loop;
@@ -40,7 +39,6 @@ public final class CoordinatorHost implements MarkListener {
     private final int epoch;
     private final CoordinatorLoad loader;
     private final EarliestTimer timer;
-    private final EarliestTimer levelTimer;
     private final EarliestTimer waitTimer;
     private final Map<Long, Consumer<Answer>> requests = new HashMap<>();
 
@@ -67,7 +65,6 @@ public final class CoordinatorHost implements MarkListener {
         this.epoch = image.partition(partition.id()).leaderEpoch();
         this.loader = new CoordinatorLoad(context, loop, partition, epoch, this::loaded);
         this.timer = new EarliestTimer(loop, () -> tell(new CoordinatorEvent.Tick()));
-        this.levelTimer = new EarliestTimer(loop, this::requireLevel);
         this.waitTimer = new EarliestTimer(loop, () -> metadata(this.image));
     }
 
@@ -174,15 +171,7 @@ public final class CoordinatorHost implements MarkListener {
     @Override
     public void reached(long offset) {
         highWatermark = offset;
-        requireLevel();
         tell(new CoordinatorEvent.HighWatermarkMoved(offset));
-    }
-
-    /** T1.5: records in the log show that an earlier version has served transactions, perhaps below their level. */
-    private void requireLevel() {
-        if (highWatermark > 0 && !retired && !context.level().require()) {
-            levelTimer.noLaterThan(loop.now().ms() + RAISE_AGAIN_MS);
-        }
     }
 
     @Override
@@ -191,7 +180,6 @@ public final class CoordinatorHost implements MarkListener {
         retired = true;
         coordinator = null;
         timer.cancel();
-        levelTimer.cancel();
         waitTimer.cancel();
         if (former != null) {
             former.step(loop.now(), context.wallTime(), new CoordinatorEvent.Resigned())
@@ -238,8 +226,7 @@ public final class CoordinatorHost implements MarkListener {
 
     private void append(List<StateRecord> records) {
         long offset = records.get(0).offset();
-        int level = context.image().get().level();
-        for (ByteBuffer batch : StateCodec.batches(records, context.wallClock().getAsLong(), level)) {
+        for (ByteBuffer batch : StateCodec.batches(records, context.wallClock().getAsLong())) {
             int count = BatchHeader.read(batch, batch.position()).count();
             partition.coordinator().appendDecided(batch, offset, epoch);
             offset += count;

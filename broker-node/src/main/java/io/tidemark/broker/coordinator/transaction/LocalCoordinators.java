@@ -66,11 +66,6 @@ final class LocalCoordinators {
             then.accept(Answer.undecided(ErrorCode.INVALID_REQUEST));
             return;
         }
-        if (context.waitsForLevel(request)) {
-            // The client looks for its coordinator again, and that answer can name the nodes that are too old.
-            then.accept(Answer.undecided(ErrorCode.COORDINATOR_NOT_AVAILABLE));
-            return;
-        }
         visit(context.partitionOf(request), host -> host.submit(request, then), () -> then.accept(ELSEWHERE));
     }
 

@@ -70,9 +70,6 @@ final class LoopLinks implements TransactionLinks {
         if (!LocalCoordinators.isValid(request)) {
             // No coordinator would accept the id, and a request might not hold it.
             then.accept(new Answer(ErrorCode.INVALID_REQUEST, Producer.NONE, Integer.MAX_VALUE));
-        } else if (context.waitsForLevel(request)) {
-            // The coordinator may run a version that does not check the level.
-            then.accept(UNAVAILABLE);
         } else if (partition == null) {
             // The topic may have been deleted. Only a new coordinator can tell that its transactions are over.
             context.createStateTopic().accept(context.image().get());

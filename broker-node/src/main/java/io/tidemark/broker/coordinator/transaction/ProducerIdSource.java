@@ -1,8 +1,6 @@
 package io.tidemark.broker.coordinator.transaction;
 
 import io.tidemark.broker.controllers.QuorumPort;
-import io.tidemark.model.metadata.ClusterImage;
-import io.tidemark.model.metadata.CopyState;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumReply;
 import java.util.ArrayDeque;
@@ -14,7 +12,6 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 
 /**
  * Supplies unique producer ids, from blocks that the controllers allocate to this broker. Requests the next block when
@@ -28,7 +25,6 @@ public final class ProducerIdSource {
     private final QuorumPort quorum;
     private final int brokerId;
     private final LongSupplier brokerEpoch;
-    private final Supplier<ClusterImage> image;
     private final Queue<CompletableFuture<Long>> waiting = new ArrayDeque<>();
     /** The ids that a coordinator has passed over, by the partition of the coordinator that can use them. */
     private final Map<Integer, Queue<Long>> spare = new HashMap<>();
@@ -40,16 +36,10 @@ public final class ProducerIdSource {
     private boolean asking;
 
     /** @param brokerEpoch returns the epoch of the registration, -1 before it */
-    public ProducerIdSource(QuorumPort quorum, int brokerId, LongSupplier brokerEpoch, Supplier<ClusterImage> image) {
+    public ProducerIdSource(QuorumPort quorum, int brokerId, LongSupplier brokerEpoch) {
         this.quorum = quorum;
         this.brokerId = brokerId;
         this.brokerEpoch = brokerEpoch;
-        this.image = image;
-    }
-
-    /** Returns the lowest id that a producer may get now. Blocks from below the level of backups are dropped (M21). */
-    public long lowestId() {
-        return CopyState.lowestProducerId(image.get().level());
     }
 
     /** Returns the next id. Fails if the controllers allocate no block; the next call requests one again. */
@@ -96,7 +86,7 @@ public final class ProducerIdSource {
     private synchronized Long takeSpare(int partition, int partitions) {
         Queue<Long> ids = spare.getOrDefault(partition, new ArrayDeque<>(0));
         // The topic may have been created again with another number of partitions.
-        ids.removeIf(id -> id % partitions != partition || id < lowestId());
+        ids.removeIf(id -> id % partitions != partition);
         return ids.poll();
     }
 
@@ -108,9 +98,6 @@ public final class ProducerIdSource {
     }
 
     private boolean available() {
-        long lowest = lowestId();
-        next = next < lowest ? end : next;
-        nextBlock = nextBlock < lowest ? nextBlockEnd : nextBlock;
         if (next == end && nextBlock < nextBlockEnd) {
             next = nextBlock;
             end = nextBlockEnd;

@@ -8,7 +8,6 @@ import io.tidemark.broker.core.transaction.TransactionPartition;
 import io.tidemark.broker.core.transaction.TransactionState;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
-import io.tidemark.model.metadata.MetadataLevel;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -47,11 +46,8 @@ final class StateCodec {
 
     private StateCodec() {}
 
-    /**
-     * Returns batches with these records, in order, for a cluster of that metadata level. Their base offsets are not
-     * set.
-     */
-    static List<ByteBuffer> batches(List<StateRecord> records, long timestampMs, int level) {
+    /** Returns batches with these records, in order. Their base offsets are not set. */
+    static List<ByteBuffer> batches(List<StateRecord> records, long timestampMs) {
         List<ByteBuffer> batches = new ArrayList<>(1);
         List<SimpleRecord> batch = new ArrayList<>();
         int bytes = 0;
@@ -64,7 +60,7 @@ final class StateCodec {
             byte[] key = keyOf(record.id());
             byte[] value = record.transaction() == null
                     ? null
-                    : MessageUtil.toVersionPrefixedBytes(VALUE_VERSION, valueOf(record, level));
+                    : MessageUtil.toVersionPrefixedBytes(VALUE_VERSION, valueOf(record));
             batch.add(new SimpleRecord(timestampMs, key, value));
             bytes += key.length + (value == null ? 0 : value.length);
         }
@@ -77,7 +73,7 @@ final class StateCodec {
                 .buffer();
     }
 
-    private static TransactionLogValue valueOf(StateRecord record, int level) {
+    private static TransactionLogValue valueOf(StateRecord record) {
         Transaction transaction = record.transaction();
         Producer producer = transaction.producer();
         Producer previous = transaction.previous();
@@ -96,7 +92,7 @@ final class StateCodec {
         if (previous.epoch() != Producer.NO_EPOCH) {
             BrokerTags.addPreviousEpoch(value, previous.epoch());
         }
-        if (record.idAfterLoss() != StateRecord.NO_LOSS && level >= MetadataLevel.LASTING_LOSS) {
+        if (record.idAfterLoss() != StateRecord.NO_LOSS) {
             BrokerTags.addIdAfterLoss(value, record.idAfterLoss());
         }
         return value;

@@ -39,7 +39,6 @@ public record TransactionContext(
         Supplier<ClusterImage> image,
         Partitions partitions,
         ProducerIdSource producerIds,
-        TransactionLevel level,
         Consumer<ClusterImage> createStateTopic,
         GroupMarkers groups,
         BiFunction<PartitionLoop, Endpoint, PeerLink> peers,
@@ -78,14 +77,6 @@ public record TransactionContext(
         return topic == null || topic.partitions().isEmpty()
                 ? null
                 : topic.partition(Math.floorMod(number, topic.partitions().size()));
-    }
-
-    /**
-     * T1.5: true if the request would begin or extend a transaction, and the metadata level is too low for that. Starts
-     * to raise the level then. Transactions that an earlier version has begun can always end.
-     */
-    boolean waitsForLevel(Request request) {
-        return !(request instanceof Request.End || request instanceof Request.Inquire) && !level.require();
     }
 
     TransactionSettings settingsOfCoordinator() {

@@ -11,8 +11,6 @@ import io.tidemark.model.metadata.MirroredTopic;
  * @param caughtUpMs the wall-clock time at which the topic last had all records of the source
  * @param caughtUpEnd the offset that the partition had reached by that time
  * @param tombstonesMs the delete.retention.ms of a compacted topic; {@link #NOT_COMPACTED} for any other
- * @param compares true if a late copy may go on across a gap, and then compare itself with the source ({@link Doubt}).
- *     False while a broker of 0.4 may become the leader, because it would not finish the comparison
  * @param earlier the losses that earlier leaders of the partition have found
  * @param takeoverEpoch the leader epoch in which the source took over from this partition; -1 without a rejoin
  */
@@ -22,7 +20,6 @@ public record CopyTerms(
         long caughtUpMs,
         long caughtUpEnd,
         long tombstonesMs,
-        boolean compares,
         MirroredTopic.Finding earlier,
         int takeoverEpoch) {
     public static final long NOT_COMPACTED = -1;

@@ -93,7 +93,7 @@ public final class MirrorCopy {
         this.start = new SourceStart(limits.believeStartMs());
         this.openStretch = new OpenStretch(wallMs);
         long noted = Math.max(replica.logStart(), terms.caughtUpEnd());
-        if (terms.compares() && terms.late(wallMs) && replica.stagedEnd() > noted) {
+        if (terms.late(wallMs) && replica.stagedEnd() > noted) {
             // Only a copy that has never caught up with records passes a gap inside a transaction.
             doubt.probe(noted, replica.stagedEnd(), terms.caughtUpEnd() > 0 ? Doubt.NEVER : noted);
         }
@@ -321,7 +321,7 @@ public final class MirrorCopy {
             return true;
         }
         // A copy that has caught up may have readers, who would take a later marker for that of the open transaction.
-        if (!terms.compares() || terms.hasLost(at) || (terms.caughtUpEnd() > 0 && hasOpenTransaction.getAsBoolean())) {
+        if (terms.hasLost(at) || (terms.caughtUpEnd() > 0 && hasOpenTransaction.getAsBoolean())) {
             stopAsLate(at, nowMs);
             return false;
         }

@@ -105,7 +105,7 @@ public final class ChartCopies {
             for (ChartFrame frame : missing) {
                 portion.add(frame);
                 bytes.writeBytes(frame.encode());
-                // A broker of 0.3 refuses every request, so one frame is enough for a retry.
+                // After a failure, one frame is enough to learn whether the broker answers again.
                 if (failed || bytes.size() > PORTION_BYTES) {
                     break;
                 }

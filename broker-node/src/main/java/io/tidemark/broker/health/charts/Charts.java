@@ -30,13 +30,9 @@ public final class Charts {
 
     /**
      * @param first and {@code second}: the {@link ChartLines} of the broker that answers
-     * @param copies the lines of other brokers, by id; a broker of 0.3 neither sends nor reads them
+     * @param copies the lines of other brokers, by id
      */
-    public record Answer(List<Float> first, List<Float> second, Map<Integer, ChartLines> copies) {
-        public Answer {
-            copies = Objects.requireNonNullElse(copies, Map.of());
-        }
-    }
+    public record Answer(List<Float> first, List<Float> second, Map<Integer, ChartLines> copies) {}
 
     private final int brokerId;
     private final Rings own = new Rings();

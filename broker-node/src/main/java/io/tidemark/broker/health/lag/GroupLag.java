@@ -40,7 +40,7 @@ public record GroupLag(String id, String type, String state, boolean known, List
         }
     }
 
-    /** @param worst the partition that most needs attention; null from a broker of version 0.3 */
+    /** @param worst the partition that most needs attention */
     public record OfTopic(String topic, Sum sum, List<OfPartition> partitions, OfPartition worst) {
         static OfTopic of(String topic, List<OfPartition> partitions) {
             return new OfTopic(

@@ -34,8 +34,7 @@ public record UnreadQuery(List<Topic> topics) {
      * @param stamp while the leader has the same stamp, compaction has not removed the record
      * @param hold names the transaction at the last stable offset, if the search has ended there or behind it
      * @param lost the deleted offsets that no search had passed, so without a marker at which the group has finished
-     * @param producer the producer id of the transaction at the last stable offset; null if none is open, and from a
-     *     leader of version 0.3
+     * @param producer the producer id of the transaction at the last stable offset; null if none is open
      */
     @JsonFormat(shape = JsonFormat.Shape.ARRAY)
     record Finding(

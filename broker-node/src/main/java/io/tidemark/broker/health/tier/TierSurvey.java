@@ -6,7 +6,6 @@ import io.tidemark.broker.net.relay.QuestionId;
 import io.tidemark.broker.net.relay.Relay;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.ClusterImage;
-import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.TierView;
 import io.tidemark.model.metadata.Tiering;
@@ -44,10 +43,9 @@ public record TierSurvey(String store, String clusterId, Supplier<ClusterImage> 
 
     /** @param parameters {@code topic} and {@code partition} select, and {@code leaders=false} asks no broker */
     public CompletableFuture<TierView> view(Map<String, String> parameters) {
-        CompletableFuture<Map<Integer, Optional<Answer>>> answers =
-                "false".equals(parameters.get("leaders")) || image.get().level() < MetadataLevel.TIER
-                        ? CompletableFuture.completedFuture(Map.of())
-                        : relay.survey(QUESTION, "", PATIENCE_MS, workers);
+        CompletableFuture<Map<Integer, Optional<Answer>>> answers = "false".equals(parameters.get("leaders"))
+                ? CompletableFuture.completedFuture(Map.of())
+                : relay.survey(QUESTION, "", PATIENCE_MS, workers);
         return answers.thenApplyAsync(all -> joined(parameters, all), workers);
     }
 

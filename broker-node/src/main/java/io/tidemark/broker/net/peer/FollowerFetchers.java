@@ -104,7 +104,7 @@ public final class FollowerFetchers implements LoopFetchers {
     @Override
     public void askLeaderOffsets(FollowingPartition partition, int leaderEpoch) {
         if (shared != null) {
-            shared.askOffsets(partition, leaderEpoch, image.get().level());
+            shared.askOffsets(partition, leaderEpoch);
         } else {
             loop.post(() -> askLeaderOffsets(partition, leaderEpoch));
         }

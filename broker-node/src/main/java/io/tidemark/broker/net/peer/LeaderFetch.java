@@ -470,9 +470,9 @@ final class LeaderFetch {
     }
 
     /** Asks the leader for the start and end of its log (R6.35); the partition receives the outcome. */
-    void askOffsets(FollowingPartition partition, int leaderEpoch, int level) {
+    void askOffsets(FollowingPartition partition, int leaderEpoch) {
         if (connect(loop.now().ms())) {
-            new LeaderOffsets(loop, settings.brokerId(), connection, partition, leaderEpoch, level).ask();
+            new LeaderOffsets(loop, settings.brokerId(), connection, partition, leaderEpoch).ask();
         } else {
             partition.heard(new ReplicaEvent.FetchFailed(leaderEpoch));
         }

@@ -51,10 +51,10 @@ final class LeaderFetches {
         }
     }
 
-    void askOffsets(FollowingPartition partition, int leaderEpoch, int level) {
+    void askOffsets(FollowingPartition partition, int leaderEpoch) {
         LeaderFetch fetch = following.get(partition);
         if (fetch != null) {
-            fetch.askOffsets(partition, leaderEpoch, level);
+            fetch.askOffsets(partition, leaderEpoch);
         }
     }
 

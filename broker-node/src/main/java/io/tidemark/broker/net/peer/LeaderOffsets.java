@@ -4,7 +4,6 @@ import io.tidemark.broker.core.replica.ReplicaEvent;
 import io.tidemark.broker.partition.FollowingPartition;
 import io.tidemark.broker.partition.loop.PartitionLoop;
 import io.tidemark.model.metadata.HiddenName;
-import io.tidemark.model.metadata.MetadataLevel;
 import java.util.List;
 import java.util.function.LongConsumer;
 import org.apache.kafka.common.IsolationLevel;
@@ -15,8 +14,7 @@ import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.common.requests.ListOffsetsResponse;
 
 /** Asks a leader for the start and end of its log, for a follower whose fetch offset is out of range there (R6.35). */
-record LeaderOffsets(
-        PartitionLoop loop, int brokerId, PeerLink connection, FollowingPartition partition, int epoch, int level) {
+record LeaderOffsets(PartitionLoop loop, int brokerId, PeerLink connection, FollowingPartition partition, int epoch) {
     private static final short VERSION = 9;
 
     /** Asks for the end first: records below a log start that is read later still existed when the end was read. */
@@ -31,10 +29,7 @@ record LeaderOffsets(
     private void ask(long timestamp, LongConsumer then) {
         ListOffsetsRequestData.ListOffsetsTopic topic = new ListOffsetsRequestData.ListOffsetsTopic()
                 // The request has no topic id, and at the leader the name may belong to another topic by now.
-                .setName(
-                        level >= MetadataLevel.UNDO
-                                ? HiddenName.of(partition.id().topicId())
-                                : partition.name().topic())
+                .setName(HiddenName.of(partition.id().topicId()))
                 .setPartitions(List.of(new ListOffsetsRequestData.ListOffsetsPartition()
                         .setPartitionIndex(partition.id().partition())
                         .setCurrentLeaderEpoch(epoch)

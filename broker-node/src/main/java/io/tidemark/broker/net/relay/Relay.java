@@ -8,7 +8,6 @@ import io.tidemark.broker.net.peer.PeerLinks;
 import io.tidemark.broker.net.peer.PeerResponse;
 import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ClusterImage;
-import io.tidemark.model.metadata.MetadataLevel;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Collection;
@@ -97,12 +96,10 @@ public final class Relay {
         CompletableFuture<byte[]> outcome = new CompletableFuture<>();
         loop.execute(() -> {
             ClusterImage now = image.get();
-            BrokerState state = now.broker(broker);
             links.review(now);
-            boolean older = state != null && state.maxLevel() < MetadataLevel.ENVELOPES;
-            PeerLink link = older ? null : links.to(broker);
+            PeerLink link = links.to(broker);
             if (link == null) {
-                outcome.completeExceptionally(new IOException(older ? OLDER : "it is out of service"));
+                outcome.completeExceptionally(new IOException("it is out of service"));
             } else {
                 link.send(envelope, new Opener(outcome, envelope.requestPrincipal() == null));
             }

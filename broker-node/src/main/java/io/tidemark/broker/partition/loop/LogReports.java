@@ -6,7 +6,6 @@ import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.storage.log.OpenedLog;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.ClusterImage;
-import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.QuorumCommand.ReportLogs;
 import io.tidemark.model.metadata.QuorumCommand.ReportedLog;
@@ -46,9 +45,6 @@ public final class LogReports {
 
     /** Sends the reports that this image, the last published one, wants from this broker. */
     public void send(ClusterImage image) {
-        if (image.level() < MetadataLevel.REPORTS_OF_ALL_REPLICAS) {
-            return;
-        }
         for (PartitionId id :
                 Iterables.concat(image.leaderless(), image.losses().provisional())) {
             PartitionLoop loop = partitions.loopOf(id);

@@ -51,14 +51,6 @@ public final class Cleaner {
         boolean loopsLate();
 
         Limits limits();
-
-        /** False while this broker may go back to a version that cannot complete an interrupted merge (G1.44). */
-        default boolean mergesSegments() {
-            return true;
-        }
-
-        /** True if every replica has a version that knows settled offsets (G1.30). Any thread may call this. */
-        boolean settles();
     }
 
     /**
@@ -111,11 +103,6 @@ public final class Cleaner {
         return host;
     }
 
-    /** See {@link Host#settles}. */
-    public boolean settles() {
-        return host.settles();
-    }
-
     /** True during a round. Called on the cleaner's thread. */
     public boolean busy() {
         return chosen != null;
@@ -153,7 +140,6 @@ public final class Cleaner {
         beganMs = nowMs();
         later(0, () -> {
             round = new Round(chosen.log, chosen.backlog, room, host.limits().tableBytes, secrets);
-            round.mergeSegments(host.mergesSegments());
             slice();
         });
     }

@@ -51,7 +51,6 @@ public final class Round implements AutoCloseable {
 
     private boolean skippedDamage;
     private Phase phase = Phase.MARKING;
-    private boolean merges = true;
     private int current;
 
     /** Reads the current segment; null between two segments. */
@@ -97,11 +96,6 @@ public final class Round implements AutoCloseable {
                 purge,
                 producers.orElseGet(ProducerStates::new),
                 segments.getLast().end());
-    }
-
-    /** G1.44: pass false before the first {@link #work} if each new segment must replace exactly one. */
-    public void mergeSegments(boolean allowed) {
-        merges = allowed;
     }
 
     /**
@@ -210,8 +204,7 @@ public final class Round implements AutoCloseable {
     }
 
     private boolean isSmall(int number) {
-        return merges
-                && isSwept(number)
+        return isSwept(number)
                 && !segments.get(number).damaged()
                 && segments.get(number).size()
                         <= Math.min(SMALL_BYTES, log.settings().segments().bytes() / 4);
@@ -219,8 +212,7 @@ public final class Round implements AutoCloseable {
 
     /** True if the current segment may go into the file that is being written. */
     private boolean fits() throws IOException {
-        return merges
-                && !out.isFull()
+        return !out.isFull()
                 && out.size() + gatherer.waitingBytes() + segment().size()
                         <= Math.min(log.settings().segments().bytes(), spareBytes)
                 && expireTogether(segments, current, log.settings());

@@ -49,7 +49,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("core")
 class AccessHandlersTest {
     private final FakeQuorum quorum = new FakeQuorum();
-    private final AccessChanges changes = new AccessChanges(new QuorumRequest(quorum, quorum), quorum);
+    private final AccessChanges changes = new AccessChanges(new QuorumRequest(quorum, quorum));
 
     private SecurityProtocol protocol = SecurityProtocol.SASL_SSL;
     private String user = "admin";
@@ -57,7 +57,7 @@ class AccessHandlersTest {
 
     @BeforeEach
     void level() {
-        quorum.apply(new MetadataRecord.LevelFinalized(MetadataLevel.ACCESS));
+        quorum.apply(new MetadataRecord.LevelFinalized(MetadataLevel.LOWEST));
     }
 
     private CompletableFuture<AbstractResponse> call(ApiHandler handler, AbstractRequest request) {
@@ -133,16 +133,6 @@ class AccessHandlersTest {
         user = name;
         assertThat(setPassword(true)).isCompleted();
         assertThat(((AlterScramCredentials) quorum.commands.get(0)).client()).isEqualTo(client);
-    }
-
-    /** U4.11. */
-    @Test
-    void noCommandIsSentBelowLevel3() {
-        quorum.apply(new MetadataRecord.LevelFinalized(2));
-        AbstractResponse response = setPassword(true).join();
-        assertThat(response.errorCounts()).containsOnlyKeys(Errors.UNSUPPORTED_VERSION);
-        assertThat(response.toString()).contains("upgrade --feature tidemark.metadata.level=3");
-        assertThat(quorum.commands).isEmpty();
     }
 
     @Test

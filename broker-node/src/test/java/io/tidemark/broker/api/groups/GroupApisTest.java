@@ -11,7 +11,6 @@ import io.tidemark.broker.api.TestBroker;
 import io.tidemark.broker.coordinator.group.Groups;
 import io.tidemark.broker.coordinator.group.StreamsMember;
 import io.tidemark.broker.coordinator.group.TestGroups;
-import io.tidemark.broker.coordinator.transaction.TransactionLevel;
 import io.tidemark.broker.partition.loop.PartitionLoop;
 import io.tidemark.broker.partition.loop.Partitions;
 import io.tidemark.broker.storage.log.LogSettings;
@@ -101,8 +100,7 @@ class GroupApisTest {
                         1,
                         groups,
                         id -> Optional.empty(),
-                        key -> Optional.empty(),
-                        new TransactionLevel(1, quorum, quorum, quorum))
+                        key -> Optional.empty())
                 .build();
     }
 
@@ -363,20 +361,5 @@ class GroupApisTest {
         FindCoordinatorResponse response =
                 (FindCoordinatorResponse) answer(ApiKeys.FIND_COORDINATOR, version, find(version, type, "g"));
         return response.coordinators().get(0);
-    }
-
-    /** Q1.5 */
-    @Test
-    void streamsGroupsWaitForTheirMetadataLevel() throws Exception {
-        for (int level = MetadataLevel.STREAMS_GROUPS - 1; level <= MetadataLevel.STREAMS_GROUPS; level++) {
-            quorum.apply(new MetadataRecord.LevelFinalized(level));
-            for (ApiKeys key : List.of(ApiKeys.STREAMS_GROUP_HEARTBEAT, ApiKeys.STREAMS_GROUP_DESCRIBE)) {
-                assertThat(answer(key, (short) 0, body(key, (short) 0)).errorCounts())
-                        .containsOnlyKeys(
-                                level < MetadataLevel.STREAMS_GROUPS
-                                        ? Errors.UNSUPPORTED_VERSION
-                                        : Errors.NOT_COORDINATOR);
-            }
-        }
     }
 }

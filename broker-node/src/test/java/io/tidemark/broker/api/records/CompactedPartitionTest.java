@@ -350,11 +350,6 @@ class CompactedPartitionTest extends HandDrivenBroker implements Cleaner.Host {
     }
 
     @Override
-    public boolean settles() {
-        return true;
-    }
-
-    @Override
     public Cleaner.Limits limits() {
         return new Cleaner.Limits(100, 1 << 20, Double.MAX_VALUE);
     }

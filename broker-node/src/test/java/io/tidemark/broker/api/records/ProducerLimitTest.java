@@ -52,7 +52,7 @@ class ProducerLimitTest extends HandDrivenBroker {
 
     private List<Errors> startProducer() {
         ProducerIdSource ids =
-                new ProducerIdSource(quorum, 1, () -> quorum.get().broker(1).epoch(), quorum);
+                new ProducerIdSource(quorum, 1, () -> quorum.get().broker(1).epoch());
         FakeCall call = new FakeCall(PassingClients.beginOf(null));
         new InitProducerIdHandler(ids, partitions.producers(), null).handle(call);
         return PassingClients.errors(call.answer.join());

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.broker.api.FakeCall;
 import io.tidemark.broker.api.TestBroker;
 import io.tidemark.broker.coordinator.transaction.TransactionContext;
-import io.tidemark.broker.coordinator.transaction.TransactionLevel;
 import io.tidemark.broker.coordinator.transaction.Transactions;
 import io.tidemark.broker.core.replica.ReplicaEvent;
 import io.tidemark.broker.core.transaction.Marker;
@@ -104,7 +103,6 @@ class ReadCommittedTest extends HandDrivenBroker {
                 quorum,
                 partitions,
                 null,
-                new TransactionLevel(1, quorum, quorum, quorum),
                 image -> {},
                 null,
                 null,

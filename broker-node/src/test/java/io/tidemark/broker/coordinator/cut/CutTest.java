@@ -5,16 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.tidemark.backup.CutCall;
-import io.tidemark.broker.api.FakeQuorum;
-import io.tidemark.broker.api.admin.CutHandler;
 import io.tidemark.broker.app.AuthorizedCluster;
 import io.tidemark.broker.app.BrokerCluster;
 import io.tidemark.broker.app.GroupClients;
 import io.tidemark.broker.coordinator.share.QueueClients;
 import io.tidemark.model.Cut;
 import io.tidemark.model.PartitionId;
-import io.tidemark.model.metadata.MetadataLevel;
-import io.tidemark.model.metadata.MetadataRecord;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +25,6 @@ import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
-import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourcePattern;
@@ -150,15 +145,5 @@ class CutTest {
                         Map.of(new TopicPartition("single", 0), new OffsetAndMetadata(offset, Optional.of(0), "note")))
                 .all()
                 .get();
-    }
-
-    @Test
-    void clusterOfAnEarlierLevelRefuses() {
-        FakeQuorum quorum = new FakeQuorum();
-        quorum.apply(new MetadataRecord.LevelFinalized(MetadataLevel.BACKUPS - 1));
-
-        assertThatThrownBy(() -> new CutHandler(quorum, null).describe(null, Map.of()))
-                .isInstanceOf(InvalidRequestException.class)
-                .hasMessageContaining("tidemark.metadata.level=5");
     }
 }

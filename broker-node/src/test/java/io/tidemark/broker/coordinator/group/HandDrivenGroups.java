@@ -9,7 +9,6 @@ import io.tidemark.broker.api.TestApis;
 import io.tidemark.broker.api.groups.GroupApis;
 import io.tidemark.broker.app.PassingClients;
 import io.tidemark.broker.controllers.AlterPartitionSender;
-import io.tidemark.broker.coordinator.transaction.TransactionLevel;
 import io.tidemark.broker.core.replica.ReplicaSettings;
 import io.tidemark.broker.partition.NoFetchers;
 import io.tidemark.broker.partition.NotedFailures;
@@ -99,15 +98,13 @@ abstract class HandDrivenGroups {
                     PartitionState.created(new PartitionId(id, partition), List.of(1), List.of(1), 1)));
         }
         publish();
-        TransactionLevel level = new TransactionLevel(1, quorum, quorum, quorum);
         apis = GroupApis.register(
                         TestApis.builder(quorum),
                         quorum,
                         1,
                         groups,
                         transaction -> Optional.empty(),
-                        key -> Optional.empty(),
-                        level)
+                        key -> Optional.empty())
                 .build();
         assertThat(listed()).isEmpty();
     }

@@ -7,14 +7,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.tidemark.broker.app.BrokerCluster;
 import io.tidemark.broker.app.TieredCluster;
-import io.tidemark.model.metadata.MetadataLevel;
-import io.tidemark.quorum.ratis.QuorumHarness;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.stream.Collectors;
-import org.apache.kafka.clients.admin.FeatureUpdate;
-import org.apache.kafka.clients.admin.UpdateFeaturesOptions;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.internals.Topic;
@@ -28,15 +24,14 @@ class EpochStampTest {
     private static final String STAMP = "firstOffset=" + EpochStamp.FIRST_OFFSET;
 
     @Test
-    void q4_16_stateOfAnEarlierLevelLoadsAndIsStampedOnceTheLevelAllowsIt(@TempDir Path root) throws Exception {
-        QuorumHarness quorum = QuorumHarness.withCoreAtLevel(root, MetadataLevel.STAMPED_SHARE_STATES - 1);
+    void q4_16_kafkaReadsAStampedState(@TempDir Path root) throws Exception {
         Map<String, String> oneBroker = Map.of(
                 "offsets.topic.num.partitions", "1",
                 "offsets.topic.replication.factor", "1",
                 "share.coordinator.state.topic.num.partitions", "1",
                 "share.coordinator.state.topic.replication.factor", "1",
                 "share.coordinator.state.topic.min.isr", "1");
-        try (TieredCluster cluster = new TieredCluster(root, tier -> new BrokerCluster(root, quorum, 1, oneBroker))) {
+        try (TieredCluster cluster = new TieredCluster(root, tier -> new BrokerCluster(root, 1, 1, oneBroker))) {
             QueueClients clients = new QueueClients(
                     cluster.admin(),
                     Map.of("bootstrap.servers", cluster.brokers().bootstrap()));
@@ -44,7 +39,6 @@ class EpochStampTest {
             clients.write("jobs", numbers(0, 5));
             clients.seek("jobs", 1_000);
             try (KafkaShareConsumer<String, String> member = clients.member("jobs", Map.of())) {
-                // A queue also goes back at a level at which its coordinator need not know replacements (Q4.18).
                 await().atMost(BrokerCluster.PATIENCE)
                         .pollInSameThread()
                         .until(() -> member.poll(QueueClients.POLL).isEmpty()
@@ -52,22 +46,7 @@ class EpochStampTest {
             }
             clients.write("jobs", numbers(5, 10));
             assertThat(values(clients.workOff("jobs", 5))).isEqualTo(numbers(5, 10));
-            assertThat(statesAsKafkaReadsThem(cluster))
-                    .contains("startOffset=10")
-                    .doesNotContain(STAMP);
-
-            FeatureUpdate raise =
-                    new FeatureUpdate((short) MetadataLevel.STAMPED_SHARE_STATES, FeatureUpdate.UpgradeType.UPGRADE);
-            cluster.admin()
-                    .updateFeatures(Map.of(MetadataLevel.FEATURE, raise), new UpdateFeaturesOptions())
-                    .all()
-                    .get();
-            try (KafkaShareConsumer<String, String> member = clients.member("jobs", Map.of())) {
-                await().atMost(BrokerCluster.PATIENCE).pollInSameThread().until(() -> {
-                    assertThat(member.poll(QueueClients.POLL)).isEmpty();
-                    return statesAsKafkaReadsThem(cluster).contains(STAMP);
-                });
-            }
+            assertThat(statesAsKafkaReadsThem(cluster)).contains("startOffset=10", STAMP);
 
             clients.write("jobs", numbers(10, 13));
             assertThat(clients.stored("jobs").lag()).contains(3L);

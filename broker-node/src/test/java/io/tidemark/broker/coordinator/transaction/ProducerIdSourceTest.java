@@ -3,12 +3,8 @@ package io.tidemark.broker.coordinator.transaction;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.broker.api.FakeQuorum;
-import io.tidemark.model.metadata.CopyState;
 import io.tidemark.model.metadata.Endpoint;
-import io.tidemark.model.metadata.MetadataLevel;
-import io.tidemark.model.metadata.MetadataRecord;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,7 +18,7 @@ class ProducerIdSourceTest {
         FakeQuorum quorum = new FakeQuorum();
         quorum.register(1, "", new Endpoint("PLAINTEXT", "one", 1001));
         ProducerIdSource source =
-                new ProducerIdSource(quorum, 1, () -> quorum.get().broker(1).epoch(), quorum);
+                new ProducerIdSource(quorum, 1, () -> quorum.get().broker(1).epoch());
         Set<Long> given = new HashSet<>();
 
         for (int i = 0; i < 300; i++) {
@@ -34,23 +30,5 @@ class ProducerIdSourceTest {
         }
 
         assertThat(given).hasSize(600);
-    }
-
-    /** After 950 ids the source holds a second block too. */
-    @ParameterizedTest
-    @ValueSource(ints = {1, 950})
-    void m21_idsFromBeforeTheLevelOfBackupsAreDropped(int used) {
-        FakeQuorum quorum = new FakeQuorum();
-        quorum.register(1, "", new Endpoint("PLAINTEXT", "one", 1001));
-        quorum.apply(new MetadataRecord.LevelFinalized(MetadataLevel.BACKUPS - 1));
-        ProducerIdSource source =
-                new ProducerIdSource(quorum, 1, () -> quorum.get().broker(1).epoch(), quorum);
-        assertThat(source.next(5, 50).toCompletableFuture().join()).isEqualTo(5);
-        for (int i = 0; i < used; i++) {
-            source.next().toCompletableFuture().join();
-        }
-        quorum.apply(new MetadataRecord.LevelFinalized(MetadataLevel.BACKUPS));
-        assertThat(List.of(source.next(1, 50), source.next()))
-                .allMatch(id -> id.toCompletableFuture().join() >= CopyState.FIRST_UNIQUE_PRODUCER_ID);
     }
 }

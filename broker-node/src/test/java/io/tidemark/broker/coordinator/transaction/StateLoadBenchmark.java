@@ -8,7 +8,6 @@ import io.tidemark.broker.core.transaction.TransactionSettings;
 import io.tidemark.broker.core.transaction.TransactionState;
 import io.tidemark.model.MonoTime;
 import io.tidemark.model.WallTime;
-import io.tidemark.model.metadata.MetadataLevel;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -99,8 +98,7 @@ public class StateLoadBenchmark {
                     true);
             records.add(new StateRecord(offset, "application-" + id, committed));
         }
-        ByteBuffer bytes =
-                StateCodec.batches(records, WALL_MS, MetadataLevel.LATEST).get(0);
+        ByteBuffer bytes = StateCodec.batches(records, WALL_MS).get(0);
         for (MutableRecordBatch batch : MemoryRecords.readableRecords(bytes).batches()) {
             batch.setLastOffset(to - 1);
             batch.setPartitionLeaderEpoch(0);

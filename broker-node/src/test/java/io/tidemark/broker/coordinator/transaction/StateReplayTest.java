@@ -18,7 +18,6 @@ import io.tidemark.model.MonoTime;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.WallTime;
-import io.tidemark.model.metadata.MetadataLevel;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -61,11 +60,7 @@ class StateReplayTest {
     }
 
     private static ByteBuffer log(List<StateRecord> records) {
-        return log(records, MetadataLevel.LATEST);
-    }
-
-    private static ByteBuffer log(List<StateRecord> records, int level) {
-        List<ByteBuffer> batches = StateCodec.batches(records, 1, level);
+        List<ByteBuffer> batches = StateCodec.batches(records, 1);
         ByteBuffer log = ByteBuffer.allocate(
                 batches.stream().mapToInt(ByteBuffer::remaining).sum());
         long offset = records.get(0).offset();
@@ -102,12 +97,6 @@ class StateReplayTest {
         assertThat(replay.replay(log(records), 0)).isTrue();
 
         assertThat(replayed()).containsExactlyInAnyOrderElementsOf(records);
-    }
-
-    @Test
-    void t2_29_lossIsNotWrittenBelowItsLevel() {
-        assertThat(log(List.of(new StateRecord(0, "id", OPEN, 12)), MetadataLevel.LASTING_LOSS - 1))
-                .isEqualTo(log(List.of(new StateRecord(0, "id", OPEN))));
     }
 
     @ParameterizedTest
@@ -215,7 +204,7 @@ class StateReplayTest {
                 .mapToObj(number -> new StateRecord(number, "id-" + number, OPEN))
                 .toList();
 
-        assertThat(StateCodec.batches(records, 1, MetadataLevel.LATEST))
+        assertThat(StateCodec.batches(records, 1))
                 .hasSizeGreaterThan(1)
                 .allMatch(batch -> batch.remaining() < 512 << 10);
         replay.replay(log(records), 0);

@@ -139,10 +139,10 @@ class ChartsTest {
         add(dead, 5, 8);
         dead.ownFrames().forEach(charts::keep);
         add(charts, 5, 8);
-        Charts.Answer ofOlderVersion = new Charts.Answer(List.of(), List.of(), null);
+        Charts.Answer ofIdleBroker = new Charts.Answer(List.of(), List.of(), Map.of());
 
-        Map<Integer, ChartLines> joined = Charts.join(
-                Kind.GROUP, Map.of(1, answer(charts, Kind.GROUP, Period.QUARTER_HOUR, 5), 3, ofOlderVersion));
+        Map<Integer, ChartLines> joined =
+                Charts.join(Kind.GROUP, Map.of(1, answer(charts, Kind.GROUP, Period.QUARTER_HOUR, 5), 3, ofIdleBroker));
 
         assertThat(joined).containsOnlyKeys(1, 2);
         assertThat(joined.get(1).first()).endsWith(null, 8f);

@@ -88,33 +88,6 @@ class CompactionCrashTest {
         }
     }
 
-    /** G1.44: a broker that goes back to a version of level 1 knows only the files that end in {@code .log}. */
-    @ParameterizedTest
-    @EnumSource(CrashRig.Crash.class)
-    void roundWithoutMergesLeavesEverySegmentInItsPlace(CrashRig.Crash kind) throws IOException {
-        CrashRig.Work round = rig -> keyed(rig).compact(Long.MAX_VALUE, 1 << 20, false);
-        CrashRig whole = filled(0);
-        List<String> all = seen(whole);
-        List<String> segments = segmentFiles(whole);
-        int operations = whole.operationsOf(round);
-        List<String> last = seen(whole);
-        assertThat(last).hasSizeLessThan(all.size());
-        for (int operation = 0; operation <= operations; operation++) {
-            CrashRig rig = filled(operation);
-            rig.cutShort(round, operation, kind);
-            assertThat(segmentFiles(rig)).as("operation %d", operation).isEqualTo(segments);
-            rig.start();
-            assertThat(seen(rig)).containsAll(last).isSubsetOf(all);
-        }
-    }
-
-    private static List<String> segmentFiles(CrashRig rig) throws IOException {
-        return rig.disk.list(Path.of("/sim/keyed-0")).stream()
-                .filter(name -> name.endsWith(".log"))
-                .sorted()
-                .toList();
-    }
-
     private static CrashRig filled(long seed) throws IOException {
         CrashRig rig = new CrashRig(seed);
         rig.create(NAME, ID);

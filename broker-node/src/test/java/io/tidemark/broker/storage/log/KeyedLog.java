@@ -69,10 +69,6 @@ public record KeyedLog(SegmentLog log) {
 
     /** Runs rounds until nothing is dirty, and returns their number. */
     int compact(long highWatermark, long tableBytes) throws IOException {
-        return compact(highWatermark, tableBytes, true);
-    }
-
-    int compact(long highWatermark, long tableBytes, boolean merges) throws IOException {
         for (int rounds = 0; ; rounds++) {
             SealedLog sealed = log.sealed(highWatermark);
             Backlog backlog = Backlog.of(sealed, 0);
@@ -80,7 +76,6 @@ public record KeyedLog(SegmentLog log) {
                 return rounds;
             }
             Round round = new Round(sealed, backlog, new DiskRoom(0), tableBytes, new Random(rounds));
-            round.mergeSegments(merges);
             run(round, sealed);
         }
     }

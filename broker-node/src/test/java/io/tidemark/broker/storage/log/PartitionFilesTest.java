@@ -12,8 +12,6 @@ import java.util.List;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tools read a log whose broker goes on compacting it. */
 @Tag("core")
@@ -57,14 +55,12 @@ class PartitionFilesTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void compactionAtAnyMomentIsNoDamage(boolean merges) throws IOException {
+    @Test
+    void compactionAtAnyMomentIsNoDamage() throws IOException {
         boolean compacted = true;
         for (int call = 0; compacted; call++) {
             TransactionalLog log = new TransactionalLog(1).write(STEPS);
-            SharedDisk disk =
-                    new SharedDisk(log.disk, call, () -> log.keyed().compact(Long.MAX_VALUE, 1 << 20, merges));
+            SharedDisk disk = new SharedDisk(log.disk, call, () -> log.keyed().compact(Long.MAX_VALUE, 1 << 20));
 
             try (PartitionFiles files = PartitionFiles.open(disk, TransactionalLog.DIRECTORY)) {
                 disk.called();

@@ -147,11 +147,6 @@ class ScrubberTest implements Cleaner.Host, Scrubbable {
     }
 
     @Override
-    public boolean settles() {
-        return true;
-    }
-
-    @Override
     public Cleaner.Limits limits() {
         return new Cleaner.Limits(10, 1, Double.MAX_VALUE);
     }

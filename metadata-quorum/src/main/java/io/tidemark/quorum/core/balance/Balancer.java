@@ -7,7 +7,6 @@ import io.tidemark.model.metadata.BalanceReport;
 import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.Deletion;
-import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.MoveReason;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumQuery;
@@ -77,8 +76,7 @@ public final class Balancer {
         long replicas = image.brokers().keySet().stream()
                 .mapToLong(id -> image.partitionsOf(id).size())
                 .sum();
-        if (image.level() < MetadataLevel.BALANCER
-                || fresh.areAwaited(image, now)
+        if (fresh.areAwaited(image, now)
                 || now.ms() - passMs < (busy || news ? SOON_MS * (1 + replicas / LARGE) : PASS_MS)) {
             return List.of();
         }

@@ -24,22 +24,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs a controller and a broker in one process: {@code StandaloneMain FILE.properties}. They share a data directory,
+ * Runs a controller and a broker in one process: {@code CombinedMain FILE.properties}. They share a data directory,
  * unless {@code metadata.log.dir} names another one for the controller. Prints a line with READY on standard output when
  * the broker is ready. SIGTERM shuts it down in order.
  */
-public final class StandaloneMain {
-    private static final Logger LOG = LoggerFactory.getLogger(StandaloneMain.class);
+public final class CombinedMain {
+    private static final Logger LOG = LoggerFactory.getLogger(CombinedMain.class);
 
-    private StandaloneMain() {}
+    private CombinedMain() {}
 
     public static void main(String[] arguments) {
         ProcessStart.begin();
         if (arguments.length != 1) {
-            fail("usage: StandaloneMain FILE.properties");
+            fail("usage: CombinedMain FILE.properties");
         }
+        run(Path.of(arguments[0]), false);
+    }
+
+    /** @param alone true for {@code tidemark standalone}, which migrates old metadata by itself */
+    static void run(Path file, boolean alone) {
         try {
-            Path file = Path.of(arguments[0]);
             ControllerConfig controllerConfig = ControllerConfig.load(file);
             // The same file has the same warnings.
             BrokerConfig brokerConfig = BrokerConfig.from(ConfigReader.load(file));
@@ -77,6 +81,9 @@ public final class StandaloneMain {
                     BrokerHealth.on(new NodeConfig(Optional.of(controllerConfig), Optional.of(brokerConfig)), health));
             Runtime.getRuntime()
                     .addShutdownHook(new Thread(() -> stop(broker, controller, node, metadata), "shutdown"));
+            if (alone) {
+                new OwnMigration(controllerConfig, metadata, controller).run();
+            }
             broker.start();
             broker.keepReserves();
             if (metadata != node) {
@@ -84,7 +91,7 @@ public final class StandaloneMain {
             }
             System.out.println("TIDEMARK READY node=" + brokerConfig.nodeId() + " role=broker,controller");
         } catch (ConfigException e) {
-            fail(StartCheck.explain(Path.of(arguments[0]), e));
+            fail(StartCheck.explain(file, e));
         } catch (DirectoryException e) {
             fail(e.getMessage());
         } catch (IOException e) {
