@@ -14,7 +14,7 @@
       <groupId>io.tidemark</groupId>
       <artifactId>shared-model</artifactId>
     </dependency>
-    <!-- Only broker.app (the single-process node), the console and tests use this module; a test holds that. -->
+    <!-- The server, the console and some tools use this module, but the package broker does not (ArchitectureTest). -->
     <dependency>
       <groupId>io.tidemark</groupId>
       <artifactId>metadata-quorum</artifactId>

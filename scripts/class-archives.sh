@@ -94,7 +94,7 @@ run_node() {
     # A broker needs clients too, or its event loops would stand still to load the classes for its first records.
     if [[ $1 != controller ]]; then
       client_options
-      TIDEMARK_OPERATOR='' "$JAVA" "${CLIENT_OPTIONS[@]}" "${of_client[@]}" -cp "$CLASS_PATH" io.tidemark.cli.RehearsalMain \
+      TIDEMARK_OPERATOR='' "$JAVA" "${CLIENT_OPTIONS[@]}" "${of_client[@]}" -cp "$CLASS_PATH" io.tidemark.tool.cli.RehearsalMain \
         "127.0.0.1:$port" ${of_client[0]:+"$home/backup"} >>"$home/logs/out" 2>&1 || rm -f "$archive"
     fi
     ! kill -TERM "$node" 2>/dev/null || wait "$node" || true
@@ -111,7 +111,7 @@ why_not() {
 
 for role in "${roles[@]}"; do
   case $role in
-    broker | cli) record_classes "$role" io.tidemark.broker.app.DevelopmentMain broker,controller "TIDEMARK READY" ;;
+    broker | cli) record_classes "$role" io.tidemark.server.DevelopmentMain broker,controller "TIDEMARK READY" ;;
     controller) record_classes controller io.tidemark.quorum.app.ControllerMain controller "the active controller is 1" ;;
   esac
 done

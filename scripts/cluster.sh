@@ -403,7 +403,7 @@ options_of_node() {
 
 # Sets LAUNCH to the command line of node $1.
 launch_command() {
-  local main=io.tidemark.broker.app.BrokerMain
+  local main=io.tidemark.server.BrokerMain
   [[ ${role[$1]} == broker ]] || main=io.tidemark.quorum.app.ControllerMain
   options_of_node "$1"
   node_java "$(temporary_of "$1")"
@@ -660,7 +660,7 @@ here_stand_in() {
   require_class_path
   options_of_node "$2" "-Dlog4j2.configurationFile=$ROOT/config/log4j2-tools.xml"
   print_properties "$2" | ${TIDEMARK_LAUNCHER:+"$TIDEMARK_LAUNCHER" "$2"} "$JAVA" "${JVM_OPTIONS[@]}" \
-    -cp "$CLASS_PATH" io.tidemark.broker.app.StandInMain "$1" "${all[@]}"
+    -cp "$CLASS_PATH" io.tidemark.tool.cli.CliMain stand-in "$1" "${all[@]}"
 }
 
 signal_node() {
@@ -881,7 +881,7 @@ format_from_image() {
       || die "${path[$id]} still holds the log of controller $id: move it away first"
   done
   jvm_options controller "$data/logs/quorum"
-  java_tool "${JVM_OPTIONS[@]}" -XX:TieredStopAtLevel=1 -cp "$CLASS_PATH" io.tidemark.quorum.app.QuorumMain check-image \
+  java_tool "${JVM_OPTIONS[@]}" -XX:TieredStopAtLevel=1 -cp "$CLASS_PATH" io.tidemark.tool.cli.CliMain quorum check-image \
     "$image" || die "nothing was formatted: the controllers cannot start from $image"
   on_nodes await-image -- "${controllers[@]}" || exit 1
   [[ ${#kept[@]} -eq 0 ]] || on_nodes format-nodes awaiting-image "$cluster_id" -- "${kept[@]}" || exit 1
@@ -895,7 +895,7 @@ format_from_image() {
   for id in "${controllers[@]}"; do
     arguments+=(--directory "$id=${directory[$id]}")
   done
-  java_tool "${JVM_OPTIONS[@]}" -XX:TieredStopAtLevel=1 -cp "$CLASS_PATH" io.tidemark.quorum.app.QuorumMain new-quorum \
+  java_tool "${JVM_OPTIONS[@]}" -XX:TieredStopAtLevel=1 -cp "$CLASS_PATH" io.tidemark.tool.cli.CliMain quorum new-quorum \
     --image "$image" --controllers "$(controllers)" --cluster-id "$cluster_id" "${arguments[@]}" || exit 1
   for id in "${sent[@]}"; do
     send_directory "$id" "$staged/$id" || exit 1
@@ -964,7 +964,7 @@ quorum_main() {
   require_java
   require_class_path
   if [[ $1 == members ]]; then reader_options; else jvm_options controller "$data/logs/quorum"; fi
-  java_tool "${JVM_OPTIONS[@]}" -XX:TieredStopAtLevel=1 -cp "$CLASS_PATH" io.tidemark.quorum.app.QuorumMain "$1" \
+  java_tool "${JVM_OPTIONS[@]}" -XX:TieredStopAtLevel=1 -cp "$CLASS_PATH" io.tidemark.tool.cli.CliMain quorum "$1" \
     --controllers "$(controllers)" --cluster-id "$(cluster_id)" --rpc "$(rpc)" "${@:2}"
 }
 
@@ -973,7 +973,7 @@ require_controller() {
     || die "there is no controller ${1:-} in $inventory, only: $(of_role controller | xargs)"
 }
 
-# Makes controller $1 a member of the quorum, in place of the member $2 if it is given. QuorumMain decides which steps
+# Makes controller $1 a member of the quorum, in place of the member $2 if it is given. QuorumTool decides which steps
 # remain.
 quorum_join() {
   local id=$1 old=${2:-} plan steps=() step
@@ -1058,7 +1058,7 @@ ask() {
   require_java
   require_class_path
   reader_options
-  java_tool "${JVM_OPTIONS[@]}" -XX:TieredStopAtLevel=1 -cp "$CLASS_PATH" io.tidemark.quorum.status.StatusMain \
+  java_tool "${JVM_OPTIONS[@]}" -XX:TieredStopAtLevel=1 -cp "$CLASS_PATH" io.tidemark.tool.cli.CliMain status \
     --controllers "$(controllers)" --cluster-id "$(cluster_id)" --rpc "$(rpc)" "$@"
 }
 
@@ -1096,7 +1096,7 @@ why() {
   require_java
   require_class_path
   reader_options
-  java_tool "${JVM_OPTIONS[@]}" -XX:TieredStopAtLevel=1 -cp "$CLASS_PATH" io.tidemark.broker.health.WhyMain \
+  java_tool "${JVM_OPTIONS[@]}" -XX:TieredStopAtLevel=1 -cp "$CLASS_PATH" io.tidemark.tool.cli.CliMain why \
     --brokers "$brokers" "$@"
 }
 

@@ -15,7 +15,7 @@ console() {
   require_java
   require_class_path
   reader_options
-  found=$(java_tool "${JVM_OPTIONS[@]}" -XX:TieredStopAtLevel=1 -cp "$CLASS_PATH" io.tidemark.broker.health.ConsoleMain "$brokers")
+  found=$(java_tool "${JVM_OPTIONS[@]}" -XX:TieredStopAtLevel=1 -cp "$CLASS_PATH" io.tidemark.tool.cli.CliMain console "$brokers")
   [[ $dry_run == no ]] || { echo "$found"; return; }
   read -r id address <<<"$found"
   if [[ -n ${own_host[${host[$id]}]:-} ]] || [[ ! $address =~ ^(https?)://(127\.[0-9.]+|localhost|\[::1\]):([0-9]+)/$ ]]; then

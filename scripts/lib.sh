@@ -34,13 +34,11 @@ die() {
 }
 
 # Prints the comment block at the head of the script that was started: its help. In an unpacked tarball it is in bin.
-# Some scripts of scripts/dev have a link in scripts; the help names the path that was used.
 usage() {
   awk -v name="$(basename "$0")" -v folder="$(basename "$(cd "$(dirname "$0")" && pwd)")" \
     -v launched="${TIDEMARK_LAUNCHED:+$(typed_name)}" '
     NR > 1 && !/^#/ { exit }
     launched != "" { gsub("scripts/" name, launched) }
-    folder == "scripts" { gsub("scripts/dev/" name, "scripts/" name) }
     NR > 1 { sub(/^# ?/, ""); gsub("scripts/" name, folder "/" name); print }' "$0"
 }
 
@@ -240,7 +238,7 @@ quick_start_options() {
   ! huge_pages_on_request || QUICK_START+=(-XX:+UseTransparentHugePages)
 }
 
-# Sets CLIENT_OPTIONS for the commands of io.tidemark.cli, which report failures themselves and have no log.
+# Sets CLIENT_OPTIONS for the commands of io.tidemark.tool.cli, which report failures themselves and have no log.
 client_options() {
   archive_options cli
   quick_start_options

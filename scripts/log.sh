@@ -137,4 +137,4 @@ read -r -a options <<<"${TIDEMARK_TOOL_HEAP_OPTS:--Xmx256m}"
 options+=(-XX:+UseSerialGC -XX:+ExitOnOutOfMemoryError "-Dlog4j2.configurationFile=$ROOT/config/log4j2-tools.xml")
 archive_options broker
 options+=("${ARCHIVE_OPTIONS[@]}" "${login[@]}")
-exec "$JAVA" "${options[@]}" -cp "$CLASS_PATH" io.tidemark.broker.inspect.LogMain "$command" "${sources[@]}" "$@"
+exec "$JAVA" "${options[@]}" -cp "$CLASS_PATH" io.tidemark.tool.cli.CliMain log "$command" "${sources[@]}" "$@"

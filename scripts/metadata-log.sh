@@ -158,5 +158,5 @@ options+=("${ARCHIVE_OPTIONS[@]}")
 [[ ! -t 2 ]] || options+=(-Dtidemark.terminal.err=true)
 options+=("-Dtidemark.tool.command=$called")
 [[ $help == no ]] || arguments=(--help)
-exec "$JAVA" "${options[@]}" -cp "$CLASS_PATH" io.tidemark.quorum.inspect.MetadataLogMain \
+exec "$JAVA" "${options[@]}" -cp "$CLASS_PATH" io.tidemark.tool.cli.CliMain metadata \
   "$command" "${SOURCE[@]}" "${arguments[@]}"

@@ -2,7 +2,7 @@
 # shellcheck shell=bash disable=SC2034,SC2154
 
 # Holds the cluster until this script ends, if the command $1 stops nodes after a check, installs or sends keys. The program
-# io.tidemark.cli.hold.HoldCluster does that. No other process inherits the pipes of a coprocess.
+# io.tidemark.tool.cli.hold.HoldCluster does that. No other process inherits the pipes of a coprocess.
 hold_cluster() {
   local id there options=()
   [[ $1 =~ ^(roll|deploy|stop|restart|secure|secure\ rotate|operator\ (add|remove)|quorum\ (remove|replace))$ \
@@ -18,7 +18,7 @@ hold_cluster() {
   require_java
   require_class_path
   client_options
-  coproc HOLD { exec "$JAVA" -Xmx32m "${CLIENT_OPTIONS[@]}" -cp "$CLASS_PATH" io.tidemark.cli.CliMain hold \
+  coproc HOLD { exec "$JAVA" -Xmx32m "${CLIENT_OPTIONS[@]}" -cp "$CLASS_PATH" io.tidemark.tool.cli.CliMain hold \
     "--from=$HOSTNAME" "--process=$$" "--command=$command${2:+ ${*:2}}" "${options[@]}"; }
   HOLDING=yes
   is_held || exit 1

@@ -1,6 +1,6 @@
 # Secures a cluster, and manages its certificates and users; to be sourced by cluster.sh.
 #
-# The program io.tidemark.broker.secure.SecureMain decides everything, from the cluster's secret and the nodes' folders.
+# The program io.tidemark.tool.secure.SecureTool decides everything, from the cluster's secret and the nodes' folders.
 # This file writes the nodes' properties, asks the machines for those folders, and sends them the files that have changed.
 # shellcheck shell=bash disable=SC2154
 
@@ -109,7 +109,7 @@ super_users() {
   echo "super.users=User:admin;User:operator-admin${others:+;$others}"
 }
 
-# Prints node $1 for SecureMain: NAME@HOST,LISTENER://HOST:PORT,...
+# Prints node $1 for SecureTool: NAME@HOST,LISTENER://HOST:PORT,...
 described() {
   local listeners=CONTROLLER://${in_address[$1]}:${port[$1]}
   if [[ ${role[$1]} == broker ]]; then
@@ -135,7 +135,7 @@ secure_main() {
   # Without a log: Kafka's clients would log the refusals that the program expects, and it reports all others itself.
   java_tool -Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 "${ARCHIVE_OPTIONS[@]}" -Dslf4j.internal.verbosity=WARN \
     -Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider -cp "$CLASS_PATH" \
-    io.tidemark.broker.secure.SecureMain "${options[@]}" "$@"
+    io.tidemark.tool.cli.CliMain secure "${options[@]}" "$@"
 }
 
 # Prints the nodes' folders on the host $1, without their private keys.
@@ -158,7 +158,7 @@ mkdir -p $(far "$(data_of "$name")") && cd $(far "$(data_of "$name")") && umask 
 && rm -r \$new && : >cluster.secured" "$archive"
 }
 
-# Runs SecureMain with the arguments "$@" and with what the machines have now, and sends them the files that it has changed.
+# Runs SecureTool with the arguments "$@" and with what the machines have now, and sends them the files that it has changed.
 with_machines() {
   still_holds || exit 1
   exchange_keys "$@"

@@ -75,7 +75,7 @@ start_from_env() {
   [[ ! -e /mnt/shared/config/log4j2.yaml ]] || LOG_OPTION=-Dlog4j2.configurationFile=/mnt/shared/config/log4j2.yaml
   CONTAINER_HEAP=$(container_heap /)
   node_command "$role" "$logs" "$logs/tmp/from-env"
-  exec "${NODE[@]}" io.tidemark.broker.app.ContainerMain "$ROOT/config/standalone.properties" \
+  exec "${NODE[@]}" io.tidemark.server.ContainerMain "$ROOT/config/standalone.properties" \
     "$logs/node.properties"
 }
 
@@ -104,7 +104,7 @@ standalone() {
   data=$(cd "$data" && pwd)
   quick_start_options
   node_command broker "$data/logs" "$data/tmp" "${QUICK_START[@]}"
-  exec "${NODE[@]}" io.tidemark.broker.app.DevelopmentMain "$config" "$port" "$data/node.properties"
+  exec "${NODE[@]}" io.tidemark.server.DevelopmentMain "$config" "$port" "$data/node.properties"
 }
 
 # Below this comment a node lets a line turn off what an earlier one asks for (io.tidemark.config.CancelledSafeguards).
@@ -142,11 +142,11 @@ start() {
   mkdir -p "${TIDEMARK_TMP:-$logs/tmp}"
   node_command "$(role_in "$file")" "$logs" "${TIDEMARK_TMP:-$logs/tmp}"
   if [[ $daemon == yes ]]; then
-    "${NODE[@]}" io.tidemark.broker.app.NodeMain "$file" >"$logs/stdout.log" 2>&1 </dev/null &
+    "${NODE[@]}" io.tidemark.server.NodeMain "$file" >"$logs/stdout.log" 2>&1 </dev/null &
     echo "started process $!; its output is in $logs/stdout.log"
     return
   fi
-  exec "${NODE[@]}" io.tidemark.broker.app.NodeMain "$file"
+  exec "${NODE[@]}" io.tidemark.server.NodeMain "$file"
 }
 
 command=${1:-}

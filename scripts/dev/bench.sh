@@ -91,14 +91,23 @@
 #   --self-check   loses records of a Kafka cluster on purpose (acks=1, a cut tail); succeeds if the harness notices
 set -euo pipefail
 # shellcheck source-path=SCRIPTDIR source=../lib.sh
-source "$(dirname "$(readlink -f "$0")")/../lib.sh"
+source "$(dirname "$0")/../lib.sh"
 
-if [[ " $*" == *" --against"* ]]; then
+# Sets BENCH_PATH to the product's classes and those of the benchmark, which lies among the tests and is in no jar.
+compile_benchmark() {
+  local sources=$ROOT/broker-node/src/test/java classes=$ROOT/target/bench-classes
   require_java
   require_class_path
+  "$(dirname "$(readlink -f "$JAVA")")/javac" -J-XX:TieredStopAtLevel=1 -proc:none -cp "$CLASS_PATH" -sourcepath "$sources" \
+    -d "$classes" "$sources"/io/tidemark/drill/bench/{AgainstMain,BenchMain,ReportMain,Ballast}.java
+  BENCH_PATH=$CLASS_PATH:$classes
+}
+
+if [[ " $*" == *" --against"* ]]; then
+  compile_benchmark
   exec "${JAVA_HOME:-$(newest_jdk)}/bin/java" -Xmx512m -XX:+UseG1GC -XX:MaxGCPauseMillis=20 --enable-native-access=ALL-UNNAMED \
     "-Dtidemark.scripts=$ROOT/scripts" -Dslf4j.internal.verbosity=WARN \
-    -Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider -cp "$CLASS_PATH" io.tidemark.drill.bench.AgainstMain "$@"
+    -Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider -cp "$BENCH_PATH" io.tidemark.drill.bench.AgainstMain "$@"
 fi
 
 WORKS=(start fresh throughput latency consume memory everyday everyday-zstd everyday-lz4 steady kill pause term controller partitions idle
@@ -195,8 +204,7 @@ if [[ $quick == yes ]]; then
 fi
 sizes+=(--restart-gb "$gb" --fault-rounds "$fault_rounds")
 
-require_java
-require_class_path
+compile_benchmark
 [[ ${targets[*]} != *kafka* && $self_check == no ]] || "$ROOT/scripts/kafka.sh" --fetch
 unset TIDEMARK_HEAP_OPTS TIDEMARK_JVM_OPTS
 export TIDEMARK_CONTROLLER_HEAP_OPTS=-Xmx512m TIDEMARK_BROKER_HEAP_OPTS=-Xmx1g
@@ -361,7 +369,7 @@ hold_memory() {
   HELD="$((available / 1000)) GB"
   [[ $memory -gt 0 && $held -ge 500 ]] || return 0
   mkfifo "$work/held"
-  "$JAVA" -XX:+UseSerialGC -XX:+AlwaysPreTouch "-Xms${held}m" "-Xmx${held}m" -cp "$CLASS_PATH" \
+  "$JAVA" -XX:+UseSerialGC -XX:+AlwaysPreTouch "-Xms${held}m" "-Xmx${held}m" -cp "$BENCH_PATH" \
     io.tidemark.drill.bench.Ballast <"$work/held" >"$work/ballast" &
   ballast=$!
   exec 8>"$work/held"
@@ -379,7 +387,7 @@ measure() {
   script_of "$target"
   [[ $target != tidemark ]] || set -- "$@" --metadata-log "$ROOT/scripts/metadata-log.sh"
   "$JAVA" "${CLIENT_OPTIONS[@]}" "${heap[@]}" "-Dlog4j2.configurationFile=$ROOT/config/log4j2.xml" \
-    "-Dtidemark.log.dir=$work/client" -cp "$CLASS_PATH" io.tidemark.drill.bench.BenchMain \
+    "-Dtidemark.log.dir=$work/client" -cp "$BENCH_PATH" io.tidemark.drill.bench.BenchMain \
     --target "$target" --works "$works" --data "$work/$target" --out "$figures" --trusted "$work/keys/trusted.pem" \
     --bootstrap-server "$("${SCRIPT[@]}" bootstrap)" "${sizes[@]}" "$@" -- "${SCRIPT[@]}" &
   # Runs in the background, because a shell in "wait" handles signals at once.
@@ -566,7 +574,7 @@ echo
 printf '%s\n' "${facts[@]}"
 echo
 mkdir -p "$(dirname "$json")"
-"$JAVA" -XX:+UseSerialGC -cp "$CLASS_PATH" io.tidemark.drill.bench.ReportMain "$figures" "$json" "${facts[@]}"
+"$JAVA" -XX:+UseSerialGC -cp "$BENCH_PATH" io.tidemark.drill.bench.ReportMain "$figures" "$json" "${facts[@]}"
 echo
 echo 'A mark is the goal for the ratio, or with "own" for the figure of Tidemark. A row that fails it is flagged.'
 [[ $quick == no ]] || echo "This run had hardly any warm-up (--quick), so its figures mean little."

@@ -3,8 +3,8 @@
 #
 # usage: scripts/dev/build-revision.sh REVISION DIR
 #
-# Puts everything that a node needs into DIR; the class path is 'DIR/*'. Jars that exist are not built again, unless
-# they differ from the checksums that their build has left. The exit status is 3 if this is not a git clone with the
+# Puts everything that a node needs into DIR; the class path is 'DIR/*', and the scripts are in DIR/scripts. Jars
+# that exist are not built again, unless they differ from the checksums that their build has left. The exit status is 3 if this is not a git clone with the
 # revision.
 set -euo pipefail
 # shellcheck source-path=SCRIPTDIR source=../lib.sh
@@ -45,4 +45,5 @@ rm -rf "$target"
 mkdir -p "$target"
 cp "$sources"/broker-node/target/lib/*.jar "$target"
 find "$sources/broker-node/target" -maxdepth 1 -name 'broker-node-*.jar' ! -name '*-tests.jar' -exec cp {} "$target" \;
+git -C "$ROOT" archive "$revision" scripts config | tar -x -C "$target"
 checksums "$target" >"$target/.built"

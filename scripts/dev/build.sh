@@ -6,7 +6,7 @@
 # The log of the build is target/build.log. Tests are not run; "mvn -B verify" does that.
 set -euo pipefail
 # shellcheck source-path=SCRIPTDIR source=../lib.sh
-source "$(dirname "$(readlink -f "$0")")/../lib.sh"
+source "$(dirname "$0")/../lib.sh"
 
 force=no
 case ${1:-} in

@@ -20,7 +20,7 @@
 # The tests RealClientsTest, SecuredClientsTest and TlsScanTest do the work; their exit status is this script's.
 set -euo pipefail
 # shellcheck source-path=SCRIPTDIR source=../lib.sh
-source "$(dirname "$(readlink -f "$0")")/../lib.sh"
+source "$(dirname "$0")/../lib.sh"
 
 out=$ROOT/docs/internals/clients.md
 omit=

@@ -23,7 +23,7 @@
 # TIDEMARK_CLASSPATH to test that instead of the built jars.
 set -euo pipefail
 # shellcheck source-path=SCRIPTDIR source=../lib.sh
-source "$(dirname "$(readlink -f "$0")")/../lib.sh"
+source "$(dirname "$0")/../lib.sh"
 
 HERE=$ROOT/scripts/dev/conformance
 TEST_LIMIT_S=${CONFORMANCE_TEST_LIMIT_S:-75}

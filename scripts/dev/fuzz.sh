@@ -12,7 +12,7 @@
 # is 1 if such an input was found.
 set -euo pipefail
 # shellcheck source-path=SCRIPTDIR source=../lib.sh
-source "$(dirname "$(readlink -f "$0")")/../lib.sh"
+source "$(dirname "$0")/../lib.sh"
 cd "$ROOT"
 root=$PWD
 

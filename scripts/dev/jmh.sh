@@ -13,7 +13,7 @@
 #           scripts/dev/jmh.sh -rf json -rff target/jmh.json
 set -euo pipefail
 # shellcheck source-path=SCRIPTDIR source=../lib.sh
-source "$(dirname "$(readlink -f "$0")")/../lib.sh"
+source "$(dirname "$0")/../lib.sh"
 
 options=()
 main=(org.openjdk.jmh.Main -foe true)

@@ -26,7 +26,7 @@
 # program that receives a node's id and command line, and runs the command.
 set -euo pipefail
 # shellcheck source-path=SCRIPTDIR source=../lib.sh
-source "$(dirname "$(readlink -f "$0")")/../lib.sh"
+source "$(dirname "$0")/../lib.sh"
 
 BROKERS=(1 2 3)
 data=$ROOT/data/kafka

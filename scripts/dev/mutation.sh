@@ -15,7 +15,7 @@
 # The exit status is 1 if the tests noticed less than 80 % of the changes in a core.
 set -euo pipefail
 # shellcheck source-path=SCRIPTDIR source=../lib.sh
-source "$(dirname "$(readlink -f "$0")")/../lib.sh"
+source "$(dirname "$0")/../lib.sh"
 
 ENOUGH=80
 threads=$(nproc)

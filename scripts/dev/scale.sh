@@ -11,7 +11,7 @@
 # Environment: JAVA_HOME; TIDEMARK_SCALE_HEAP_OPTS (-Xmx8g).
 set -euo pipefail
 # shellcheck source-path=SCRIPTDIR source=../lib.sh
-source "$(dirname "$(readlink -f "$0")")/../lib.sh"
+source "$(dirname "$0")/../lib.sh"
 
 brokers=1000
 partitions=1000000

@@ -73,7 +73,7 @@
 #   --bounds ...  see the class Bounds; bounds that are not named have their defaults
 set -euo pipefail
 # shellcheck source-path=SCRIPTDIR source=../lib.sh
-source "$(dirname "$(readlink -f "$0")")/../lib.sh"
+source "$(dirname "$0")/../lib.sh"
 
 PATCHES=broker-node/src/test/resources/io/tidemark/broker/sim/mutants
 # Faults for the exploration only, because random runs hardly ever find them.

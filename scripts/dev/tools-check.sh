@@ -15,7 +15,7 @@
 # in this script is outdated. The exit status is 0 only if no row fails.
 set -euo pipefail
 # shellcheck source-path=SCRIPTDIR source=../lib.sh
-source "$(dirname "$(readlink -f "$0")")/../lib.sh"
+source "$(dirname "$0")/../lib.sh"
 
 bootstrap=
 out=

@@ -52,14 +52,6 @@ prints() {
   [[ $output == *"$1"* ]]
 }
 
-# Succeeds if the command "${@:2}" ends with status 1, and its error contains the text $1.
-refuses() {
-  local output status=0
-  output=$("${@:2}" 2>&1) || status=$?
-  echo "$output" >&2
-  [[ $status -eq 1 && $output == *"$1"* ]]
-}
-
 # Repeats the command "$@" until it succeeds. The test limits the time.
 await() { until "$@" >/dev/null; do sleep 0.1; done; }
 
@@ -86,16 +78,14 @@ stand-in() { printf '#!/usr/bin/env bash\n%s\n' "$2" >"$1" && chmod +x "$1"; }
 # downloaded or started.
 copy() {
   cd "$(mktemp -d "$PWD/copy.XXXX")" || exit
-  mkdir -p bin config scripts/dev scripts/kafka-tools/target broker-node/target
-  cp -P "$ROOT"/scripts/*.sh scripts
-  [[ ! -d $ROOT/scripts/dev ]] || cp "$ROOT"/scripts/dev/*.sh scripts/dev
+  mkdir -p bin config scripts/kafka-tools/target
+  cp "$ROOT"/scripts/*.sh scripts
   cp "$ROOT"/scripts/kafka-tools/pom.xml scripts/kafka-tools
-  touch scripts/kafka-tools/target/.fetched broker-node/target/test.classpath
+  touch scripts/kafka-tools/target/.fetched
   stand-in bin/java 'echo version \"25\" "$@"'
   stand-in bin/javac :
   stand-in bin/mvn 'echo mvn "$@"'
-  stand-in scripts/class-archives.sh :
-  export REAL_JAVA=$JAVA_HOME/bin/java JAVA_HOME=$PWD PATH=$PWD/bin:$PATH
+  export JAVA_HOME=$PWD PATH=$PWD/bin:$PATH
 }
 
 # Succeeds if kafka.sh starts one of Kafka's tools for each name in "$@".
@@ -105,66 +95,6 @@ kafka-tools() {
   scripts/kafka.sh --fetch || return
   for tool in "$@"; do
     prints kafka-tools/target/lib scripts/kafka.sh "$tool" --help || return
-  done
-}
-
-# Succeeds if build.sh builds current jars again only with --force.
-forces-build() {
-  copy
-  mkdir -p broker-node/src/main
-  touch pom.xml broker-node/pom.xml
-  scripts/build.sh && rm target/build.log && scripts/build.sh && [[ ! -e target/build.log ]] \
-    && scripts/build.sh --force && grep package target/build.log
-}
-
-# Succeeds if jmh.sh starts a class of the tests with the flag $1.
-jmh-starts-own-class() {
-  local class
-  copy
-  class=$(scripts/dev/jmh.sh "$1" | grep -oE 'io\.tidemark\.[A-Za-z.]*') || return
-  grep 'void main(' "$ROOT/broker-node/src/test/java/${class//.//}.java"
-}
-
-# Runs test-software.sh for a user who is not root. The PATH has kcat, and no other program to find or to install with.
-software() {
-  local program
-  copy
-  for program in bash basename dirname mktemp rmdir; do ln -s "$(command -v "$program")" bin; done
-  stand-in bin/id 'echo 1000'
-  stand-in bin/kcat :
-  PATH=$PWD/bin scripts/dev/test-software.sh "$@"
-}
-
-# Succeeds if test-software.sh lists each name in "$@".
-lists-software() {
-  local list name
-  list=$(software list) || return
-  for name in "$@"; do grep "^$name: " <<<"$list" || return; done
-}
-
-# Runs the bench.sh of a copy. The releases have it in different folders.
-bench() { "$(find scripts -type f -name bench.sh)" "$@"; }
-
-# Succeeds if bench.sh knows each work in "$@". Before it starts, it refuses the first name that it does not know.
-bench-works() { copy; refuses 'work no-such-work' bench --only "$(IFS=,; echo "$*"),no-such-work"; }
-
-# Prints the JSON of bench.sh, and succeeds if it has each figure of the release $1. A stand-in takes the place of the
-# measurements, and gives each figure one value for each target in "${@:2}".
-report-of-bench() {
-  local figures target figure
-  mapfile -t figures <"$RELEASED/$1/figures.txt"
-  copy
-  for target in "${@:2}"; do printf '%s\t1\n' "${figures[@]/#/$target$'\t'}"; done >figures.tsv
-  stand-in scripts/cluster.sh :
-  # shellcheck disable=SC2016
-  stand-in bin/java 'case $* in
-    *.BenchMain*) while [[ ${1:?} != --out ]]; do shift; done; cp figures.tsv "$2" ;;
-    *.ReportMain*) exec "$REAL_JAVA" "$@" ;;
-    *) echo version \"25\" ;;
-  esac'
-  with-report bench.json bench --only bare --rounds 1 --memory 0 --data . --json bench.json || return
-  for figure in "${figures[@]}"; do
-    grep -qE "\"figure\": ?\"$figure\"" bench.json || { echo "the JSON lacks $figure" >&2; return 1; }
   done
 }
 

@@ -1,6 +1,5 @@
 package io.tidemark.conformance;
 
-import io.tidemark.broker.app.Broker;
 import io.tidemark.config.BrokerConfig;
 import io.tidemark.config.ConfigException;
 import io.tidemark.config.ConfigReader;
@@ -16,6 +15,7 @@ import io.tidemark.model.metadata.TopicState;
 import io.tidemark.node.NodeDirectory;
 import io.tidemark.node.Uuids;
 import io.tidemark.quorum.app.ControllerNode;
+import io.tidemark.server.Broker;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -30,9 +30,11 @@ class ArchitectureTest {
     private static final String BROKER = ALL + "broker.";
     private static final String API = BROKER + "api.";
     private static final String QUORUM = ALL + "quorum.";
-    private static final String TOOLS = ALL + "tools";
+    private static final String TOOL = ALL + "tool.";
+    private static final String COMMON = ALL + "common.";
+    private static final String SERVER = ALL + "server";
     private static final String CONSOLE = ALL + "console";
-    private static final String CHECK = ALL + "check";
+    private static final String CHECK = TOOL + "check";
     private static final String DRILL = ALL + "drill";
     private static final String[] PURE = {
         "io.tidemark.model",
@@ -51,15 +53,16 @@ class ArchitectureTest {
 
     private final List<CompiledClass> brokerClasses = productClasses(not(IN_SHARED_MODULE.or(in(QUORUM + "."))));
 
-    /** Leaves out the name under which the first release started {@code FormatMain}. */
-    private final List<CompiledClass> sharedClasses =
-            productClasses(IN_SHARED_MODULE.and(not((ALL + "model.config.FormatMain")::equals)));
+    private final List<CompiledClass> sharedClasses = productClasses(IN_SHARED_MODULE);
 
     private final List<CompiledClass> controllerClasses = productClasses(in(QUORUM + "."));
 
+    /** The packages of this module. Each uses only those after it. */
+    private static final List<String> PACKAGES =
+            List.of("junit", "drill", "tool", "server", "console", "broker", "common");
+
     /** The packages of a broker. Each uses only those after it. */
     private static final List<String> LAYERS = List.of(
-            "app",
             "health",
             "api",
             "mirror",
@@ -72,9 +75,6 @@ class ArchitectureTest {
             "security",
             "storage",
             "core");
-
-    /** The released names of the main classes of two tools and of the drills. */
-    private static final List<String> ENTRY_POINTS = List.of("inspect", "secure", "drill");
 
     /** The packages that run partitions, for those above. */
     private static final List<String> PARTITIONS = List.of(
@@ -174,7 +174,7 @@ class ArchitectureTest {
         Predicate<String> mayInterrupt =
                 matching(".*\\.(Authorization|GrpcTransport(\\$Stream)?|HostedCoordinator|LagSampler"
                         + "|NettyTransport|OpenDirectory|PolicyWiring|TierWiring)");
-        noCall(in(BROKER + ".").and(not(mayInterrupt)), method -> method.endsWith(".shutdownNow"))
+        noCall(in(BROKER + ".", SERVER).and(not(mayInterrupt)), method -> method.endsWith(".shutdownNow"))
                 .check(brokerClasses);
     }
 
@@ -219,6 +219,23 @@ class ArchitectureTest {
     }
 
     @Test
+    void sevenPackagesDependOneWay() {
+        assertThat(packagesBelow(ALL)).containsExactlyInAnyOrderElementsOf(PACKAGES);
+        for (int i = 0; i < PACKAGES.size(); i++) {
+            usesBelow(
+                            ALL,
+                            PACKAGES.get(i),
+                            with(PACKAGES.subList(i + 1, PACKAGES.size()), "quorum", "config", "model", "node", "tls"))
+                    .check(brokerClasses);
+        }
+    }
+
+    @Test
+    void benchmarkIsNotPartOfTheProduct() {
+        assertThat(productClasses(in(DRILL + ".bench"))).isEmpty();
+    }
+
+    @Test
     void eachLayerUsesOnlyThoseBelowIt() {
         for (int i = 0; i < LAYERS.size(); i++) {
             usesBelow(BROKER, LAYERS.get(i), with(LAYERS.subList(i + 1, LAYERS.size())))
@@ -228,7 +245,7 @@ class ArchitectureTest {
 
     @Test
     void everyPackageOfTheBrokerBelongsToALayer() {
-        assertThat(packagesBelow(BROKER)).containsExactlyInAnyOrder(with(LAYERS, with(ENTRY_POINTS)));
+        assertThat(packagesBelow(BROKER)).containsExactlyInAnyOrderElementsOf(LAYERS);
     }
 
     @Test
@@ -256,7 +273,7 @@ class ArchitectureTest {
         uses("disks", with(PARTITIONS)).check(brokerClasses);
         uses("disks.drive", "disks", "partition.loop", "storage.directory", "storage.log", "storage.disk", "storage.io")
                 .check(brokerClasses);
-        onlyIn(BROKER + "disks.drive", BROKER + "disks.drive", BROKER + "app").check(brokerClasses);
+        onlyIn(BROKER + "disks.drive", BROKER + "disks.drive", SERVER).check(brokerClasses);
         onlyIn(
                         BROKER + "partition.loop",
                         BROKER + "partition.loop",
@@ -267,7 +284,7 @@ class ArchitectureTest {
                         BROKER + "mirror..",
                         BROKER + "api..",
                         BROKER + "health..",
-                        BROKER + "app..")
+                        SERVER)
                 .check(brokerClasses);
         uses("net", "latency", "security.access", "security.login", "partition.loop", "storage.log", "storage.io")
                 .check(brokerClasses);
@@ -320,12 +337,21 @@ class ArchitectureTest {
 
     @Test
     void toolsUseOnlyTheStorageOfABroker() {
-        onlyIn(TOOLS + "..", TOOLS + "..", BROKER + "inspect", BROKER + "secure")
+        noUse(in(TOOL + "log"), in(BROKER + "*..").and(not(in(BROKER + "storage.."))))
                 .check(brokerClasses);
-        noUse(in(TOOLS + ".."), in(BROKER + "*..").and(not(in(BROKER + "storage.."))))
+        // Backups also share the fields that Tidemark adds to fetches and to restored batches.
+        noUse(
+                        in(TOOL + "backup.."),
+                        in(BROKER + "*..")
+                                .and(not(in(
+                                        BROKER + "storage..", BROKER + "partition.traffic", BROKER + "core.replica"))))
                 .check(brokerClasses);
-        // Reaches a cluster only as a client does.
-        noUse(in(TOOLS + ".secure"), in(BROKER + "*..")).check(brokerClasses);
+        noUse(in(TOOL + "status"), in(BROKER + "*..").and(not(in(BROKER + "health"))))
+                .check(brokerClasses);
+        // The others reach a cluster only as a client does.
+        noUse(in(TOOL + "*..").and(not(in(TOOL + "log", TOOL + "status", TOOL + "backup.."))), in(BROKER + "*.."))
+                .check(brokerClasses);
+        noUse(in(TOOL + "*.."), in(SERVER, CONSOLE + "..")).check(brokerClasses);
     }
 
     @Test
@@ -366,19 +392,22 @@ class ArchitectureTest {
     void onlyTheSingleProcessNodeTheConsoleBackupsAndChecksUseTheQuorumModule() {
         onlyIn(
                         "io.tidemark.quorum..",
-                        BROKER + "app..",
+                        SERVER,
                         CONSOLE + "..",
-                        ALL + "backup.create",
+                        TOOL + "backup.create",
                         CHECK + "..",
-                        ALL + "cli.check")
+                        TOOL + "cli",
+                        TOOL + "cli.check",
+                        TOOL + "status")
                 .check(brokerClasses);
     }
 
     @Test
     void checksReachNodesOnlyThroughTheirPortsAndTheirRulesArePure() {
-        usesBelow(ALL, "check", "config", "model", "node", "store", "json", "quorum")
+        usesBelow(ALL, "tool.check", "config", "model", "node", "common.check", "common.store", "common.json", "quorum")
                 .check(brokerClasses);
-        usesBelow(CHECK + ".", "store").check(brokerClasses);
+        usesBelow(ALL, "common.check", "config", "model", "node", "common.store", "common.json")
+                .check(brokerClasses);
         usesBelow(CHECK + ".", "rules").check(brokerClasses);
         usesBelow(CHECK + ".", "survey", "rules").check(brokerClasses);
         noUse(in(CHECK + ".rules"), in("java.io", "java.net", "java.nio..")).check(brokerClasses);
@@ -386,9 +415,9 @@ class ArchitectureTest {
     }
 
     @Test
-    void onlyTheAppKnowsTheConsoleWhichReachesRecordsOnlyByRequests() {
-        onlyIn(CONSOLE + "..", CONSOLE + "..", BROKER + "app").check(brokerClasses);
-        noUse(in(CONSOLE + ".."), in(BROKER + "app", BROKER + "partition..", BROKER + "storage.."))
+    void onlyTheServerKnowsTheConsoleWhichReachesRecordsOnlyByRequests() {
+        onlyIn(CONSOLE + "..", CONSOLE + "..", SERVER).check(brokerClasses);
+        noUse(in(CONSOLE + ".."), in(SERVER, BROKER + "partition..", BROKER + "storage.."))
                 .check(brokerClasses);
         List<String> layers = List.of("api", "records", "cluster", "login", "http");
         for (int i = 0; i < layers.size(); i++) {
@@ -399,26 +428,9 @@ class ArchitectureTest {
 
     @Test
     void commandIsOnlyAClientAndTheTestLibraryNeedsOnlyJunit() {
-        usesBelow(
-                        ALL,
-                        "cli",
-                        "config",
-                        "model",
-                        "node",
-                        "tls",
-                        "store",
-                        "client",
-                        "backup",
-                        "mirror",
-                        "schema",
-                        "defaults",
-                        "check",
-                        "quorum",
-                        "json")
-                .check(brokerClasses);
-        usesBelow(ALL, "defaults", "model", "node").check(brokerClasses);
-        usesBelow(ALL, "mirror", "model", "node", "client").check(brokerClasses);
-        onlyIn(ALL + "cli..", ALL + "cli..").check(brokerClasses);
+        usesBelow(ALL, "common.defaults", "model", "node").check(brokerClasses);
+        usesBelow(ALL, "tool.mirror", "model", "node", "common.client").check(brokerClasses);
+        onlyIn(TOOL + "cli..", TOOL + "cli..").check(brokerClasses);
         onlyIn(ALL + "junit..", ALL + "junit..").check(brokerClasses);
         onlyIn("org.junit..", ALL + "junit").check(brokerClasses);
         noUse(in(ALL + "junit"), not(in(ALL + "junit", "java..", "org.junit..", "org.opentest4j")))
@@ -428,35 +440,35 @@ class ArchitectureTest {
     /** No subject uses another one or a main class, and neither does {@code common}, so there is no circle. */
     @Test
     void subjectsOfTheCommandShareOnlyCommon() {
-        assertThat(packagesBelow(ALL + "cli."))
+        assertThat(packagesBelow(TOOL + "cli."))
                 .isNotEmpty()
                 .allSatisfy(
-                        subject -> usesBelow(ALL + "cli.", subject, "common").check(brokerClasses));
-        onlyIn(ALL + "cli", ALL + "cli").check(brokerClasses);
+                        subject -> usesBelow(TOOL + "cli.", subject, "common").check(brokerClasses));
+        onlyIn(TOOL + "cli", TOOL + "cli").check(brokerClasses);
     }
 
     @Test
     void clientPackageLiesBelowAllTools() {
-        usesBelow(ALL, "client", "model", "node").check(brokerClasses);
+        usesBelow(ALL, "common.client", "model", "node").check(brokerClasses);
     }
 
     @Test
     void schemasAndMappersStandAlone() {
-        usesBelow(ALL, "json").check(brokerClasses);
-        usesBelow(ALL, "schema", "config", "model", "tls", "json").check(brokerClasses);
-        onlyIn("org.apache.avro..", ALL + "schema").check(brokerClasses);
-        onlyIn("com.squareup..", ALL + "schema").check(brokerClasses);
+        usesBelow(ALL, "common.json").check(brokerClasses);
+        usesBelow(ALL, "common.schema", "config", "model", "tls", "common.json").check(brokerClasses);
+        onlyIn("org.apache.avro..", COMMON + "schema").check(brokerClasses);
+        onlyIn("com.squareup..", COMMON + "schema").check(brokerClasses);
     }
 
     @Test
     void storesStandAlone() {
-        usesBelow(ALL, "store").check(brokerClasses);
-        onlyIn("software.amazon..", ALL + "store").check(brokerClasses);
+        usesBelow(ALL, "common.store").check(brokerClasses);
+        onlyIn("software.amazon..", COMMON + "store").check(brokerClasses);
     }
 
     @Test
     void nothingUsesTheDrills() {
-        onlyIn(DRILL + "..", DRILL + "..", BROKER + "drill..").check(brokerClasses);
+        onlyIn(DRILL + "..", DRILL + "..").check(brokerClasses);
     }
 
     @Test
@@ -467,7 +479,7 @@ class ArchitectureTest {
         onlyIn("org.apache.ratis..", BROKER + "controllers.link..").check(brokerClasses);
         onlyIn("org.apache.kafka.coordinator..", BROKER + "coordinator..", API + "groups..")
                 .check(brokerClasses);
-        onlyIn("org.apache.kafka.metadata.authorizer..", BROKER + "security.access..", BROKER + "app..")
+        onlyIn("org.apache.kafka.metadata.authorizer..", BROKER + "security.access..", SERVER)
                 .check(brokerClasses);
         onlyIn("org.apache.kafka.image..", BROKER + "coordinator..").check(brokerClasses);
     }
@@ -480,7 +492,7 @@ class ArchitectureTest {
         assertThat(onlyIn("org.rocksdb..", BROKER + "storage.disk..").violations(impure))
                 .isNotEmpty();
         assertThat(onlyIn(DRILL + "..", DRILL + "..").violations(impure)).isNotEmpty();
-        assertThat(uses("app").violations(brokerClasses)).isNotEmpty();
+        assertThat(uses("api").violations(brokerClasses)).isNotEmpty();
         assertThat(noPartKnows(Turn.class).violations(brokerClasses))
                 .as("the door knows its parts")
                 .isNotEmpty();

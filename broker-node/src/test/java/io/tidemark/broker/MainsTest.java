@@ -25,8 +25,8 @@ class MainsTest {
         assertThat(mains)
                 .extracting(CompiledClass::name)
                 .contains(
-                        "io.tidemark.broker.app.BrokerMain",
-                        "io.tidemark.quorum.status.StatusMain",
+                        "io.tidemark.server.BrokerMain",
+                        "io.tidemark.tool.cli.CliMain",
                         "io.tidemark.node.FormatMain",
                         "io.tidemark.broker.sim.SimMain");
         assertThat(mains)
@@ -34,5 +34,9 @@ class MainsTest {
                 .extracting(CompiledClass::name)
                 .as("the classes whose main method does not begin with ProcessStart.begin()")
                 .isEmpty();
+        assertThat(mains)
+                .filteredOn(main -> !main.isTest())
+                .as("new programs are subcommands of CliMain")
+                .hasSizeLessThanOrEqualTo(12);
     }
 }

@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tidemark.broker.app.Prometheus;
 import io.tidemark.console.Browser;
 import io.tidemark.node.ProcessStart;
+import io.tidemark.server.Prometheus;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

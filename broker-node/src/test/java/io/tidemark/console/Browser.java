@@ -3,7 +3,7 @@ package io.tidemark.console;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.broker.TestSoftware;
-import io.tidemark.broker.app.BrokerCluster;
+import io.tidemark.server.BrokerCluster;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package io.tidemark.console;
 
-import static io.tidemark.broker.app.AuthorizedCluster.allow;
+import static io.tidemark.server.AuthorizedCluster.allow;
 import static org.apache.kafka.common.acl.AclOperation.ALTER_CONFIGS;
 import static org.apache.kafka.common.acl.AclOperation.DESCRIBE;
 import static org.apache.kafka.common.acl.AclOperation.READ;
@@ -13,11 +13,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Streams;
-import io.tidemark.broker.app.BrokerCluster;
 import io.tidemark.console.api.Routes;
 import io.tidemark.console.cluster.Backend;
 import io.tidemark.model.metadata.OwnResource;
 import io.tidemark.node.OwnAdmin;
+import io.tidemark.server.BrokerCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

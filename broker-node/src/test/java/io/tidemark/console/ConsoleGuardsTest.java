@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.io.Closer;
-import io.tidemark.broker.app.BrokerCluster;
 import io.tidemark.broker.net.RawClient;
 import io.tidemark.console.http.HttpPort;
+import io.tidemark.server.BrokerCluster;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.URI;

@@ -3,8 +3,8 @@ package io.tidemark.console;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.broker.app.AuthorizedCluster;
 import io.tidemark.broker.coordinator.share.QueueClients;
+import io.tidemark.server.AuthorizedCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;

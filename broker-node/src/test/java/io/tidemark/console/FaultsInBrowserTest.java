@@ -2,8 +2,8 @@ package io.tidemark.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.broker.app.BrokerCluster;
 import io.tidemark.quorum.FreePorts;
+import io.tidemark.server.BrokerCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.tidemark.console;
 
-import static io.tidemark.broker.app.AuthorizedCluster.allow;
+import static io.tidemark.server.AuthorizedCluster.allow;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

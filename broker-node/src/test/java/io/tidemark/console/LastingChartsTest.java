@@ -3,10 +3,10 @@ package io.tidemark.console;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.tidemark.broker.app.AuthorizedCluster;
-import io.tidemark.broker.app.BrokerCluster;
 import io.tidemark.broker.coordinator.group.Groups;
 import io.tidemark.broker.health.charts.ChartFile;
+import io.tidemark.server.AuthorizedCluster;
+import io.tidemark.server.BrokerCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;

@@ -1,19 +1,19 @@
 package io.tidemark.console;
 
-import static io.tidemark.broker.app.AuthorizedCluster.allow;
+import static io.tidemark.server.AuthorizedCluster.allow;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.broker.api.admin.LogLevels;
-import io.tidemark.broker.app.BrokerCluster;
 import io.tidemark.broker.net.LogLines;
 import io.tidemark.broker.security.access.AuditLog;
-import io.tidemark.cli.CliMain;
-import io.tidemark.cli.common.Terminal;
 import io.tidemark.config.QuorumVoter;
 import io.tidemark.model.metadata.PossibleLoss;
 import io.tidemark.quorum.ratis.QuorumHarness;
-import io.tidemark.quorum.status.StatusMain;
+import io.tidemark.quorum.status.StatusTool;
+import io.tidemark.server.BrokerCluster;
+import io.tidemark.tool.cli.CliMain;
+import io.tidemark.tool.cli.common.Terminal;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.io.PrintStream;
@@ -69,7 +69,7 @@ class LossNoticesTest {
         QuorumHarness quorum = cluster.brokers.quorum();
         QuorumVoter only = quorum.voters().get(0);
         ByteArrayOutputStream said = new ByteArrayOutputStream();
-        int status = StatusMain.run(
+        int status = StatusTool.run(
                 new PrintStream(said, true, UTF_8),
                 "--health",
                 "--wait=60s",

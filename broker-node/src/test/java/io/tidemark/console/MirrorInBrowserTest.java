@@ -3,13 +3,13 @@ package io.tidemark.console;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.tidemark.broker.app.BrokerCluster;
-import io.tidemark.broker.app.GroupClients;
-import io.tidemark.broker.app.Scrape;
 import io.tidemark.model.metadata.Mirror;
 import io.tidemark.model.metadata.MirrorOrder;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.quorum.ratis.HarnessClient;
+import io.tidemark.server.BrokerCluster;
+import io.tidemark.server.GroupClients;
+import io.tidemark.server.Scrape;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

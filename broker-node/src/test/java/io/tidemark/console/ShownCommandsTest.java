@@ -2,10 +2,10 @@ package io.tidemark.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.broker.app.BrokerCluster;
-import io.tidemark.broker.app.NodeClasses;
-import io.tidemark.broker.app.ProcessCluster;
 import io.tidemark.quorum.FreePorts;
+import io.tidemark.server.BrokerCluster;
+import io.tidemark.server.NodeClasses;
+import io.tidemark.server.ProcessCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.broker.TestSoftware;
-import io.tidemark.broker.app.BrokerCluster;
-import io.tidemark.broker.app.GroupClients;
 import io.tidemark.broker.coordinator.share.QueueClients;
 import io.tidemark.quorum.FreePorts;
+import io.tidemark.server.BrokerCluster;
+import io.tidemark.server.GroupClients;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;

@@ -6,12 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.util.concurrent.MoreExecutors;
-import io.tidemark.broker.app.AuthorizedCluster;
-import io.tidemark.broker.app.GroupClients;
-import io.tidemark.cli.CliMain;
-import io.tidemark.cli.common.Terminal;
 import io.tidemark.model.metadata.OwnResource;
 import io.tidemark.node.OwnAdmin;
+import io.tidemark.server.AuthorizedCluster;
+import io.tidemark.server.GroupClients;
+import io.tidemark.tool.cli.CliMain;
+import io.tidemark.tool.cli.common.Terminal;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.io.PrintStream;

@@ -2,9 +2,9 @@ package io.tidemark.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.broker.app.BrokerCluster;
-import io.tidemark.broker.app.GroupClients;
 import io.tidemark.broker.coordinator.share.QueueClients;
+import io.tidemark.server.BrokerCluster;
+import io.tidemark.server.GroupClients;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

@@ -2,8 +2,8 @@ package io.tidemark.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.broker.app.NodeClasses;
-import io.tidemark.broker.app.ProcessCluster;
+import io.tidemark.server.NodeClasses;
+import io.tidemark.server.ProcessCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

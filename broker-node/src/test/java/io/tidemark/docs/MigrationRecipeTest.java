@@ -2,9 +2,9 @@ package io.tidemark.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.broker.app.ProcessCluster;
 import io.tidemark.drill.run.SourceKafka;
 import io.tidemark.quorum.FreePorts;
+import io.tidemark.server.ProcessCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

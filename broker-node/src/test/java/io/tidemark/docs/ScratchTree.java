@@ -1,8 +1,8 @@
 package io.tidemark.docs;
 
-import io.tidemark.broker.app.NodeClasses;
-import io.tidemark.broker.app.ProcessCluster;
-import io.tidemark.broker.app.ProcessCluster.Run;
+import io.tidemark.server.NodeClasses;
+import io.tidemark.server.ProcessCluster;
+import io.tidemark.server.ProcessCluster.Run;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

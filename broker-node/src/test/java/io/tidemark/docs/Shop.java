@@ -2,7 +2,7 @@ package io.tidemark.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.broker.app.ProcessCluster;
+import io.tidemark.server.ProcessCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

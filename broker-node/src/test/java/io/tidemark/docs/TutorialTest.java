@@ -3,10 +3,10 @@ package io.tidemark.docs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.broker.TestSoftware;
-import io.tidemark.broker.app.ProcessCluster;
-import io.tidemark.broker.app.ProcessCluster.Run;
 import io.tidemark.docs.Page.Example;
 import io.tidemark.quorum.FreePorts;
+import io.tidemark.server.ProcessCluster;
+import io.tidemark.server.ProcessCluster.Run;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Matcher;

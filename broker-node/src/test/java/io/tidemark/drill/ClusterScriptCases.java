@@ -229,7 +229,7 @@ abstract class ClusterScriptCases {
         assertThat(cluster(command).err()).contains("health.port=PORT", "101 102 103 104 1");
         assertThat(asked()).hasSize(2);
         assertThat(asked().get(0)).contains(" --nodes 1@127.0.0.1:1005");
-        assertThat(asked().get(1)).contains("StatusMain", "--controllers").doesNotContain("--nodes");
+        assertThat(asked().get(1)).contains("CliMain status", "--controllers").doesNotContain("--nodes");
     }
 
     @Test
@@ -377,7 +377,7 @@ abstract class ClusterScriptCases {
         runs(1, true);
         Result refused = cluster("stop 1");
         assertThat(refused.status()).isEqualTo(1);
-        assertThat(asked()).singleElement().asString().contains("StatusMain", " --safe-to-stop 1");
+        assertThat(asked()).singleElement().asString().contains("CliMain status", " --safe-to-stop 1");
         assertThat(nodes.get(0).isAlive()).isTrue();
         String hint = "To do it all the same: ";
         assertThat(refused.err())
@@ -412,7 +412,7 @@ abstract class ClusterScriptCases {
                 .endsWith("node-1.properties");
         assertThat(asked()).last().asString().startsWith("BrokerMain ");
         cluster("start 104 --new");
-        assertThat(asked()).last().asString().startsWith("QuorumMain plan ").contains(" 104 ");
+        assertThat(asked()).last().asString().startsWith("QuorumTool plan ").contains(" 104 ");
     }
 
     @Test
@@ -559,7 +559,7 @@ abstract class ClusterScriptCases {
         assertThat(asked())
                 .singleElement()
                 .asString()
-                .startsWith("QuorumMain plan ")
+                .startsWith("QuorumTool plan ")
                 .endsWith(" 104 --state running --pid " + nodes.get(0).pid() + " --marks , --directory "
                         + data.resolve("c104"));
     }
@@ -575,7 +575,7 @@ abstract class ClusterScriptCases {
         assertThat(result.status()).isEqualTo(1);
         assertThat(result.err()).contains("controller 104 runs, but is not a member of the quorum after 1 s");
         assertThat(asked().get(0)).contains(" --marks ,meta.properties,quorum.joining, ");
-        assertThat(asked().get(1)).startsWith("QuorumMain await ").endsWith(" 104 --timeout 1");
+        assertThat(asked().get(1)).startsWith("QuorumTool await ").endsWith(" 104 --timeout 1");
         answer("await", "");
         Result added = cluster("quorum add 104");
         assertThat(added.status()).as(added.err()).isZero();
@@ -602,7 +602,7 @@ abstract class ClusterScriptCases {
         assertThat(result.out()).contains("\ncontroller 104 is a member already\n");
         assertThat(asked()).hasSize(2);
         assertThat(asked().get(0)).contains(" 104 --replaces 103 ");
-        assertThat(asked().get(1)).startsWith("QuorumMain remove").contains(" 103");
+        assertThat(asked().get(1)).startsWith("QuorumTool remove").contains(" 103");
         assertThat(data.resolve("c103/quorum.removed")).exists();
     }
 
@@ -618,7 +618,7 @@ abstract class ClusterScriptCases {
         assertThat(asked().get(0)).contains(" 104 --replaces 103 ").endsWith(" --timeout 2m");
         assertThat(asked().get(1)).endsWith(" 104 --timeout 120");
         assertThat(asked().get(2)).endsWith(" 103 --timeout 2m");
-        assertThat(asked().get(3)).startsWith("QuorumMain transfer").endsWith(" --timeout 2m");
+        assertThat(asked().get(3)).startsWith("QuorumTool transfer").endsWith(" --timeout 2m");
     }
 
     @Test
@@ -668,7 +668,7 @@ abstract class ClusterScriptCases {
         answer("--health", "healthy\n");
         answer("--roll-order", "102\n101\n1\n");
         Result result = cluster("roll 1 101 102");
-        assertThat(asked().get(1)).startsWith("StatusMain ").endsWith(" --roll-order 101,102,1");
+        assertThat(asked().get(1)).startsWith("StatusTool ").endsWith(" --roll-order 101,102,1");
         assertThat(result.out()).contains("restarting, in this order: 102 101 1\n", "not restarted");
         assertThat(result.err()).contains("refused: node 102 is not safe to stop");
         assertThat(result.status()).isEqualTo(1);
@@ -693,7 +693,9 @@ abstract class ClusterScriptCases {
                 .containsSubsequence(
                         "102    controller  127.0.0.1:2", "1      broker      127.0.0.1:5", "safe-to-stop N")
                 .doesNotContain("java");
-        assertThat(cluster("--dry-run restart 1").out()).contains("StatusMain").doesNotContain("-XX:");
+        assertThat(cluster("--dry-run restart 1").out())
+                .contains("CliMain status")
+                .doesNotContain("-XX:");
     }
 
     @Test
@@ -703,7 +705,7 @@ abstract class ClusterScriptCases {
         Result result = cluster("format --from-image " + folder.resolve("image"));
         assertThat(result.status()).isEqualTo(1);
         assertThat(result.err()).contains("nothing was formatted");
-        assertThat(asked()).hasSize(1).first().asString().startsWith("QuorumMain check-image ");
+        assertThat(asked()).hasSize(1).first().asString().startsWith("QuorumTool check-image ");
         Files.delete(folder.resolve("asked"));
         assertThat(files()).isEqualTo(before);
     }
@@ -723,7 +725,7 @@ abstract class ClusterScriptCases {
         assertThat(asked()).hasSize(4);
         assertThat(asked().get(1)).startsWith("FormatMain format").contains("--awaiting-image", "node-104");
         assertThat(asked().get(2)).startsWith("FormatMain format").doesNotContain("--awaiting-image");
-        assertThat(asked().get(3)).startsWith("QuorumMain new-quorum");
+        assertThat(asked().get(3)).startsWith("QuorumTool new-quorum");
         assertThat(data.resolve("c101/quorum.awaiting-image")).exists();
         assertThat(data.resolve("c102/quorum.awaiting-image")).exists();
     }
@@ -747,7 +749,7 @@ abstract class ClusterScriptCases {
         answer("format", "");
         Result result = cluster("format --from-image " + folder.resolve("image"));
         assertThat(result.status()).isEqualTo(1);
-        assertThat(asked()).last().asString().startsWith("QuorumMain new-quorum");
+        assertThat(asked()).last().asString().startsWith("QuorumTool new-quorum");
         assertThat(far.resolve("quorum.awaiting-image")).exists();
     }
 

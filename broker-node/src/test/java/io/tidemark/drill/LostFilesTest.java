@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
-import io.tidemark.broker.app.NodeClasses;
 import io.tidemark.drill.ScriptsTest.Result;
+import io.tidemark.server.NodeClasses;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,10 +3,10 @@ package io.tidemark.drill;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tidemark.broker.app.NodeClasses;
 import io.tidemark.config.SavedText;
 import io.tidemark.drill.ScriptsTest.Result;
 import io.tidemark.node.ClientSettings;
+import io.tidemark.server.NodeClasses;
 import io.tidemark.tls.Issued;
 import io.tidemark.tls.Issuer;
 import io.tidemark.tls.SecretFile;

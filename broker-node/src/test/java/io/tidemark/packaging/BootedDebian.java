@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.contentOf;
 import static org.awaitility.Awaitility.await;
 
 import io.tidemark.broker.TestSoftware;
-import io.tidemark.broker.app.ProcessCluster;
-import io.tidemark.broker.app.ProcessCluster.Run;
+import io.tidemark.server.ProcessCluster;
+import io.tidemark.server.ProcessCluster.Run;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -2,8 +2,8 @@ package io.tidemark.packaging;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.broker.app.ProcessCluster;
-import io.tidemark.broker.app.ProcessCluster.Run;
+import io.tidemark.server.ProcessCluster;
+import io.tidemark.server.ProcessCluster.Run;
 import io.tidemark.tls.SecretFile;
 import java.nio.file.Path;
 import java.util.List;

@@ -3,8 +3,8 @@ package io.tidemark.packaging;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.broker.TestSoftware;
-import io.tidemark.broker.app.ProcessCluster;
-import io.tidemark.store.S3Server;
+import io.tidemark.common.store.S3Server;
+import io.tidemark.server.ProcessCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

@@ -3,9 +3,9 @@ package io.tidemark.packaging;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.tidemark.broker.app.NodeClasses;
-import io.tidemark.broker.app.ProcessCluster;
 import io.tidemark.released.Release;
+import io.tidemark.server.NodeClasses;
+import io.tidemark.server.ProcessCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -14,10 +14,11 @@ import java.util.stream.Stream;
  *
  * @param root the root of its sources
  * @param environment makes its scripts use its classes
- * @param releases the releases whose steps it has to pass, oldest first
  */
-record Build(Path root, Map<String, String> environment, List<String> releases) {
+record Build(Path root, Map<String, String> environment) {
     static final Path RELEASED = Path.of("src", "test", "resources", "released").toAbsolutePath();
+    /** The recording of the last release. */
+    static final Path RECORDED = RELEASED.resolve(Release.LAST);
 
     private static final int LIMIT_S = 180;
 

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -34,8 +33,7 @@ class BuildRevisionScriptTest {
                         + " echo node >broker-node-1.jar; echo library >lib/library.jar");
         build = new Build(
                 Path.of("..").toAbsolutePath(),
-                Map.of("PATH", work + ":" + System.getenv("PATH"), "WORK", work.toString()),
-                List.of());
+                Map.of("PATH", work + ":" + System.getenv("PATH"), "WORK", work.toString()));
     }
 
     private void standIn(String name, String program) throws IOException {

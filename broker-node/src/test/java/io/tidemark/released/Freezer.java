@@ -1,9 +1,9 @@
 package io.tidemark.released;
 
-import io.tidemark.broker.app.ProcessCluster;
 import io.tidemark.broker.coordinator.share.QueueClients;
 import io.tidemark.drill.plan.Loops;
 import io.tidemark.quorum.FreePorts;
+import io.tidemark.server.ProcessCluster;
 import io.tidemark.tls.SecretFile;
 import java.io.IOException;
 import java.nio.file.FileSystem;

@@ -2,7 +2,6 @@ package io.tidemark.released;
 
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -78,22 +77,11 @@ final class Offer {
         return headings.isEmpty();
     }
 
-    /** Reads the file of that name from the folder of each release that has one. */
-    static Offer ofReleases(List<String> releases, String name) throws IOException {
-        Offer all = new Offer();
-        for (String release : releases) {
-            Path file = Build.RELEASED.resolve(release).resolve(name);
-            if (Files.exists(file)) {
-                all.addAll(read(file));
-            }
-        }
-        return all;
-    }
-
-    static Offer read(Path file) throws IOException {
+    /** Reads the file of that name from the recording of the last release. */
+    static Offer recorded(String name) throws IOException {
         Offer offer = new Offer();
         String heading = "";
-        for (String line : Files.readAllLines(file)) {
+        for (String line : Files.readAllLines(Build.RECORDED.resolve(name))) {
             if (line.startsWith("  ")) {
                 String[] parts = line.strip().split(": ", 2);
                 offer.add(heading, parts[0], parts.length == 1 ? List.of() : List.of(parts[1].split(" ")));
@@ -104,7 +92,7 @@ final class Offer {
         return offer;
     }
 
-    /** Returns the lines that {@link #read} reads. */
+    /** Returns the lines that {@link #recorded} reads. */
     List<String> lines() {
         List<String> lines = new ArrayList<>();
         headings.forEach((heading, subjects) -> {

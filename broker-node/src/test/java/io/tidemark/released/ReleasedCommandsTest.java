@@ -6,18 +6,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Checks that the command {@code tidemark} and the console's changes keep the statuses and JSON fields of the releases. It is
+ * Checks that the command {@code tidemark} and the console's changes keep the statuses and JSON fields of the last release. It is
  * the slow part of {@link ReleasedInterfacesTest}, because each command starts a JVM.
  */
 @Tag("long")
 class ReleasedCommandsTest {
     @Test
     void commandsAndChangesAnswerWithTheirStatusesAndFields(@TempDir Path work) throws Exception {
-        ReleasedInterfacesTest.answersAsTheReleases("commands.txt", work);
+        ReleasedInterfacesTest.answersAsTheRelease("commands.txt", work);
     }
 
     @Test
     void backupsTierAndMirrorsAnswerWithTheirStatusesAndFields(@TempDir Path work) throws Exception {
-        ReleasedInterfacesTest.answersAsTheReleases("copies.txt", work);
+        ReleasedInterfacesTest.answersAsTheRelease("copies.txt", work);
     }
 }

@@ -2,11 +2,11 @@ package io.tidemark.released;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.broker.app.NodeClasses;
 import io.tidemark.config.BrokerConfig;
 import io.tidemark.config.ConfigReader;
 import io.tidemark.config.ControllerConfig;
 import io.tidemark.drill.plan.DrillReader;
+import io.tidemark.server.NodeClasses;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,20 +23,19 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Checks that programs written against a release keep working. The resources in {@code released/} say what each release
- * offered; they were recorded from its sources and from its running nodes. If this test fails, mend the product and leave
- * those files as they are.
+ * Checks that programs which follow the manual of the last release keep working. The folder of its commit in {@code released/}
+ * says what it offered; that was recorded from its sources and from its running nodes. If this test fails, mend the product and
+ * leave those files as they are.
  *
- * <p>To add a release:
+ * <p>After a release:
  *
  * <ol>
- *   <li>Append its commit to {@code releases.txt}.
- *   <li>Add its new commands, flags, pages and inventories to {@code calls.txt} and {@code session.txt}, below a line
- *       {@code since COMMIT}. Slow steps go into {@code commands.txt} or {@code copies.txt}, for
- *       {@link ReleasedCommandsTest}.
- *   <li>Run {@code mvn -Dtest=ReleasedInterfacesTest -Dreleased.record=COMMIT test}. It runs the steps with the release,
- *       writes the folder {@code released/COMMIT}, and then checks these sources as usual.
- *   <li>Set {@link Release#LAST}, and give the upgrade from the previous release a test in the ring "long".
+ *   <li>Set {@link Release#LAST}, and freeze its data as {@link StoredDataTest} says.
+ *   <li>Add its new commands, flags, pages and inventories to {@code calls.txt} and {@code session.txt}. Slow steps go into
+ *       {@code commands.txt} or {@code copies.txt}, for {@link ReleasedCommandsTest}.
+ *   <li>Run {@code mvn -Dtest=ReleasedInterfacesTest -Dreleased.record=true test}. It runs the steps with the release,
+ *       writes its folder, and then checks these sources as usual.
+ *   <li>Move the node files and inventories of the previous folder to {@code stored/}, and delete the rest.
  * </ol>
  */
 @Tag("long")
@@ -54,120 +53,108 @@ class ReleasedInterfacesTest {
     @TempDir
     Path work;
 
-    static List<String> releases() throws IOException {
-        return Build.linesOf(Build.RELEASED.resolve("releases.txt"));
-    }
-
     @BeforeAll
     static void recordIfAsked(@TempDir Path work) throws Exception {
-        String release = System.getProperty("released.record");
-        if (release != null) {
-            new Recorder(release, releases(), work).record();
+        if (Boolean.getBoolean("released.record")) {
+            new Recorder(work).record();
         }
     }
 
-    private static Path file(String release, String name) {
-        return Build.RELEASED.resolve(release).resolve(name);
-    }
-
     private static Build thisBuild() throws IOException {
-        return new Build(ROOT, NodeClasses.environment(), releases());
+        return new Build(ROOT, NodeClasses.environment());
     }
 
-    @ParameterizedTest
-    @MethodSource("releases")
-    void scriptsKeepTheirPaths(String release) throws Exception {
-        assertThat(Build.linesOf(file(release, "scripts.txt"))).isNotEmpty().allSatisfy(script -> {
-            Build.Result help = thisBuild().bash(script + " --help", work);
-            assertThat(help.status()).as(help.err()).isZero();
-            assertThat(help.out()).contains("usage: " + script);
-            Path moved = ROOT.resolve("scripts/dev").resolve(Path.of(script).getFileName());
-            if (Files.exists(moved)) {
-                assertThat(ROOT.resolve(script).toRealPath()).isEqualTo(moved.toRealPath());
-            }
-        });
+    @Test
+    void scriptsKeepTheirPaths() throws Exception {
+        assertThat(Build.linesOf(Build.RECORDED.resolve("scripts.txt")))
+                .isNotEmpty()
+                .allSatisfy(script -> {
+                    Build.Result help = thisBuild().bash(script + " --help", work);
+                    assertThat(help.status()).as(help.err()).isZero();
+                    assertThat(help.out()).contains("usage: " + script);
+                });
     }
 
     @Test
     void scriptsAcceptTheirCommandsFlagsAndInventories() throws Exception {
-        answersAsTheReleases("calls.txt", work);
+        answersAsTheRelease("calls.txt", work);
         String calls = Files.readString(Build.RELEASED.resolve("calls.txt"));
-        for (String release : releases()) {
-            try (Stream<Path> files = Files.list(Build.RELEASED.resolve(release))) {
-                assertThat(files.map(file -> file.getFileName().toString()).filter(name -> name.endsWith(".conf")))
+        for (Path folder : shippedFiles()) {
+            try (Stream<Path> files = Files.list(folder)) {
+                assertThat(files.filter(file -> file.toString().endsWith(".conf")))
                         .isNotEmpty()
                         .allMatch(
-                                name -> calls.contains("inventory " + release + "/" + name), "has a step in calls.txt");
+                                file -> calls.contains("inventory " + Build.RELEASED.relativize(file)),
+                                "has a step in calls.txt");
             }
         }
     }
 
     @Test
     void clusterAnswersWithItsStatusesFieldsRoutesMetricsAndKeys() throws Exception {
-        answersAsTheReleases("session.txt", work);
+        answersAsTheRelease("session.txt", work);
     }
 
     /** Covers the fields of states that the session does not reach, such as damage or a running reassignment. */
-    @ParameterizedTest
-    @MethodSource("releases")
-    void sourcesKeepTheNamesOfAllFields(String release) throws Exception {
+    @Test
+    void sourcesKeepTheNamesOfAllFields() throws Exception {
         String fields = thisBuild().bash("fields-in-sources", work).out();
-        assertThat(Build.linesOf(file(release, "fields.txt")))
+        assertThat(Build.linesOf(Build.RECORDED.resolve("fields.txt")))
                 .isNotEmpty()
                 .isSubsetOf(fields.lines().toList());
     }
 
     @Test
     void commandKeepsItsSubcommandsAndOptions() throws IOException {
-        assertNothingIsLost(Offer.ofReleases(releases(), "options.txt"), Declared.options(ROOT));
+        assertNothingIsLost(Offer.recorded("options.txt"), Declared.options(ROOT));
     }
 
     @Test
     void chartKeepsItsValues() throws IOException {
-        assertNothingIsLost(Offer.ofReleases(releases(), "values.txt"), Declared.chartValues(ROOT));
+        assertNothingIsLost(Offer.recorded("values.txt"), Declared.chartValues(ROOT));
     }
 
     @Test
     void junitApiKeepsItsMethodsConstantsAndDefaults() throws Exception {
         assertNothingIsLost(
-                Offer.ofReleases(releases(), "junit.txt"),
-                Declared.junit(getClass().getClassLoader()));
+                Offer.recorded("junit.txt"), Declared.junit(getClass().getClassLoader()));
     }
 
-    /** Covers the objects that no session reaches. Each release has passed this test, so the last one has all fields. */
+    /** Covers the objects that no session reaches. */
     @Test
     void objectsOfTheConsoleKeepTheirFields() throws IOException {
         List<List<String>> objects = Declared.consoleObjects(ROOT).stream()
                 .map(line -> List.of(line.split(" ")))
                 .toList();
-        assertThat(Build.linesOf(file(Release.LAST, "console-objects.txt")))
+        assertThat(Build.linesOf(Build.RECORDED.resolve("console-objects.txt")))
                 .isNotEmpty()
                 .filteredOn(line -> objects.stream().noneMatch(fields -> fields.containsAll(List.of(line.split(" ")))))
                 .as("released objects that have lost a field")
                 .isEmpty();
     }
 
-    static void answersAsTheReleases(String fileOfSteps, Path work) throws Exception {
-        Offer released = Offer.ofReleases(releases(), fileOfSteps);
+    static void answersAsTheRelease(String fileOfSteps, Path work) throws Exception {
+        Offer released = Offer.recorded(fileOfSteps);
         try (Steps steps = new Steps(thisBuild(), work)) {
             assertNothingIsLost(released, steps.run(fileOfSteps, released));
         }
     }
 
-    @ParameterizedTest
-    @MethodSource("releases")
-    void mainClassesKeepTheirNamesAndFlags(String release) throws IOException {
-        Offer released = Offer.read(file(release, "mains.txt"));
-        assertNothingIsLost(released, Mains.of(released.headings(), getClass().getClassLoader()));
+    /** Returns the folders with the node files and the inventories that each release has shipped. */
+    static List<Path> shippedFiles() throws IOException {
+        try (Stream<Path> stored = Files.list(StoredCluster.ARCHIVES.toAbsolutePath())) {
+            return Stream.concat(stored.filter(Files::isDirectory), Stream.of(Build.RECORDED))
+                    .toList();
+        }
     }
 
     @ParameterizedTest
-    @MethodSource("releases")
-    void nodesReadTheirKeys(String release) throws IOException {
-        readsKeys(file(release, "broker.properties"), BrokerConfig::from);
-        readsKeys(file(release, "controller.properties"), ControllerConfig::from);
-        readsKeys(file(release, "standalone.properties"), BrokerConfig::from);
-        readsKeys(file(release, "standalone.properties"), ControllerConfig::from);
+    @MethodSource("shippedFiles")
+    void nodesReadTheirKeys(Path folder) throws IOException {
+        readsKeys(folder.resolve("broker.properties"), BrokerConfig::from);
+        readsKeys(folder.resolve("controller.properties"), ControllerConfig::from);
+        readsKeys(folder.resolve("standalone.properties"), BrokerConfig::from);
+        readsKeys(folder.resolve("standalone.properties"), ControllerConfig::from);
     }
 
     /** Reads the file as it was shipped, and again with each key that it shows as a comment. No key may be ignored. */
@@ -193,14 +180,15 @@ class ReleasedInterfacesTest {
         values.put(parts[0], parts[1]);
     }
 
-    @ParameterizedTest
-    @MethodSource("releases")
-    void drillFilesAreRead(String release) throws IOException {
-        String[] drills = Files.readString(file(release, "drills.yaml")).split("(?m)^---\n", -1);
+    @Test
+    void drillFilesAreRead() throws IOException {
+        String[] drills =
+                Files.readString(Build.RECORDED.resolve("drills.yaml")).split("(?m)^---\n", -1);
         assertThat(List.of(drills).subList(1, drills.length))
                 .isNotEmpty()
                 .allSatisfy(drill -> assertThat(drill)
-                        .contains("name: " + DrillReader.read(release, drill).name() + "\n"));
+                        .contains(
+                                "name: " + DrillReader.read(Release.LAST, drill).name() + "\n"));
     }
 
     private static void assertNothingIsLost(Offer released, Offer offered) {

@@ -68,7 +68,7 @@ final class Steps implements AutoCloseable {
         Files.write(work.resolve(name), lines);
     }
 
-    /** @param expected the answers of the releases; a step waits for the MBeans and the console's fields among them */
+    /** @param expected the answers of the release; a step waits for the MBeans and the console's fields among them */
     Offer run(String file, Offer expected) throws Exception {
         Offer answers = new Offer();
         for (List<Step> paragraph : paragraphs(file)) {
@@ -83,15 +83,11 @@ final class Steps implements AutoCloseable {
 
     private List<List<Step>> paragraphs(String file) throws IOException {
         List<List<Step>> paragraphs = new ArrayList<>(List.of(new ArrayList<>()));
-        boolean wanted = false;
         for (String line : Build.linesOf(Build.RELEASED.resolve(file))) {
             String[] words = line.split(" ", 2);
             if (line.isBlank()) {
                 paragraphs.add(new ArrayList<>());
-            } else if (words[0].equals("since")) {
-                assertThat(Build.RELEASED.resolve(words[1])).isDirectory();
-                wanted = build.releases().contains(words[1]);
-            } else if (wanted) {
+            } else {
                 paragraphs.getLast().add(new Step(Integer.parseInt(words[0]), words[1]));
             }
         }

@@ -5,13 +5,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.tidemark.broker.app.ProcessCluster;
 import io.tidemark.broker.coordinator.share.QueueClients;
 import io.tidemark.model.metadata.Deletion;
 import io.tidemark.model.metadata.OwnResource;
 import io.tidemark.model.metadata.Protection;
 import io.tidemark.model.metadata.RackSettings;
 import io.tidemark.node.OwnAdmin;
+import io.tidemark.server.ProcessCluster;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.io.MoreFiles;
-import io.tidemark.backup.restore.Shell;
 import io.tidemark.broker.coordinator.share.QueueClients;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.MetadataLevel;
+import io.tidemark.tool.backup.restore.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,7 +46,10 @@ class StoredDataTest {
 
     static List<String> frozen() throws IOException {
         try (Stream<Path> files = Files.list(StoredCluster.ARCHIVES)) {
-            return files.map(MoreFiles::getNameWithoutExtension).sorted().toList();
+            return files.filter(Files::isRegularFile)
+                    .map(MoreFiles::getNameWithoutExtension)
+                    .sorted()
+                    .toList();
         }
     }
 

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.tidemark.broker.app.ProcessCluster;
 import io.tidemark.model.metadata.MetadataLevel;
+import io.tidemark.server.ProcessCluster;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -2,10 +2,10 @@ package io.tidemark.released;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.broker.app.ProcessCluster;
 import io.tidemark.broker.coordinator.share.QueueClients;
 import io.tidemark.model.metadata.OwnResource;
 import io.tidemark.node.OwnAdmin;
+import io.tidemark.server.ProcessCluster;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

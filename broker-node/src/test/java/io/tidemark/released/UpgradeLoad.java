@@ -3,7 +3,7 @@ package io.tidemark.released;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Maps;
-import io.tidemark.broker.app.ProcessCluster;
+import io.tidemark.server.ProcessCluster;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

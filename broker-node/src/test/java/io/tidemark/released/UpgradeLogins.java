@@ -1,8 +1,8 @@
 package io.tidemark.released;
 
 import com.google.common.collect.Iterables;
-import io.tidemark.broker.app.ProcessCluster;
 import io.tidemark.console.ConsoleClient;
+import io.tidemark.server.ProcessCluster;
 import io.tidemark.tls.Certificates;
 import java.io.IOException;
 import java.net.http.HttpClient;

@@ -2,9 +2,9 @@ package io.tidemark.released;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.broker.app.ProcessCluster;
-import io.tidemark.broker.app.TieredCluster;
 import io.tidemark.broker.coordinator.share.QueueClients;
+import io.tidemark.server.ProcessCluster;
+import io.tidemark.server.TieredCluster;
 import io.tidemark.tls.SecretFile;
 import java.nio.file.Files;
 import java.nio.file.Path;

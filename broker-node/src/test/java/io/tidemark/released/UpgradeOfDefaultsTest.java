@@ -2,8 +2,8 @@ package io.tidemark.released;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.broker.app.ProcessCluster;
 import io.tidemark.model.metadata.MetadataLevel;
+import io.tidemark.server.ProcessCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.tidemark.released;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.broker.app.ProcessCluster;
+import io.tidemark.server.ProcessCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

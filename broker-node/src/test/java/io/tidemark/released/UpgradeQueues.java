@@ -2,8 +2,8 @@ package io.tidemark.released;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.broker.app.ProcessCluster;
 import io.tidemark.broker.coordinator.share.QueueClients;
+import io.tidemark.server.ProcessCluster;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

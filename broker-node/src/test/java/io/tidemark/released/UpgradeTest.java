@@ -2,10 +2,10 @@ package io.tidemark.released;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.broker.app.ProcessCluster;
 import io.tidemark.broker.coordinator.share.QueueClients;
 import io.tidemark.console.ConsoleClient;
 import io.tidemark.model.metadata.MetadataLevel;
+import io.tidemark.server.ProcessCluster;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;

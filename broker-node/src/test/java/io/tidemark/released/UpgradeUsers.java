@@ -3,7 +3,7 @@ package io.tidemark.released;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.tidemark.broker.app.ProcessCluster;
+import io.tidemark.server.ProcessCluster;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -89,7 +89,7 @@ final class Registry implements Program {
         return registry;
     }
 
-    /** Writes target/recorded.json, of which the tests of io.tidemark.schema have a copy. */
+    /** Writes target/recorded.json, of which the tests of io.tidemark.common.schema have a copy. */
     private JsonNode serialize() throws Exception {
         Path target = home.resolve("target");
         for (String file : List.of("package.json", "serialize.js")) {

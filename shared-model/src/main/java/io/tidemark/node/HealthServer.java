@@ -38,6 +38,9 @@ public final class HealthServer implements AutoCloseable {
     /** This header of a refusal of {@code /problems} says whether the page has a line: "true" or "false". */
     public static final String HAS_PROBLEMS = "Tidemark-Has-Problems";
 
+    /** The page on which a broker names the address of its console. */
+    public static final String CONSOLE_PATH = "/console";
+
     private static final Logger LOG = LoggerFactory.getLogger(HealthServer.class);
     /** Each connection can have a thread, because a client that stalls in its request or handshake blocks one. */
     private static final int MOST_CONNECTIONS = 64;

@@ -1,6 +1,6 @@
 package io.tidemark.console.cluster;
 
-import io.tidemark.json.Mappers;
+import io.tidemark.common.json.Mappers;
 import io.tidemark.model.metadata.OwnResource;
 import java.io.IOException;
 import java.io.UncheckedIOException;

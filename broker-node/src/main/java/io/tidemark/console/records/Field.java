@@ -3,7 +3,7 @@ package io.tidemark.console.records;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.primitives.Ints;
-import io.tidemark.schema.Decoded;
+import io.tidemark.common.schema.Decoded;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.util.HexFormat;

@@ -2,8 +2,8 @@ package io.tidemark.console.records;
 
 import com.google.common.base.Strings;
 import com.google.common.io.ByteStreams;
-import io.tidemark.schema.Decoded;
-import io.tidemark.schema.Decoder;
+import io.tidemark.common.schema.Decoded;
+import io.tidemark.common.schema.Decoder;
 import java.io.Closeable;
 import java.io.EOFException;
 import java.io.IOException;

@@ -1,12 +1,12 @@
 package io.tidemark.console.records;
 
 import com.google.common.collect.Lists;
+import io.tidemark.common.schema.Decoder;
+import io.tidemark.common.schema.SchemaRegistry;
 import io.tidemark.console.cluster.KafkaCalls;
 import io.tidemark.console.cluster.OffsetLookup;
 import io.tidemark.console.http.Refusal;
 import io.tidemark.node.KafkaIds;
-import io.tidemark.schema.Decoder;
-import io.tidemark.schema.SchemaRegistry;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

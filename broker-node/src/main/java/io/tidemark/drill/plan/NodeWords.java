@@ -23,7 +23,7 @@ public record NodeWords(Kind kind, String argument) {
         FOLLOWERS,
         REPLICAS,
         COORDINATOR,
-        ACTING_CONTROLLER,
+        ACTIVE_CONTROLLER,
         OTHER_CONTROLLERS,
         ALL_BROKERS,
         ALL_CONTROLLERS,
@@ -61,8 +61,7 @@ public record NodeWords(Kind kind, String argument) {
             return new NodeWords(kind, of.group(2));
         }
         return switch (words) {
-            // Drill files of the first release have the second name.
-            case "active controller", "acting controller" -> new NodeWords(Kind.ACTING_CONTROLLER, "");
+            case "active controller" -> new NodeWords(Kind.ACTIVE_CONTROLLER, "");
             case "other controllers" -> new NodeWords(Kind.OTHER_CONTROLLERS, "");
             case "all brokers" -> new NodeWords(Kind.ALL_BROKERS, "");
             case "all controllers" -> new NodeWords(Kind.ALL_CONTROLLERS, "");

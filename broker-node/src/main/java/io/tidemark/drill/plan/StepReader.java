@@ -199,7 +199,7 @@ final class StepReader {
             case PLACE ->
                 cluster.layout().places().get(node).stream()
                         .anyMatch(cluster.layout().controllers()::contains);
-            case ACTING_CONTROLLER, OTHER_CONTROLLERS, ALL_CONTROLLERS, ALL_NODES -> true;
+            case ACTIVE_CONTROLLER, OTHER_CONTROLLERS, ALL_CONTROLLERS, ALL_NODES -> true;
             default -> false;
         };
     }

@@ -1,6 +1,7 @@
 package io.tidemark.drill.report;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
+import io.tidemark.common.json.Mappers;
 import io.tidemark.drill.judge.Change;
 import io.tidemark.drill.judge.Fault;
 import io.tidemark.drill.judge.PartitionStateView;
@@ -8,7 +9,6 @@ import io.tidemark.drill.plan.Drill;
 import io.tidemark.drill.plan.Measure;
 import io.tidemark.drill.report.DrillOutcome.Line;
 import io.tidemark.drill.report.DrillOutcome.Partition;
-import io.tidemark.json.Mappers;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

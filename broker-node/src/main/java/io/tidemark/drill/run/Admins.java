@@ -2,12 +2,12 @@ package io.tidemark.drill.run;
 
 import static io.tidemark.drill.TimedAdmin.failure;
 
+import io.tidemark.common.json.Mappers;
 import io.tidemark.drill.DrillException;
 import io.tidemark.drill.PartitionView;
 import io.tidemark.drill.TimedAdmin;
 import io.tidemark.drill.Waiting;
 import io.tidemark.drill.plan.ClusterPlan.TopicPlan;
-import io.tidemark.json.Mappers;
 import io.tidemark.model.LatencySummary;
 import io.tidemark.model.metadata.OwnResource;
 import io.tidemark.node.ClientSettings;

@@ -2,12 +2,12 @@ package io.tidemark.drill.run;
 
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.ListMultimap;
+import io.tidemark.common.store.Store;
+import io.tidemark.common.store.StoreException;
 import io.tidemark.drill.DrillException;
 import io.tidemark.drill.soak.Curve;
 import io.tidemark.drill.soak.Gauge;
 import io.tidemark.drill.soak.Storms;
-import io.tidemark.store.Store;
-import io.tidemark.store.StoreException;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -51,7 +51,7 @@ final class NodeFinder {
             case ALL_BROKERS -> cluster.brokers();
             case ALL_CONTROLLERS -> cluster.controllers();
             case ALL_NODES -> new TreeSet<>(cluster.nodes());
-            case ACTING_CONTROLLER -> Set.of(successor(actingController(), cluster.controllers(), gone));
+            case ACTIVE_CONTROLLER -> Set.of(successor(actingController(), cluster.controllers(), gone));
             case COORDINATOR -> Set.of(successor(coordinator(meant.argument()), cluster.brokers(), gone));
             case OTHER_CONTROLLERS -> {
                 Set<Integer> others = cluster.controllers();

@@ -1,8 +1,8 @@
 package io.tidemark.drill.run;
 
+import io.tidemark.common.store.Store;
 import io.tidemark.drill.DrillException;
 import io.tidemark.drill.Waiting;
-import io.tidemark.store.Store;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.Proxy;

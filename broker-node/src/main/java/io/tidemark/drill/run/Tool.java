@@ -2,8 +2,8 @@ package io.tidemark.drill.run;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.tidemark.common.json.Mappers;
 import io.tidemark.drill.DrillException;
-import io.tidemark.json.Mappers;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,9 +1,9 @@
 package io.tidemark.junit.server;
 
-import io.tidemark.broker.app.EmbeddedBroker;
-import io.tidemark.broker.app.EmbeddedController;
 import io.tidemark.config.HostPort;
 import io.tidemark.model.metadata.ClusterImage;
+import io.tidemark.server.EmbeddedBroker;
+import io.tidemark.server.EmbeddedController;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.Socket;

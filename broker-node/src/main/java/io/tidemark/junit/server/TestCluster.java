@@ -1,11 +1,11 @@
 package io.tidemark.junit.server;
 
-import io.tidemark.broker.app.EmbeddedBroker;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumReply;
 import io.tidemark.model.metadata.TopicState;
+import io.tidemark.server.EmbeddedBroker;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -2,8 +2,8 @@ package io.tidemark.broker.clients;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.broker.app.BrokerCluster;
-import io.tidemark.broker.app.StoredLog;
+import io.tidemark.server.BrokerCluster;
+import io.tidemark.server.StoredLog;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

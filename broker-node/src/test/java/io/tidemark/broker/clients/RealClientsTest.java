@@ -2,7 +2,7 @@ package io.tidemark.broker.clients;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.broker.app.BrokerCluster;
+import io.tidemark.server.BrokerCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

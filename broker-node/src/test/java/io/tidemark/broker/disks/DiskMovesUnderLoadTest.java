@@ -4,11 +4,11 @@ import static io.tidemark.node.TestWaits.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.tidemark.broker.app.BrokerCluster;
-import io.tidemark.broker.app.GroupClients;
 import io.tidemark.model.metadata.DiskState;
 import io.tidemark.model.metadata.OwnResource;
 import io.tidemark.node.OwnAdmin;
+import io.tidemark.server.BrokerCluster;
+import io.tidemark.server.GroupClients;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

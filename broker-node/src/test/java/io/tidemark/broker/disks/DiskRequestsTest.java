@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.collect.Maps;
-import io.tidemark.broker.app.BrokerCluster;
-import io.tidemark.broker.app.GroupClients;
 import io.tidemark.broker.net.RawClient;
 import io.tidemark.config.DiskConfig;
+import io.tidemark.server.BrokerCluster;
+import io.tidemark.server.GroupClients;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

@@ -3,11 +3,11 @@ package io.tidemark.broker.disks;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.tidemark.broker.app.OneListener;
-import io.tidemark.broker.app.TlsFiles;
 import io.tidemark.broker.net.ConnectionSettings;
 import io.tidemark.broker.net.RawClient;
 import io.tidemark.config.SecurityProtocol;
+import io.tidemark.server.OneListener;
+import io.tidemark.server.TlsFiles;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

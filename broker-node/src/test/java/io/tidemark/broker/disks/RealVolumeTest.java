@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.tidemark.broker.app.BrokerCluster;
-import io.tidemark.broker.app.GroupClients;
 import io.tidemark.broker.storage.directory.DataDirectory;
 import io.tidemark.broker.storage.directory.NewLog;
 import io.tidemark.broker.storage.disk.BootEvidence;
@@ -23,6 +21,8 @@ import io.tidemark.node.ProcessStart;
 import io.tidemark.quorum.files.NodeFiles;
 import io.tidemark.quorum.files.SegmentFile;
 import io.tidemark.quorum.ratis.QuorumHarness;
+import io.tidemark.server.BrokerCluster;
+import io.tidemark.server.GroupClients;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.tidemark.broker.TestSoftware;
-import io.tidemark.broker.app.ProcessCluster;
+import io.tidemark.server.ProcessCluster;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;

@@ -3,8 +3,8 @@ package io.tidemark.broker.health;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.tidemark.broker.app.BrokerCluster;
-import io.tidemark.broker.app.GroupClients;
+import io.tidemark.server.BrokerCluster;
+import io.tidemark.server.GroupClients;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.List;

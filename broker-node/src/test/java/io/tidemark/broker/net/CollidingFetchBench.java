@@ -1,8 +1,8 @@
 package io.tidemark.broker.net;
 
-import io.tidemark.broker.app.BrokerCluster;
 import io.tidemark.broker.storage.disk.RealDisk;
 import io.tidemark.node.ProcessStart;
+import io.tidemark.server.BrokerCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

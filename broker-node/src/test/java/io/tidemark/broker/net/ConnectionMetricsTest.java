@@ -5,8 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
-import io.tidemark.broker.app.OneListener;
 import io.tidemark.config.SecurityProtocol;
+import io.tidemark.server.OneListener;
 import java.util.HashMap;
 import java.util.Map;
 import org.apache.kafka.common.network.ClientInformation;

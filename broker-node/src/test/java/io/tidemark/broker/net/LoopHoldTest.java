@@ -3,11 +3,11 @@ package io.tidemark.broker.net;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
-import io.tidemark.broker.app.BrokerCluster;
-import io.tidemark.broker.app.GroupClients;
 import io.tidemark.broker.core.replica.FetchSession;
 import io.tidemark.broker.partition.loop.Slices;
 import io.tidemark.model.TopicId;
+import io.tidemark.server.BrokerCluster;
+import io.tidemark.server.GroupClients;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;

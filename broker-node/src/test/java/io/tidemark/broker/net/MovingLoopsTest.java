@@ -2,8 +2,8 @@ package io.tidemark.broker.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.broker.app.BrokerCluster;
 import io.tidemark.model.fuzz.TestSeed;
+import io.tidemark.server.BrokerCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

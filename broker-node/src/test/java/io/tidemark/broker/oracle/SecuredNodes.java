@@ -1,10 +1,10 @@
 package io.tidemark.broker.oracle;
 
-import io.tidemark.broker.app.NodeClasses;
-import io.tidemark.broker.app.TestLoops;
 import io.tidemark.node.NodeDirectory;
 import io.tidemark.node.Uuids;
 import io.tidemark.quorum.FreePorts;
+import io.tidemark.server.NodeClasses;
+import io.tidemark.server.TestLoops;
 import io.tidemark.tls.TestIssuer;
 import java.io.IOException;
 import java.io.Writer;

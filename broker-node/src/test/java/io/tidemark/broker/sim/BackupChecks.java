@@ -1,13 +1,13 @@
 package io.tidemark.broker.sim;
 
 import com.google.common.collect.Streams;
-import io.tidemark.backup.format.Catalog;
-import io.tidemark.backup.format.Contents;
-import io.tidemark.backup.format.PackRange;
-import io.tidemark.backup.format.Summary;
 import io.tidemark.model.Cut;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.PartitionState;
+import io.tidemark.tool.backup.format.Catalog;
+import io.tidemark.tool.backup.format.Contents;
+import io.tidemark.tool.backup.format.PackRange;
+import io.tidemark.tool.backup.format.Summary;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

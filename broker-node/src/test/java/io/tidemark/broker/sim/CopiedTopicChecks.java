@@ -1,12 +1,12 @@
 package io.tidemark.broker.sim;
 
 import com.google.common.collect.Sets;
-import io.tidemark.backup.format.Contents;
 import io.tidemark.broker.core.replica.Replica;
 import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.TopicState;
+import io.tidemark.tool.backup.format.Contents;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

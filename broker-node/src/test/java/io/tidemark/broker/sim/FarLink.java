@@ -2,7 +2,7 @@ package io.tidemark.broker.sim;
 
 import io.tidemark.broker.net.peer.PeerCallback;
 import io.tidemark.broker.net.peer.PeerLink;
-import io.tidemark.client.TopicLayout;
+import io.tidemark.common.client.TopicLayout;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

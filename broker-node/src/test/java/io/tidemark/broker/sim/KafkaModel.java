@@ -1,12 +1,12 @@
 package io.tidemark.broker.sim;
 
 import io.tidemark.broker.core.mirror.driver.SourceCluster;
-import io.tidemark.client.TopicLayout;
-import io.tidemark.mirror.SourceFence;
+import io.tidemark.common.client.TopicLayout;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.Mirror;
 import io.tidemark.model.metadata.MirrorView;
+import io.tidemark.tool.mirror.SourceFence;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -2,10 +2,10 @@ package io.tidemark.broker.sim;
 
 import io.tidemark.broker.storage.remote.RemoteFolder;
 import io.tidemark.broker.storage.remote.RemoteObject;
+import io.tidemark.common.store.MemoryStore;
+import io.tidemark.common.store.StoreException;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.TierPointer;
-import io.tidemark.store.MemoryStore;
-import io.tidemark.store.StoreException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

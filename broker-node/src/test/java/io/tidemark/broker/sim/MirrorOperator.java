@@ -1,12 +1,5 @@
 package io.tidemark.broker.sim;
 
-import io.tidemark.mirror.ForcedSwitch;
-import io.tidemark.mirror.MirrorCluster;
-import io.tidemark.mirror.MirrorHandle;
-import io.tidemark.mirror.Patience;
-import io.tidemark.mirror.Rejoin;
-import io.tidemark.mirror.Rewind;
-import io.tidemark.mirror.Switch;
 import io.tidemark.model.metadata.CopyState;
 import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.Mirror;
@@ -14,6 +7,13 @@ import io.tidemark.model.metadata.MirrorOrder;
 import io.tidemark.model.metadata.MirrorProgress;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.TopicState;
+import io.tidemark.tool.mirror.ForcedSwitch;
+import io.tidemark.tool.mirror.MirrorCluster;
+import io.tidemark.tool.mirror.MirrorHandle;
+import io.tidemark.tool.mirror.Patience;
+import io.tidemark.tool.mirror.Rejoin;
+import io.tidemark.tool.mirror.Rewind;
+import io.tidemark.tool.mirror.Switch;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.List;

@@ -4,7 +4,7 @@ import com.google.common.collect.Multiset;
 import com.google.common.collect.TreeMultiset;
 import io.tidemark.broker.core.mirror.CopyLimits;
 import io.tidemark.broker.core.mirror.driver.SourceCluster;
-import io.tidemark.client.TopicLayout;
+import io.tidemark.common.client.TopicLayout;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.Mirror;

@@ -64,7 +64,7 @@ import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.utils.Time;
 
 /**
- * Runs one process of a broker: the real parts of {@link io.tidemark.broker.app.Broker}, wired together as there, with
+ * Runs one process of a broker: the real parts of {@link io.tidemark.server.Broker}, wired together as there, with
  * loops that run in virtual time.
  */
 public final class Process {

@@ -1,7 +1,7 @@
 package io.tidemark.broker.sim;
 
 import io.tidemark.broker.core.mirror.driver.SourceCluster;
-import io.tidemark.client.TopicLayout;
+import io.tidemark.common.client.TopicLayout;
 import io.tidemark.model.PartitionId;
 import java.util.Map;
 import java.util.SortedMap;

@@ -2,9 +2,9 @@ package io.tidemark.broker.sim;
 
 import io.tidemark.broker.storage.remote.RemoteStore;
 import io.tidemark.broker.storage.remote.RemoteStore.Lane;
-import io.tidemark.store.MemoryStore;
-import io.tidemark.store.Store;
-import io.tidemark.store.StoreException;
+import io.tidemark.common.store.MemoryStore;
+import io.tidemark.common.store.Store;
+import io.tidemark.common.store.StoreException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,8 +1,8 @@
 package io.tidemark.broker.sim;
 
-import io.tidemark.store.Store;
-import io.tidemark.store.Store.Entry;
-import io.tidemark.store.StoreException;
+import io.tidemark.common.store.Store;
+import io.tidemark.common.store.Store.Entry;
+import io.tidemark.common.store.StoreException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

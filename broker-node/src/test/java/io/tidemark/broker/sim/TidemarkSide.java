@@ -4,7 +4,7 @@ import com.google.common.collect.Lists;
 import io.tidemark.broker.core.mirror.driver.SourceCluster;
 import io.tidemark.broker.core.transaction.StateRecord;
 import io.tidemark.broker.partition.PartitionHost;
-import io.tidemark.client.TopicLayout;
+import io.tidemark.common.client.TopicLayout;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ErrorCode;

@@ -1,12 +1,9 @@
 package io.tidemark.broker.sim;
 
 import com.google.common.collect.Maps;
-import io.tidemark.backup.create.BackupSource;
-import io.tidemark.backup.restore.Destination;
-import io.tidemark.backup.upkeep.BackupHost;
 import io.tidemark.broker.api.admin.BackupHandler;
 import io.tidemark.broker.partition.PartitionHost;
-import io.tidemark.client.Brokers;
+import io.tidemark.common.client.Brokers;
 import io.tidemark.model.Cut;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.BackupOrder;
@@ -14,6 +11,9 @@ import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumReply;
+import io.tidemark.tool.backup.create.BackupSource;
+import io.tidemark.tool.backup.restore.Destination;
+import io.tidemark.tool.backup.upkeep.BackupHost;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.HashMap;

@@ -30,7 +30,7 @@ final class TransactionalWork {
     private static final int FIRST_READER = 891;
 
     /** Producer ids that no controller allocates in a simulation. */
-    private static final long PREPARED_IDS = 1_000_000;
+    private static final long PREPARED_IDS = 1L << 53;
 
     private final Simulation sim;
     private final TransactionProfile profile;

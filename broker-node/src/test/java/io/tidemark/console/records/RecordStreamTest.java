@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tidemark.schema.Decoder;
+import io.tidemark.common.schema.Decoder;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;

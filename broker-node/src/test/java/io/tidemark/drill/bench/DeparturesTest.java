@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks how the benchmarks find ISR shrinks and leader changes in a partition's history. */
-@Tag("core")
+@Tag("cluster")
 class DeparturesTest {
     @Test
     void onlyShrinksAndNewLeadersCount() {

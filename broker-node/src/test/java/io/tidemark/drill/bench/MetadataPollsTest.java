@@ -2,7 +2,7 @@ package io.tidemark.drill.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.broker.app.BrokerCluster;
+import io.tidemark.server.BrokerCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashSet;

@@ -2,8 +2,8 @@ package io.tidemark.drill.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.broker.app.ProcessCluster.Run;
 import io.tidemark.docs.ScratchTree;
+import io.tidemark.server.ProcessCluster.Run;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
@@ -18,6 +18,9 @@ class MirrorWorkTest {
         ScratchTree shell = new ScratchTree(tree);
         Path script = Files.createDirectory(tree.resolve("scripts/dev")).resolve("bench.sh");
         Files.copy(ScratchTree.ROOT.resolve("scripts/dev/bench.sh"), script);
+        Files.createSymbolicLink(
+                Files.createDirectories(tree.resolve("broker-node")).resolve("src"),
+                ScratchTree.ROOT.resolve("broker-node/src"));
 
         Run run = shell.run("scripts/dev/bench.sh --only mirror --target tidemark --quick --memory 0 --data clusters");
 

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Checks that an ISR shrink without an injected fault invalidates the figures of a benchmark run. */
-@Tag("core")
+@Tag("cluster")
 class RoundTest {
     private static final String LOG = """
             {"timestampMs":10,"records":[{"topic":"t","partition":0,"isr":[1,2,3]},{"topic":"t","partition":1,"isr":[1]}]}

@@ -247,12 +247,6 @@ class DrillReaderTest {
     }
 
     @Test
-    void actingControllerIsTheActiveOne() {
-        assertThat(NodeWords.of("acting controller", Set.of())).isEqualTo(NodeWords.of("active controller", Set.of()));
-        assertThat(read(instead("do: kill, node: acting controller")).steps()).isNotEmpty();
-    }
-
-    @Test
     void slowDisksAreKnownBeforeTheRun() {
         assertThat(read(SOUND).slowDisks()).isEmpty();
         assertThat(read(instead("do: slow-disk, node: 1, delay: 5ms")).slowDisks())

@@ -3,9 +3,9 @@ package io.tidemark.drill.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.tidemark.broker.app.BrokerCluster;
-import io.tidemark.broker.app.GroupClients;
 import io.tidemark.drill.DrillException;
+import io.tidemark.server.BrokerCluster;
+import io.tidemark.server.GroupClients;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.tools.attach.VirtualMachine;
 import io.tidemark.broker.TestSoftware;
-import io.tidemark.broker.app.NodeClasses;
-import io.tidemark.broker.app.ProcessCluster;
 import io.tidemark.broker.net.RawClient;
 import io.tidemark.broker.storage.log.LogSettings;
 import io.tidemark.node.OwnAdmin;
+import io.tidemark.server.NodeClasses;
+import io.tidemark.server.ProcessCluster;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryMXBean;

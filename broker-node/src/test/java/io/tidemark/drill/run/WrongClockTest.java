@@ -3,12 +3,12 @@ package io.tidemark.drill.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.broker.TestSoftware;
-import io.tidemark.broker.app.NodeMain;
 import io.tidemark.config.QuorumVoter;
 import io.tidemark.node.HttpProbe;
 import io.tidemark.node.NodeDirectory;
 import io.tidemark.node.Uuids;
 import io.tidemark.quorum.FreePorts;
+import io.tidemark.server.NodeMain;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

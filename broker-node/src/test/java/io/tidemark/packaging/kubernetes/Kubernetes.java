@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.util.concurrent.Uninterruptibles;
-import io.tidemark.broker.app.ProcessCluster.Run;
+import io.tidemark.server.ProcessCluster.Run;
 import io.tidemark.tls.Certificates;
 import io.tidemark.tls.Issued;
 import io.tidemark.tls.Issuer;

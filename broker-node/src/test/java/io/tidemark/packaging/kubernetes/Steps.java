@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.base.Stopwatch;
-import io.tidemark.broker.app.ProcessCluster.Run;
+import io.tidemark.server.ProcessCluster.Run;
 import io.tidemark.tls.Issued;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -55,13 +55,6 @@ final class LogOptions {
             description = "show this help")
     private boolean help;
 
-    /** The first release accepts it, and ends with status 0. */
-    @Option(
-            names = {"-V", "--version"},
-            versionHelp = true,
-            hidden = true)
-    private boolean version;
-
     @Option(names = "--json", description = "print JSON (docs/reference/metadata-log-json.md has the schema)")
     private boolean json;
 
@@ -69,7 +62,7 @@ final class LogOptions {
     private CommandSpec command;
 
     Output output() {
-        MetadataLogMain main = (MetadataLogMain) command.root().userObject();
+        MetadataTool main = (MetadataTool) command.root().userObject();
         return new Output(main.out(), main.err(), json, main.outTerminal(), main.errTerminal());
     }
 
@@ -162,8 +155,8 @@ final class LogOptions {
 
     /** Prints the error of a failed command in one line; returns the exit status. */
     static int failed(Exception problem, CommandLine command, CommandLine.ParseResult parsed) {
-        PrintStream err = ((MetadataLogMain) command.getCommandSpec().root().userObject()).err();
-        err.println(MetadataLogMain.NAME + ": " + words(problem));
+        PrintStream err = ((MetadataTool) command.getCommandSpec().root().userObject()).err();
+        err.println(MetadataTool.NAME + ": " + words(problem));
         return 1;
     }
 
@@ -171,13 +164,13 @@ final class LogOptions {
     static int misused(ParameterException problem, String... arguments) {
         CommandLine command = problem.getCommandLine();
         PrintWriter err = command.getErr();
-        err.println(MetadataLogMain.NAME + ": " + problem.getMessage() + meant(problem));
+        err.println(MetadataTool.NAME + ": " + problem.getMessage() + meant(problem));
         for (String line : command.getCommandSpec().usageMessage().footer()) {
             if (!line.isEmpty()) {
                 err.println(String.format(line));
             }
         }
-        err.println("All options: " + MetadataLogMain.called() + " " + command.getCommandName() + " --help");
+        err.println("All options: " + MetadataTool.called() + " " + command.getCommandName() + " --help");
         return command.getCommandSpec().exitCodeOnInvalidInput();
     }
 

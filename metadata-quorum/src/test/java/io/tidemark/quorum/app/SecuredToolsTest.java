@@ -123,7 +123,7 @@ class SecuredToolsTest {
         assertThat(status(voter).answer().leaderId()).isEqualTo(101);
         ByteArrayOutputStream text = new ByteArrayOutputStream();
         PrintStream out = new PrintStream(text, true, StandardCharsets.UTF_8);
-        assertThat(QuorumMain.run(out, out, "members", "--controllers", voter.toString(), "--cluster-id", CLUSTER))
+        assertThat(QuorumTool.run(out, out, "members", "--controllers", voter.toString(), "--cluster-id", CLUSTER))
                 .isZero();
         assertThat(text.toString(StandardCharsets.UTF_8)).contains("controller 101 is active");
         assertThat(page("/warnings").body()).containsOnlyOnce("the certificate of CONTROLLER expires within 7 days");

@@ -14,7 +14,7 @@ import io.tidemark.node.TestWaits;
 import io.tidemark.node.Uuids;
 import io.tidemark.quorum.FreePorts;
 import io.tidemark.quorum.TestNodes;
-import io.tidemark.quorum.inspect.MetadataLogMain;
+import io.tidemark.quorum.inspect.MetadataTool;
 import io.tidemark.quorum.ratis.QuorumHarness;
 import io.tidemark.quorum.ratis.QuorumServer;
 import io.tidemark.quorum.ratis.WrongRecords;
@@ -153,7 +153,7 @@ class SelfRepairTest {
     private String tool(String command, int id) {
         ByteArrayOutputStream text = new ByteArrayOutputStream();
         PrintStream out = new PrintStream(text, true, UTF_8);
-        int status = MetadataLogMain.run(
+        int status = MetadataTool.run(
                 out, out, false, false, command, "--dir", folder(id).toString());
         assertThat(status).as(text.toString(UTF_8)).isZero();
         return text.toString(UTF_8);

@@ -2,8 +2,9 @@ package io.tidemark.quorum.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.node.ProcessStart;
 import io.tidemark.quorum.TestNodes;
-import io.tidemark.quorum.app.QuorumMain;
+import io.tidemark.quorum.app.QuorumTool;
 import io.tidemark.tls.Operator;
 import java.io.IOException;
 import java.io.ObjectInputStream;
@@ -96,7 +97,7 @@ class SerialisedAnswersTest {
                 "-D" + Operator.PROPERTY + "=" + folder.resolve("operator.properties"),
                 "-cp",
                 System.getProperty("java.class.path"),
-                QuorumMain.class.getName(),
+                Tool.class.getName(),
                 "members",
                 "--controllers=101@" + TestNodes.HOST + ":" + controller.getPort(),
                 "--cluster-id=AAAAAAAAAAAAAAAAAAAAAA");
@@ -110,5 +111,13 @@ class SerialisedAnswersTest {
             tool.destroyForcibly();
         }
         return Files.readString(output);
+    }
+
+    /** Starts the tool as the main class of the command does, which lies in another module. */
+    static final class Tool {
+        public static void main(String[] arguments) {
+            ProcessStart.begin();
+            System.exit(QuorumTool.run(System.out, System.err, arguments));
+        }
     }
 }

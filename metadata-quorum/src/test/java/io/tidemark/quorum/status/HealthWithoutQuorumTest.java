@@ -69,7 +69,7 @@ class HealthWithoutQuorumTest {
             two.add(partition(1, 0, 1));
             two.add(partition(2, 1, 0));
             ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-            int status = StatusMain.run(
+            int status = StatusTool.run(
                     new PrintStream(bytes, true, StandardCharsets.UTF_8),
                     "--health",
                     "--controllers",

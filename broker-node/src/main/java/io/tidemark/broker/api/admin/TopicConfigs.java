@@ -2,9 +2,9 @@ package io.tidemark.broker.api.admin;
 
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Maps;
+import io.tidemark.common.defaults.TopicTerms;
 import io.tidemark.config.TierConfig;
 import io.tidemark.config.TopicKeys;
-import io.tidemark.defaults.TopicTerms;
 import io.tidemark.model.metadata.BrokerDefaults;
 import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ClusterDefaults;

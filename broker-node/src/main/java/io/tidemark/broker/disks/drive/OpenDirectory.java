@@ -42,8 +42,7 @@ import org.slf4j.LoggerFactory;
  * one of several.
  */
 public class OpenDirectory implements Opening {
-    /** Has the released name, by which operators find and filter the lines of a recovery. */
-    private static final Logger LOG = LoggerFactory.getLogger("io.tidemark.broker.app.Storage");
+    private static final Logger LOG = LoggerFactory.getLogger(OpenDirectory.class);
 
     private static final String INDEX = "index";
     /** The most logs that one line names. */

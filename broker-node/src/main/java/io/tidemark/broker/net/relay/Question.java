@@ -1,6 +1,6 @@
 package io.tidemark.broker.net.relay;
 
-import io.tidemark.json.Mappers;
+import io.tidemark.common.json.Mappers;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

@@ -2,7 +2,7 @@ package io.tidemark.broker.partition.tier;
 
 import io.tidemark.broker.core.tier.TierStatus;
 import io.tidemark.broker.storage.remote.DamagedFileException;
-import io.tidemark.store.StoreException;
+import io.tidemark.common.store.StoreException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Objects;

@@ -1,9 +1,9 @@
 package io.tidemark.broker.storage.remote;
 
+import io.tidemark.common.store.Store;
+import io.tidemark.common.store.StoreException;
 import io.tidemark.config.TierConfig;
 import io.tidemark.node.Threads;
-import io.tidemark.store.Store;
-import io.tidemark.store.StoreException;
 import java.nio.ByteBuffer;
 import java.util.EnumMap;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.tidemark.broker.storage.remote;
 
-import io.tidemark.store.Store;
+import io.tidemark.common.store.Store;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;

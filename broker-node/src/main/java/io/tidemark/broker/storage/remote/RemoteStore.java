@@ -1,7 +1,7 @@
 package io.tidemark.broker.storage.remote;
 
-import io.tidemark.store.Store;
-import io.tidemark.store.StoreException;
+import io.tidemark.common.store.Store;
+import io.tidemark.common.store.StoreException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

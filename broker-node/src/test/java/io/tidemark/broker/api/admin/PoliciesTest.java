@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.tidemark.broker.app.BrokerCluster;
-import io.tidemark.broker.app.GroupClients;
 import io.tidemark.broker.coordinator.share.QueueClients;
 import io.tidemark.broker.net.LogLines;
 import io.tidemark.broker.net.RawClient;
@@ -18,6 +16,8 @@ import io.tidemark.model.metadata.MirrorOrder;
 import io.tidemark.model.metadata.MirrorOrder.SourceTopic;
 import io.tidemark.model.metadata.OwnResource;
 import io.tidemark.node.OwnAdmin;
+import io.tidemark.server.BrokerCluster;
+import io.tidemark.server.GroupClients;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

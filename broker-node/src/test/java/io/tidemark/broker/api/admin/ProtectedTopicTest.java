@@ -3,11 +3,11 @@ package io.tidemark.broker.api.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tidemark.broker.app.BrokerCluster;
-import io.tidemark.broker.app.GroupClients;
 import io.tidemark.broker.coordinator.share.QueueClients;
 import io.tidemark.model.metadata.Protection;
 import io.tidemark.node.KafkaIds;
+import io.tidemark.server.BrokerCluster;
+import io.tidemark.server.GroupClients;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

@@ -3,7 +3,7 @@ package io.tidemark.broker.api.records;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
-import io.tidemark.broker.app.BrokerCluster;
+import io.tidemark.server.BrokerCluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;

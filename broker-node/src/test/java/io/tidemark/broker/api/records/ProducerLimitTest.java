@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.broker.api.FakeCall;
 import io.tidemark.broker.api.transactions.InitProducerIdHandler;
-import io.tidemark.broker.app.PassingClients;
 import io.tidemark.broker.coordinator.transaction.ProducerIdSource;
 import io.tidemark.broker.partition.ClientHeap;
 import io.tidemark.broker.partition.Heaps;
@@ -15,6 +14,7 @@ import io.tidemark.model.TrustedTime;
 import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.TopicState;
+import io.tidemark.server.PassingClients;
 import java.util.List;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;

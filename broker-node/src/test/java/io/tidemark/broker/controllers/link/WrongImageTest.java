@@ -2,12 +2,12 @@ package io.tidemark.broker.controllers.link;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.broker.app.BrokerCluster;
 import io.tidemark.config.QuorumVoter;
 import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.node.HttpProbe;
 import io.tidemark.quorum.ratis.QuorumServer;
 import io.tidemark.quorum.ratis.WrongRecords;
+import io.tidemark.server.BrokerCluster;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

@@ -3,9 +3,9 @@ package io.tidemark.broker.coordinator.cut;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.tidemark.broker.app.BrokerCluster;
 import io.tidemark.broker.coordinator.share.QueueClients;
 import io.tidemark.model.Cut;
+import io.tidemark.server.BrokerCluster;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.tidemark.backup.CutCall;
-import io.tidemark.broker.app.AuthorizedCluster;
-import io.tidemark.broker.app.BrokerCluster;
-import io.tidemark.broker.app.GroupClients;
 import io.tidemark.broker.coordinator.share.QueueClients;
 import io.tidemark.model.Cut;
 import io.tidemark.model.PartitionId;
+import io.tidemark.server.AuthorizedCluster;
+import io.tidemark.server.BrokerCluster;
+import io.tidemark.server.GroupClients;
+import io.tidemark.tool.backup.CutCall;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

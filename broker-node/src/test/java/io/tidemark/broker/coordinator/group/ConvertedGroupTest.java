@@ -2,8 +2,8 @@ package io.tidemark.broker.coordinator.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.broker.app.BrokerCluster;
-import io.tidemark.broker.app.GroupClients;
+import io.tidemark.server.BrokerCluster;
+import io.tidemark.server.GroupClients;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

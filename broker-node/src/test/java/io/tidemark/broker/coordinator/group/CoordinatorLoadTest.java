@@ -1,11 +1,11 @@
 package io.tidemark.broker.coordinator.group;
 
-import static io.tidemark.broker.app.StoredLog.eventually;
+import static io.tidemark.server.StoredLog.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.broker.app.BrokerCluster;
-import io.tidemark.broker.app.GroupClients;
-import io.tidemark.broker.app.StoredLog;
+import io.tidemark.server.BrokerCluster;
+import io.tidemark.server.GroupClients;
+import io.tidemark.server.StoredLog;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;

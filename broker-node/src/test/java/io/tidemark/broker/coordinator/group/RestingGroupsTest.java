@@ -5,7 +5,6 @@ import static io.tidemark.broker.coordinator.group.GroupRecords.classicGroup;
 import static io.tidemark.broker.coordinator.group.GroupRecords.offset;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.broker.app.PassingClients;
 import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.storage.log.BatchHeader;
 import io.tidemark.config.ClientLimit;
@@ -13,6 +12,7 @@ import io.tidemark.model.metadata.Endpoint;
 import io.tidemark.model.metadata.FileDefaults;
 import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.MetadataRecord;
+import io.tidemark.server.PassingClients;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;

@@ -1,10 +1,10 @@
 package io.tidemark.broker.coordinator.group;
 
-import static io.tidemark.broker.app.AuthorizedCluster.allow;
+import static io.tidemark.server.AuthorizedCluster.allow;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.broker.app.AuthorizedCluster;
-import io.tidemark.broker.app.GroupClients;
+import io.tidemark.server.AuthorizedCluster;
+import io.tidemark.server.GroupClients;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

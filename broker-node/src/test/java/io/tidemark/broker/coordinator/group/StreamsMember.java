@@ -2,7 +2,7 @@ package io.tidemark.broker.coordinator.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.broker.app.BrokerCluster;
+import io.tidemark.server.BrokerCluster;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;

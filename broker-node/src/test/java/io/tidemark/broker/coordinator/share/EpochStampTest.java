@@ -5,8 +5,8 @@ import static io.tidemark.broker.coordinator.share.QueueClients.values;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.tidemark.broker.app.BrokerCluster;
-import io.tidemark.broker.app.TieredCluster;
+import io.tidemark.server.BrokerCluster;
+import io.tidemark.server.TieredCluster;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Map;

@@ -3,7 +3,7 @@ package io.tidemark.broker.coordinator.share;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.tidemark.broker.app.BrokerCluster;
+import io.tidemark.server.BrokerCluster;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -7,11 +7,11 @@ import static io.tidemark.broker.coordinator.share.QueueClients.values;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.tidemark.broker.app.BrokerCluster;
-import io.tidemark.broker.app.GroupClients;
-import io.tidemark.broker.app.Scrape;
 import io.tidemark.broker.storage.log.LogSettings;
 import io.tidemark.broker.storage.log.TopicSettings;
+import io.tidemark.server.BrokerCluster;
+import io.tidemark.server.GroupClients;
+import io.tidemark.server.Scrape;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;

@@ -7,9 +7,9 @@ import static io.tidemark.broker.coordinator.share.QueueClients.values;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.tidemark.broker.app.BrokerCluster;
-import io.tidemark.broker.app.GroupClients;
 import io.tidemark.model.metadata.PartitionState;
+import io.tidemark.server.BrokerCluster;
+import io.tidemark.server.GroupClients;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

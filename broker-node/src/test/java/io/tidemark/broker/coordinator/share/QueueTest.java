@@ -1,15 +1,15 @@
 package io.tidemark.broker.coordinator.share;
 
-import static io.tidemark.broker.app.AuthorizedCluster.ADMIN;
 import static io.tidemark.broker.coordinator.share.QueueClients.commit;
 import static io.tidemark.broker.coordinator.share.QueueClients.numbers;
 import static io.tidemark.broker.coordinator.share.QueueClients.take;
 import static io.tidemark.broker.coordinator.share.QueueClients.values;
+import static io.tidemark.server.AuthorizedCluster.ADMIN;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.tidemark.broker.app.AuthorizedCluster;
+import io.tidemark.server.AuthorizedCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collections;

@@ -1,14 +1,14 @@
 package io.tidemark.broker.coordinator.share;
 
-import static io.tidemark.broker.app.AuthorizedCluster.ADMIN;
-import static io.tidemark.broker.app.AuthorizedCluster.allow;
 import static io.tidemark.broker.coordinator.share.QueueClients.numbers;
 import static io.tidemark.broker.coordinator.share.QueueClients.values;
+import static io.tidemark.server.AuthorizedCluster.ADMIN;
+import static io.tidemark.server.AuthorizedCluster.allow;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.tidemark.broker.app.AuthorizedCluster;
+import io.tidemark.server.AuthorizedCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

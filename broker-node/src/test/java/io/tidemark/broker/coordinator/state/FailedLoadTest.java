@@ -2,10 +2,10 @@ package io.tidemark.broker.coordinator.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.broker.app.BrokerCluster;
-import io.tidemark.broker.app.GroupClients;
-import io.tidemark.broker.app.Scrape;
 import io.tidemark.broker.partition.PartitionHost;
+import io.tidemark.server.BrokerCluster;
+import io.tidemark.server.GroupClients;
+import io.tidemark.server.Scrape;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

@@ -3,7 +3,7 @@ package io.tidemark.broker.health.hold;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.broker.coordinator.group.CommittedOffsets;
-import io.tidemark.json.Mappers;
+import io.tidemark.common.json.Mappers;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.ClusterImage;

@@ -3,14 +3,14 @@ package io.tidemark.broker.health.lag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.tidemark.broker.app.BrokerCluster;
-import io.tidemark.broker.app.GroupClients;
-import io.tidemark.broker.app.Scrape;
 import io.tidemark.broker.coordinator.share.QueueClients;
 import io.tidemark.broker.net.RawClient;
 import io.tidemark.console.ConsoleClient;
 import io.tidemark.console.ConsoleCluster;
 import io.tidemark.model.fuzz.TestSeed;
+import io.tidemark.server.BrokerCluster;
+import io.tidemark.server.GroupClients;
+import io.tidemark.server.Scrape;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;

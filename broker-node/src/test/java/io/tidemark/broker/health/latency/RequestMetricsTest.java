@@ -2,10 +2,10 @@ package io.tidemark.broker.health.latency;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.broker.app.BrokerCluster;
-import io.tidemark.broker.app.Scrape;
 import io.tidemark.broker.net.RawClient;
 import io.tidemark.node.HttpProbe;
+import io.tidemark.server.BrokerCluster;
+import io.tidemark.server.Scrape;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.List;

@@ -3,12 +3,12 @@ package io.tidemark.broker.mirror.driver;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.tidemark.broker.app.BrokerCluster;
 import io.tidemark.broker.core.mirror.driver.SourceCluster;
 import io.tidemark.broker.core.mirror.driver.SourceCluster.Offset;
 import io.tidemark.drill.run.SourceKafka;
 import io.tidemark.model.EpochAndOffset;
 import io.tidemark.node.OwnAdmin;
+import io.tidemark.server.BrokerCluster;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;

@@ -3,8 +3,8 @@ package io.tidemark.broker.mirror.driver;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.tidemark.broker.app.BrokerCluster;
 import io.tidemark.broker.core.mirror.driver.SourceCluster;
+import io.tidemark.server.BrokerCluster;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.HashMap;

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.tidemark.broker.app.BrokerCluster;
 import io.tidemark.model.metadata.Mirror;
 import io.tidemark.model.metadata.MirrorOrder;
 import io.tidemark.model.metadata.MirrorProgress;
@@ -12,6 +11,7 @@ import io.tidemark.model.metadata.MirrorStatus;
 import io.tidemark.model.metadata.OwnResource;
 import io.tidemark.model.metadata.SourceCheck;
 import io.tidemark.node.OwnAdmin;
+import io.tidemark.server.BrokerCluster;
 import io.tidemark.tls.SecretFile;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -6,12 +6,12 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.common.primitives.Bytes;
 import com.google.common.util.concurrent.Futures;
-import io.tidemark.backup.restore.LoginCluster;
-import io.tidemark.backup.restore.Shell;
-import io.tidemark.broker.app.BrokerCluster;
-import io.tidemark.broker.app.StoredLog;
 import io.tidemark.drill.run.SourceKafka;
 import io.tidemark.model.metadata.MirrorProgress.Cause;
+import io.tidemark.server.BrokerCluster;
+import io.tidemark.server.StoredLog;
+import io.tidemark.tool.backup.restore.LoginCluster;
+import io.tidemark.tool.backup.restore.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

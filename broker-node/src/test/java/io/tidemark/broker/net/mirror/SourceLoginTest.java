@@ -3,7 +3,7 @@ package io.tidemark.broker.net.mirror;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tidemark.broker.app.BrokerCluster;
+import io.tidemark.server.BrokerCluster;
 import io.tidemark.tls.SecretFile;
 import io.tidemark.tls.TestIssuer;
 import java.io.IOException;

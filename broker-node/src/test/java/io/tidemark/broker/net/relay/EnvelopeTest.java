@@ -3,10 +3,10 @@ package io.tidemark.broker.net.relay;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tidemark.broker.app.AuthorizedCluster;
 import io.tidemark.broker.net.Caller;
 import io.tidemark.broker.net.peer.PeerResponse;
 import io.tidemark.console.ConsoleClient;
+import io.tidemark.server.AuthorizedCluster;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;

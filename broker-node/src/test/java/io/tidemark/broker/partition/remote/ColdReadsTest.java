@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.util.concurrent.Futures;
-import io.tidemark.backup.restore.Shell;
-import io.tidemark.broker.app.BrokerCluster;
-import io.tidemark.broker.app.TieredCluster;
 import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.config.TierConfig;
 import io.tidemark.console.ConsoleClient;
 import io.tidemark.node.StoreWaits;
+import io.tidemark.server.BrokerCluster;
+import io.tidemark.server.TieredCluster;
+import io.tidemark.tool.backup.restore.Shell;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;

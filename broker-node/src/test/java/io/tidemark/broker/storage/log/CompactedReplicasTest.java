@@ -2,7 +2,7 @@ package io.tidemark.broker.storage.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.tools.log.LogTool;
+import io.tidemark.tool.log.LogTool;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;

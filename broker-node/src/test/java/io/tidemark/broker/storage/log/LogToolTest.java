@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.tidemark.broker.storage.io.Gate;
 import io.tidemark.model.TopicId;
-import io.tidemark.tools.log.LogTool;
+import io.tidemark.tool.log.LogTool;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.broker.storage.remote.RemoteStore.Lane;
+import io.tidemark.common.store.MemoryStore;
+import io.tidemark.common.store.Store;
+import io.tidemark.common.store.StoreException;
 import io.tidemark.config.TierConfig;
-import io.tidemark.store.MemoryStore;
-import io.tidemark.store.Store;
-import io.tidemark.store.StoreException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;

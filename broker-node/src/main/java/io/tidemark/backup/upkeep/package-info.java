@@ -1,2 +1,0 @@
-/** Looks after a store of backups without a cluster: the lock of its one writer, pruning and verifying (W8). */
-package io.tidemark.backup.upkeep;

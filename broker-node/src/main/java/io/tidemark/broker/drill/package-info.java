@@ -1,2 +1,0 @@
-/** Holds the released names of the main classes of {@link io.tidemark.drill}. */
-package io.tidemark.broker.drill;

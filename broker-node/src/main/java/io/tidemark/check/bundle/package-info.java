@@ -1,2 +1,0 @@
-/** Collects the evidence of an incident in one archive, without any record or secret. */
-package io.tidemark.check.bundle;

@@ -1,2 +1,0 @@
-/** The commands of {@code tidemark backup}. They parse and print; {@code io.tidemark.backup} does the work. */
-package io.tidemark.cli.backup;

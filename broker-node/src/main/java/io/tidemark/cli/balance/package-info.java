@@ -1,4 +1,0 @@
-/**
- * {@code tidemark balance} and {@code tidemark retire}, which show and direct the moves of replicas between brokers.
- */
-package io.tidemark.cli.balance;

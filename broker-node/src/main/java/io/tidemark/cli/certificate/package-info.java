@@ -1,4 +1,0 @@
-/**
- * {@code tidemark certificates}, which issues certificates for mutual TLS with the controllers. It needs no cluster.
- */
-package io.tidemark.cli.certificate;

@@ -1,2 +1,0 @@
-/** The commands {@code tidemark cluster check}, {@code tidemark cluster bundle} and {@code tidemark store check}. */
-package io.tidemark.cli.check;

@@ -1,4 +1,0 @@
-/**
- * The subcommands of {@code tidemark group}, which show groups and their lag, reset offsets and delete groups.
- */
-package io.tidemark.cli.group;

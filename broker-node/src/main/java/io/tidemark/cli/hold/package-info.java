@@ -1,2 +1,0 @@
-/** Lets one command of {@code tidemark cluster} at a time stop nodes, install versions or send keys. */
-package io.tidemark.cli.hold;

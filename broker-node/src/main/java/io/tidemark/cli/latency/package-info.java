@@ -1,2 +1,0 @@
-/** The command {@code tidemark latency}. */
-package io.tidemark.cli.latency;

@@ -1,2 +1,0 @@
-/** The commands of {@code tidemark loss}: they list and dismiss the notices of records that may be missing. */
-package io.tidemark.cli.loss;

@@ -1,2 +1,0 @@
-/** The commands of {@code tidemark mirror}, and their calls to real clusters. */
-package io.tidemark.cli.mirror;

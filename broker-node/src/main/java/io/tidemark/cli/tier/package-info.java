@@ -1,2 +1,0 @@
-/** The subcommands of {@code tidemark tier}. */
-package io.tidemark.cli.tier;

@@ -1,4 +1,0 @@
-/**
- * The subcommands of {@code tidemark topic}, which create, show, change, delete and restore topics.
- */
-package io.tidemark.cli.topic;

@@ -1,2 +1,0 @@
-/** Finds the defaults that a whole cluster gives its topics, for brokers and for tools. */
-package io.tidemark.defaults;

@@ -1,2 +1,0 @@
-/** Holds the JSON mappers that brokers, the console, commands and drills share. */
-package io.tidemark.json;

@@ -1,2 +1,0 @@
-/** Compares the records of a copy with those of its source (M32). */
-package io.tidemark.mirror.verify;

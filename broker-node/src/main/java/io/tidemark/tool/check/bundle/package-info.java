@@ -1,0 +1,2 @@
+/** Collects the evidence of an incident in one archive, without any record or secret. */
+package io.tidemark.tool.check.bundle;

@@ -1,0 +1,2 @@
+/** The command {@code tidemark latency}. */
+package io.tidemark.tool.cli.latency;

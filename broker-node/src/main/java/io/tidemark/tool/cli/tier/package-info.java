@@ -1,0 +1,2 @@
+/** The subcommands of {@code tidemark tier}. */
+package io.tidemark.tool.cli.tier;

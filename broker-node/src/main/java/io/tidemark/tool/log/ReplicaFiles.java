@@ -1,0 +1,88 @@
+package io.tidemark.tool.log;
+
+import io.tidemark.broker.storage.directory.StoredOffsets;
+import io.tidemark.broker.storage.io.Disk;
+import io.tidemark.broker.storage.log.PartitionFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Supplier;
+
+/**
+ * The files of one replica as {@link LogTool} reads them. They are opened at first use, so a command has only those of
+ * one partition open, and are found again if a running broker moves the log to another disk.
+ */
+final class ReplicaFiles {
+    private final String broker;
+    private final Disk disk;
+    private final Supplier<Optional<Path>> successor;
+    private Path directory;
+    private PartitionFiles files;
+
+    /**
+     * @param broker the name of the broker, or the folder if no broker is known
+     * @param successor finds the folder after a move to another disk
+     */
+    ReplicaFiles(String broker, Disk disk, Path directory, Supplier<Optional<Path>> successor) {
+        this.successor = successor;
+        this.broker = broker;
+        this.disk = disk;
+        this.directory = directory;
+    }
+
+    String broker() {
+        return broker;
+    }
+
+    /** Returns the name of the partition's folder. */
+    String partition() {
+        return directory.getFileName().toString();
+    }
+
+    /** Names the data directory too, for a broker that has the partition in several. */
+    ReplicaFiles withDirectory() {
+        return new ReplicaFiles(broker + " in " + directory.getParent(), disk, directory, successor);
+    }
+
+    boolean isInPlace() {
+        return Files.exists(directory);
+    }
+
+    /** Follows the log if it has moved. Returns false if it is nowhere. */
+    boolean follow() {
+        Optional<Path> folder = isInPlace() ? Optional.of(directory) : successor.get();
+        directory = folder.orElse(directory);
+        return folder.isPresent();
+    }
+
+    /** The next use opens the files again. */
+    void close() throws IOException {
+        if (files != null) {
+            files.close();
+            files = null;
+        }
+    }
+
+    PartitionFiles files() throws IOException {
+        if (files == null) {
+            files = PartitionFiles.open(disk, directory);
+        }
+        return files;
+    }
+
+    /** Files that were opened before this call may end below the result. */
+    OptionalLong storedHighWatermark() throws IOException {
+        return StoredOffsets.highWatermark(disk, directory);
+    }
+
+    long storedLogStart() throws IOException {
+        return StoredOffsets.logStart(disk, directory);
+    }
+
+    @Override
+    public String toString() {
+        return partition() + " of " + broker;
+    }
+}

@@ -1,0 +1,55 @@
+package io.tidemark.tool.log;
+
+import io.tidemark.broker.storage.log.PartitionFiles.Damage;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** Reads logs completely and reports all damage. */
+@Command(
+        name = "verify",
+        mixinStandardHelpOptions = true,
+        description = {
+            "Reads every byte of the logs. Checks the checksum of each batch, that each batch begins where the one",
+            "before it ends, and that its leader epoch is that of leader-epoch-checkpoint. Ends with status 1 if",
+            "anything is damaged, or a directory or a log was not read."
+        },
+        footer = {"", "Example:", "  tidemark log verify"})
+final class VerifyCommand implements Callable<Integer> {
+    @Mixin
+    private LogOptions options;
+
+    @Override
+    public Integer call() throws IOException {
+        int damaged = 0;
+        int verified = 0;
+        for (ReplicaFiles replica : options.selected()) {
+            Optional<List<Damage>> damage =
+                    options.read(List.of(replica), 1, one -> replica.files().damage());
+            replica.close();
+            if (damage.isPresent()) {
+                damage.get().forEach(found -> options.finding(replica, found));
+                damaged += damage.get().isEmpty() ? 0 : 1;
+                verified++;
+            }
+        }
+        if (options.json()) {
+            Map<String, Object> row = new LinkedHashMap<>();
+            row.put("logs", verified);
+            row.put("damaged", damaged);
+            row.put("complete", !options.incomplete());
+            options.row(row);
+        } else {
+            options.out()
+                    .println(verified + (verified == 1 ? " log" : " logs") + " verified, "
+                            + (damaged == 0 ? "no damage" : damaged + " damaged")
+                            + (options.incomplete() ? "; not everything was read" : ""));
+        }
+        return damaged == 0 && !options.incomplete() ? 0 : 1;
+    }
+}

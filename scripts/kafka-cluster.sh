@@ -1,1 +1,0 @@
-dev/kafka-cluster.sh

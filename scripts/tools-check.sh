@@ -1,1 +1,0 @@
-dev/tools-check.sh
