@@ -23,6 +23,7 @@ import io.tidemark.broker.net.peer.PeerSettings;
 import io.tidemark.broker.partition.PartitionPorts;
 import io.tidemark.broker.partition.ProducerRoom;
 import io.tidemark.broker.partition.loop.LogReports;
+import io.tidemark.broker.partition.loop.LoopSettings;
 import io.tidemark.broker.partition.loop.MetadataPublisher;
 import io.tidemark.broker.partition.loop.PartitionLoop;
 import io.tidemark.broker.partition.loop.Partitions;
@@ -73,15 +74,14 @@ final class LoopWiring implements Part {
         this.distances = replicaSettings.distances();
         PartitionPorts ports = ports(threads);
         int count = broker.config().network().loops();
+        LoopSettings settings = new LoopSettings(
+                broker.config().log().unsyncedMaxMs(),
+                storage.drives().all().size(),
+                (int) Math.min(RECENT_BYTES, Runtime.getRuntime().maxMemory() / 64 / count),
+                LoopSettings.EPOCHS_PER_TURN);
         List<PartitionLoop> loops = new ArrayList<>();
         for (int i = 0; i < count; i++) {
-            PartitionLoop loop = new PartitionLoop(i, count, MonoClock.SYSTEM, ports);
-            loop.syncWithin(
-                    broker.config().log().unsyncedMaxMs(),
-                    storage.drives().all().size());
-            loop.keepRecentWrites(
-                    (int) Math.min(RECENT_BYTES, Runtime.getRuntime().maxMemory() / 64 / count));
-            loops.add(loop);
+            loops.add(new PartitionLoop(i, count, MonoClock.SYSTEM, ports, settings));
         }
         this.partitions = new Partitions(loops);
         // With several directories, the metadata says which logs count.
@@ -125,8 +125,7 @@ final class LoopWiring implements Part {
                                     host, endpoint, peer, host.memory().replication()),
                             publisher::image,
                             fetch));
-            loop.waker(host);
-            loop.stalls(host.ownWatch());
+            loop.hostedBy(host, host.ownWatch());
             host.host(loop);
         }
     }

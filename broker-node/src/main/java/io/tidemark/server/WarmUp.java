@@ -73,7 +73,9 @@ record WarmUp(int brokerId, Partitions partitions, Supplier<ClusterImage> image,
      * producers, and one consumer that commits after each poll can write more than 100 KB/s by itself.
      */
     private static long loadOf(PartitionLoop loop) {
-        long fetched = loop.fetchedFrom().stream().mapToLong(FetchedFrom::bytes).sum();
+        long fetched = loop.fetchers().fetchedFrom().stream()
+                .mapToLong(FetchedFrom::bytes)
+                .sum();
         long commits = loop.hosts().stream()
                 .filter(host -> host.name().topic().equals(Topic.GROUP_METADATA_TOPIC_NAME))
                 .mapToLong(PartitionHost::sizeInBytes)

@@ -42,7 +42,8 @@ class FollowerConnectionTest {
 
             PartitionLoop home = cluster.loopOf(1, TOPIC, 0);
             await().untilAsserted(() -> assertThat(
-                            OnLoops.ask(List.of(home), PartitionLoop::watchers).get(0))
+                            OnLoops.ask(List.of(home), loop -> loop.readers().size())
+                                    .get(0))
                     .isPositive()
                     .isEqualTo(sessions(cluster)));
             assertThat(cluster.fatal()).isEmpty();

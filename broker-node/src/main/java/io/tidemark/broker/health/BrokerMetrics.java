@@ -221,8 +221,8 @@ public final class BrokerMetrics implements MetricSource {
                 neverOpened,
                 unsyncedForMs,
                 loop.tally().copy(),
-                loop.topicTallies(hosted),
-                loop.fetchedFrom(),
+                loop.topicTallies().copies(hosted),
+                loop.fetchers().fetchedFrom(),
                 fetches.figures(loop));
     }
 

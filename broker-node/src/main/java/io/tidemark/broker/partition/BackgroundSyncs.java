@@ -11,21 +11,21 @@ public final class BackgroundSyncs {
     /** The parameters of {@link SyncSchedule#SyncSchedule}. */
     public record Settings(long boundMs, int loops, int disks) {}
 
-    private final SyncSchedule<LogWriter> schedule;
+    private final SyncSchedule<LogSyncs> schedule;
 
     public BackgroundSyncs(Settings settings) {
         this.schedule = new SyncSchedule<>(settings.boundMs(), settings.loops(), settings.disks());
     }
 
     /** @param writtenMs the time of the log's oldest unsynced write */
-    void add(LogWriter writer, PartitionId id, long writtenMs) {
-        schedule.add(writer, id.hashCode(), writtenMs);
+    void add(LogSyncs log, PartitionId id, long writtenMs) {
+        schedule.add(log, id.hashCode(), writtenMs);
     }
 
     /** Called once in each turn, when all staged batches are written. */
     public void beginDue(long nowMs) {
-        for (LogWriter writer = schedule.take(nowMs); writer != null; writer = schedule.take(nowMs)) {
-            if (writer.syncFor(this)) {
+        for (LogSyncs log = schedule.take(nowMs); log != null; log = schedule.take(nowMs)) {
+            if (log.syncFor(this)) {
                 schedule.began(nowMs);
             }
         }

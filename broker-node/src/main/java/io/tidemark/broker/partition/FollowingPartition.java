@@ -61,7 +61,7 @@ public final class FollowingPartition {
         }
         if (!syncRequested) {
             syncRequested = true;
-            loop.post(() -> partition.work().run(() -> writer.syncSoon(this::synced)));
+            loop.post(() -> partition.work().run(() -> writer.syncs.syncSoon(this::synced)));
         }
         return true;
     }

@@ -137,7 +137,7 @@ public final class LogCompaction implements Cleanable {
             cleaner.offer(this, log, time.judging(wanted.minLagMs()));
             if (log.limit() == SealedLog.Limit.NOT_SYNCED
                     || partition.log().cleaned().copyAwaitsSync()) {
-                writer.syncSoon();
+                writer.syncs.syncSoon();
             }
         });
     }

@@ -145,7 +145,7 @@ final class LogEffects implements Effect.Staging.Cases, Effect.Durable.Cases {
         if (writer.hasStaged()) {
             return writeBefore(effect);
         }
-        writer.syncIfDue();
+        writer.syncs.syncIfDue();
         partition.wantAgain(effect);
         work.pauseAtOnce(partition.timed(Cause.ROLL, partition.log()::roll), () -> null);
         return null;
@@ -164,7 +164,7 @@ final class LogEffects implements Effect.Staging.Cases, Effect.Durable.Cases {
         if (writer.hasStaged()) {
             return writeBefore(effect);
         }
-        writer.syncIfDue();
+        writer.syncs.syncIfDue();
         effect.match(this);
         return null;
     }

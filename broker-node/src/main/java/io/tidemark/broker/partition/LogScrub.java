@@ -70,7 +70,7 @@ public final class LogScrub implements Scrubbable {
                 scrubber.offer(this, log);
             }
             if (log.limit() == SealedLog.Limit.NOT_SYNCED) {
-                writer.syncSoon();
+                writer.syncs.syncSoon();
             }
         });
     }

@@ -76,7 +76,7 @@ public final class LogTier {
         LeaderView.Policy policy = policy(time);
         LeaderView.Offsets offsets = offsets(sealed, time);
         if (policy.uploads() && sealed.limit() == SealedLog.Limit.NOT_SYNCED) {
-            writer.syncSoon();
+            writer.syncs.syncSoon();
         }
         TransactionRebuild.ifIndexLacksAny(partition, damage);
         LogCompaction.Cold cold = compaction.cold(time.judging(0));

@@ -83,7 +83,7 @@ public interface LoopServices {
      */
     void wroteSlowly(long tookMs);
 
-    /** Returns the receiver for the times of writes, and of blocking work that requests wait for. */
+    /** Returns the watch of this loop's thread, which records how long writes and blocking work have held up requests. */
     LoopWatch stalls();
 
     Fetchers fetchers();

@@ -2,6 +2,7 @@ package io.tidemark.broker.partition;
 
 import io.tidemark.broker.core.replica.Effect;
 import io.tidemark.broker.core.replica.Effects;
+import io.tidemark.broker.core.replica.LogFacts;
 import io.tidemark.broker.core.replica.Replica;
 import io.tidemark.broker.core.replica.ReplicaSettings;
 import io.tidemark.broker.core.replica.Role;
@@ -103,15 +104,22 @@ final class OpenPartition {
     void opened(OpenedLog opened) {
         log = opened.log();
         highWatermark = opened.highWatermark();
-        replica = new Replica(
-                id, replicaSettings, log.logStartOffset(), log.logEndOffset(), opened.highWatermark(), log.epochs());
-        replica.completeFrom(log.cleaned().completeFrom());
-        replica.localStart(log.localStartOffset());
-        replica.epochGuesses(log::epochGuesses);
-        replica.settlement(log.cleaned()::settlement);
         recent = directory.logs().recentHighWatermark(id);
-        replica.committedBefore(recent.offset());
-        replica.firstUnstable(offset -> log.transactions().firstUnstable(offset));
+        LogFacts facts = new LogFacts(
+                log.localStartOffset(),
+                log.cleaned().completeFrom(),
+                recent.offset(),
+                offset -> log.transactions().firstUnstable(offset),
+                log.cleaned()::settlement,
+                log::epochGuesses);
+        replica = new Replica(
+                id,
+                replicaSettings,
+                log.logStartOffset(),
+                log.logEndOffset(),
+                opened.highWatermark(),
+                log.epochs(),
+                facts);
         stableOffset = replica.stableOffset();
         countProducers();
     }

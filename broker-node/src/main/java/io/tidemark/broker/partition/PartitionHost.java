@@ -115,7 +115,7 @@ public final class PartitionHost {
         PartitionHost host = new PartitionHost(new OpenPartition(
                 id, name, directory.logs().found(name, id), loop, directory, settings, replicaSettings));
         host.partition.opened(opened);
-        host.writer.recovered();
+        host.writer.syncs.recovered();
         return host;
     }
 
@@ -150,7 +150,7 @@ public final class PartitionHost {
         partition.hasFolder = false;
         partition.opened(log.opened());
         work.awaitFiles(() -> creation.hurry(waiter()));
-        if (writer.synced()) {
+        if (writer.syncs.synced()) {
             // Only the creation ends what the directory vouches for an earlier log of this name (B16).
             work.onceFlushed(work::release);
         } else {
@@ -221,7 +221,7 @@ public final class PartitionHost {
 
     /** Returns the age of the oldest write that is not synced, in milliseconds; 0 if there is none. */
     public long unsyncedForMs() {
-        return writer.unsyncedForMs();
+        return writer.syncs.unsyncedForMs();
     }
 
     /** Passes each producer that the log remembers to {@code each}; none before the log is open. */
@@ -373,7 +373,7 @@ public final class PartitionHost {
             public ReplicaEvent run() {
                 partition.loop().rosterChanged();
                 log().origin().update(changed.state().copy());
-                return !replica().beginsEpoch(changed.state()) || writer.allCounts(this) ? changed : null;
+                return !replica().beginsEpoch(changed.state()) || writer.syncs.allCounts(this) ? changed : null;
             }
         });
         work.run(transactions::review);
@@ -404,7 +404,7 @@ public final class PartitionHost {
 
     /** Applies the configuration of the topic, from the next batch on. */
     public void settings(TopicSettings settings) {
-        work.run(() -> writer.settings(settings));
+        work.run(new SettingsChange(partition, writer.syncs, settings));
     }
 
     // ---- directories ----

@@ -94,7 +94,7 @@ public final class Turn implements WorkOrder.Owner {
 
     private void tell(ReplicaEvent event) {
         if (event instanceof ReplicaEvent.Written || event instanceof ReplicaEvent.ProduceRequested) {
-            partition.stamper.awaited(writer.synced() ? Cause.SYNC : Cause.BUSY, -1, 0);
+            partition.stamper.awaited(writer.syncs.synced() ? Cause.SYNC : Cause.BUSY, -1, 0);
         } else {
             partition.noteAwaited(-1);
         }
@@ -116,7 +116,7 @@ public final class Turn implements WorkOrder.Owner {
             ended();
         }
         if (!work.stopped()) {
-            writer.syncIfDue();
+            writer.syncs.syncIfDue();
         }
     }
 
@@ -152,7 +152,7 @@ public final class Turn implements WorkOrder.Owner {
             loop.stagedIn(this);
         }
         following.moved();
-        writer.countSynced();
+        writer.syncs.countSynced();
     }
 
     /** May be called on any thread. */

@@ -3,6 +3,7 @@ package io.tidemark.broker.bench;
 import io.tidemark.broker.core.replica.BrokerView;
 import io.tidemark.broker.core.replica.Effects;
 import io.tidemark.broker.core.replica.Fetch;
+import io.tidemark.broker.core.replica.LogFacts;
 import io.tidemark.broker.core.replica.ReadVerdict;
 import io.tidemark.broker.core.replica.Replica;
 import io.tidemark.broker.core.replica.ReplicaEvent;
@@ -113,7 +114,7 @@ public class ReplicaBenchmark {
 
     private static Replica leader(int partition) {
         PartitionId id = new PartitionId(new TopicId(7, 7), partition);
-        Replica replica = new Replica(id, ReplicaSettings.defaults(SELF), 0, 0, 0, EpochHistory.EMPTY);
+        Replica replica = new Replica(id, ReplicaSettings.defaults(SELF), 0, 0, 0, EpochHistory.EMPTY, LogFacts.NONE);
         PartitionState state = new PartitionState(
                 id,
                 List.of(1, 2, 3),

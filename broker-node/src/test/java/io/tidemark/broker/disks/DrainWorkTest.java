@@ -12,6 +12,7 @@ import io.tidemark.broker.partition.NotedFailures;
 import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.partition.PartitionPorts;
 import io.tidemark.broker.partition.ProducerRoom;
+import io.tidemark.broker.partition.loop.LoopSettings;
 import io.tidemark.broker.partition.loop.PartitionLoop;
 import io.tidemark.broker.partition.loop.Partitions;
 import io.tidemark.broker.partition.traffic.ReplicationQuotas;
@@ -96,7 +97,8 @@ class DrainWorkTest {
                             null,
                             new NotedFailures(),
                             new ReplicationQuotas(),
-                            new ProducerRoom()));
+                            new ProducerRoom()),
+                    LoopSettings.BARE);
             Partitions partitions = new Partitions(List.of(loop));
             loop.wire(partitions, new NoFetchers());
             keeper = new DiskKeeper(

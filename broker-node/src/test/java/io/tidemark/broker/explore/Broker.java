@@ -6,6 +6,7 @@ import io.tidemark.broker.core.replica.Fetch;
 import io.tidemark.broker.core.replica.FetchPosition;
 import io.tidemark.broker.core.replica.LeaderLease;
 import io.tidemark.broker.core.replica.LeaderProbe;
+import io.tidemark.broker.core.replica.LogFacts;
 import io.tidemark.broker.core.replica.RackDistances;
 import io.tidemark.broker.core.replica.ReadVerdict;
 import io.tidemark.broker.core.replica.Replica;
@@ -68,7 +69,7 @@ final class Broker {
         // All pauses are 0, so that a retry is possible at any moment.
         ReplicaSettings settings =
                 new ReplicaSettings(id, LAG_MS, 0, 0, 0, 0, 0, LeaderLease.endless(), new RackDistances());
-        this.replica = new Replica(images.partition, settings, 0, records.size(), start.mark(), epochs);
+        this.replica = new Replica(images.partition, settings, 0, records.size(), start.mark(), epochs, LogFacts.NONE);
     }
 
     void handle(Input input) {

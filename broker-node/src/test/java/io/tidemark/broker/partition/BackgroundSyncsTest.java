@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.broker.core.replica.BrokerView;
 import io.tidemark.broker.core.replica.ReplicaEvent;
 import io.tidemark.broker.core.replica.ReplicaSettings;
+import io.tidemark.broker.partition.loop.LoopSettings;
 import io.tidemark.broker.partition.loop.PartitionLoop;
 import io.tidemark.broker.partition.loop.Partitions;
 import io.tidemark.broker.partition.loop.Slices;
@@ -120,8 +121,8 @@ class BackgroundSyncsTest {
                         null,
                         new NotedFailures(),
                         new ReplicationQuotas(),
-                        new ProducerRoom()));
-        loop.syncWithin(boundMs, 1);
+                        new ProducerRoom()),
+                new LoopSettings(boundMs, 1, 0, LoopSettings.EPOCHS_PER_TURN));
         loop.wire(new Partitions(List.of(loop)), fetchers);
         for (LogDirectory.Recovered log : directory.waiting()) {
             loop.recovered(log.found().id(), log.found().name(), settings, ReplicaSettings.defaults(1), log.opened());

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.broker.core.replica.BrokerView;
 import io.tidemark.broker.core.replica.ReplicaEvent;
 import io.tidemark.broker.core.replica.ReplicaSettings;
+import io.tidemark.broker.partition.loop.LoopSettings;
 import io.tidemark.broker.partition.loop.PartitionLoop;
 import io.tidemark.broker.partition.loop.Partitions;
 import io.tidemark.broker.storage.directory.DataDirectory;
@@ -52,7 +53,7 @@ class InternalAccessTest {
         directory.startLoading();
         PartitionPorts ports = new PartitionPorts(
                 Runnable::run, Runnable::run, null, new LogStore(directory, root), new NotedFailures());
-        loop = new PartitionLoop(0, 1, () -> new MonoTime(nowMs), ports);
+        loop = new PartitionLoop(0, 1, () -> new MonoTime(nowMs), ports, LoopSettings.BARE);
         loop.wire(new Partitions(List.of(loop)), new NoFetchers());
         host = loop.create(
                 ID, new LogName("t", 0), TopicSettings.defaults(LogSettings.DEFAULTS), ReplicaSettings.defaults(1));

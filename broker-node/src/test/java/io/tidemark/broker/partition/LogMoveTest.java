@@ -10,6 +10,7 @@ import io.tidemark.broker.core.replica.Moves;
 import io.tidemark.broker.core.replica.ReplicaEvent;
 import io.tidemark.broker.core.replica.ReplicaSettings;
 import io.tidemark.broker.core.replica.SessionClock;
+import io.tidemark.broker.partition.loop.LoopSettings;
 import io.tidemark.broker.partition.loop.PartitionLoop;
 import io.tidemark.broker.partition.loop.Partitions;
 import io.tidemark.broker.partition.traffic.ReplicationQuotas;
@@ -89,7 +90,8 @@ class LogMoveTest {
                         null,
                         new NotedFailures(),
                         new ReplicationQuotas(),
-                        new ProducerRoom()));
+                        new ProducerRoom()),
+                LoopSettings.BARE);
         loop.wire(new Partitions(List.of(loop)), new NoFetchers());
         TopicSettings settings = TopicSettings.defaults(LogSettings.DEFAULTS);
         host = loop.create(

@@ -6,6 +6,7 @@ import io.tidemark.broker.core.replica.BrokerView;
 import io.tidemark.broker.core.replica.ReplicaEvent;
 import io.tidemark.broker.core.replica.ReplicaSettings;
 import io.tidemark.broker.net.LogLines;
+import io.tidemark.broker.partition.loop.LoopSettings;
 import io.tidemark.broker.partition.loop.PartitionLoop;
 import io.tidemark.broker.partition.loop.Partitions;
 import io.tidemark.broker.partition.traffic.ReplicationQuotas;
@@ -95,7 +96,7 @@ class LogUpkeepTest {
                 new NotedFailures(),
                 new ReplicationQuotas(),
                 new ProducerRoom());
-        loop = new PartitionLoop(0, 1, () -> new MonoTime(nowMs), ports);
+        loop = new PartitionLoop(0, 1, () -> new MonoTime(nowMs), ports, LoopSettings.BARE);
         loop.wire(new Partitions(List.of(loop)), new NoFetchers());
         for (int i = 0; i < PARTITIONS; i++) {
             hosts.add(loop.create(

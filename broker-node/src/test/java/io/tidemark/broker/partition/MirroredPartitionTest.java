@@ -11,6 +11,7 @@ import io.tidemark.broker.core.transaction.Marker;
 import io.tidemark.broker.core.transaction.Producer;
 import io.tidemark.broker.core.transaction.Request;
 import io.tidemark.broker.core.transaction.TransactionSettings;
+import io.tidemark.broker.partition.loop.LoopSettings;
 import io.tidemark.broker.partition.loop.PartitionLoop;
 import io.tidemark.broker.partition.loop.Partitions;
 import io.tidemark.broker.storage.compaction.BatchBuilder;
@@ -106,7 +107,8 @@ class MirroredPartitionTest {
                 0,
                 1,
                 () -> new MonoTime(source.nowMs),
-                new PartitionPorts(Runnable::run, Runnable::run, null, logs, new NotedFailures()));
+                new PartitionPorts(Runnable::run, Runnable::run, null, logs, new NotedFailures()),
+                LoopSettings.BARE);
         loop.wire(new Partitions(List.of(loop)), new NoFetchers());
         loop.sources(source);
         loop.transactions(new SilentCoordinators());

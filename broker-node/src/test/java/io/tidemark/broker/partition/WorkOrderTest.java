@@ -3,6 +3,7 @@ package io.tidemark.broker.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.broker.core.replica.ReplicaEvent;
+import io.tidemark.broker.partition.loop.LoopSettings;
 import io.tidemark.broker.partition.loop.PartitionLoop;
 import io.tidemark.broker.partition.loop.Partitions;
 import io.tidemark.broker.partition.work.WorkOrder;
@@ -21,7 +22,8 @@ class WorkOrderTest {
             0,
             1,
             () -> new MonoTime(0),
-            new PartitionPorts(Runnable::run, Runnable::run, null, null, new NotedFailures()));
+            new PartitionPorts(Runnable::run, Runnable::run, null, null, new NotedFailures()),
+            LoopSettings.BARE);
     private final WorkOrder work = new WorkOrder(loop::post, Runnable::run);
 
     @BeforeEach

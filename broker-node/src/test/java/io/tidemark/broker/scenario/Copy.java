@@ -5,6 +5,7 @@ import io.tidemark.broker.core.replica.Effects;
 import io.tidemark.broker.core.replica.EpochQuery;
 import io.tidemark.broker.core.replica.Fetch;
 import io.tidemark.broker.core.replica.LeaderProbe;
+import io.tidemark.broker.core.replica.LogFacts;
 import io.tidemark.broker.core.replica.OffsetQuery;
 import io.tidemark.broker.core.replica.ReadVerdict;
 import io.tidemark.broker.core.replica.Replica;
@@ -55,7 +56,13 @@ final class Copy {
         this.process = process;
         this.log = opened.log();
         this.replica = new Replica(
-                id, process.settings(), log.logStartOffset(), log.logEndOffset(), opened.highWatermark(), log.epochs());
+                id,
+                process.settings(),
+                log.logStartOffset(),
+                log.logEndOffset(),
+                opened.highWatermark(),
+                log.epochs(),
+                LogFacts.NONE);
         this.lastMark = replica.highWatermark();
     }
 

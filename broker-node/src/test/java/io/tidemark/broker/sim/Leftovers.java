@@ -105,7 +105,7 @@ final class Leftovers {
                 .filter(host -> ids.contains(host.id()))
                 .map(host -> host.state().leader())
                 .collect(Collectors.toSet());
-        for (FetchedFrom from : loop.fetchedFrom()) {
+        for (FetchedFrom from : loop.fetchers().fetchedFrom()) {
             if (!leaders.contains(from.leader())) {
                 return "fetches from broker " + from.leader();
             }
@@ -113,7 +113,7 @@ final class Leftovers {
         if (loop.timers() > TIMERS + TIMERS_EACH * loop.hosts().size()) {
             return loop.timers() + " timers";
         }
-        return loop.watchers() > READERS ? loop.watchers() + " readers" : null;
+        return loop.readers().size() > READERS ? loop.readers().size() + " readers" : null;
     }
 
     private String found(Machine machine, Volume volume, Set<PartitionId> ids, Set<String> names) {

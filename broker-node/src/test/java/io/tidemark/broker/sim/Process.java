@@ -18,6 +18,7 @@ import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.partition.PartitionPorts;
 import io.tidemark.broker.partition.ProducerRoom;
 import io.tidemark.broker.partition.loop.LogReports;
+import io.tidemark.broker.partition.loop.LoopSettings;
 import io.tidemark.broker.partition.loop.MetadataPublisher;
 import io.tidemark.broker.partition.loop.PartitionLoop;
 import io.tidemark.broker.partition.loop.Partitions;
@@ -403,11 +404,12 @@ public final class Process {
         int unsyncedMaxMs = sim.scheduled() ? sim.plan().get(Setting.UNSYNCED_MAX_MS) : bounded ? UNSYNCED_MAX_MS : 0;
         List<PartitionLoop> built = new ArrayList<>();
         for (int i = 0; i < loops.size(); i++) {
-            built.add(new PartitionLoop(i, loops.size(), sim.queue()::mono, ports));
-            built.get(i).syncWithin(unsyncedMaxMs, machine.volumes.size());
-            if (sim.plan().get(Setting.RECENT_BYTES) > 0) {
-                built.get(i).keepRecentWrites(sim.plan().get(Setting.RECENT_BYTES));
-            }
+            LoopSettings settings = new LoopSettings(
+                    unsyncedMaxMs,
+                    machine.volumes.size(),
+                    sim.plan().get(Setting.RECENT_BYTES),
+                    loops.get(i).drawEpochsPerTurn());
+            built.add(new PartitionLoop(i, loops.size(), sim.queue()::mono, ports, settings));
         }
         partitions = new Partitions(built);
         TopicSettings topics = new TopicSettings(

@@ -1,6 +1,8 @@
 package io.tidemark.broker.sim;
 
+import io.tidemark.broker.latency.LoopWatch;
 import io.tidemark.broker.partition.loop.HostedLoop;
+import io.tidemark.broker.partition.loop.LoopSettings;
 import io.tidemark.broker.partition.loop.PartitionLoop;
 import io.tidemark.model.MonoTime;
 import java.util.ArrayList;
@@ -31,12 +33,14 @@ final class SimLoop implements HostedLoop.Waker {
         this.chance = chance;
     }
 
+    /** Simulated clusters have too few partitions to reach the product's limit, so some draw a lower one. */
+    int drawEpochsPerTurn() {
+        return sim.plan().postponesEpochs() ? chance.between(0, 1) : LoopSettings.EPOCHS_PER_TURN;
+    }
+
     void drive(PartitionLoop driven) {
         loop = driven;
-        if (sim.plan().postponesEpochs()) {
-            driven.epochsPerTurn(chance.between(0, 1));
-        }
-        driven.waker(this);
+        driven.hostedBy(this, LoopWatch.none());
         wake();
     }
 

@@ -2,11 +2,18 @@ package io.tidemark.broker.api.records;
 
 import io.tidemark.broker.api.SegmentRegion;
 import io.tidemark.broker.core.replica.FetchSession;
+import io.tidemark.broker.net.Call;
 import io.tidemark.broker.net.RegionRecords;
 import io.tidemark.broker.partition.traffic.BaseField;
+import io.tidemark.broker.partition.traffic.CompactionFields;
+import io.tidemark.broker.partition.traffic.Counted;
+import io.tidemark.broker.partition.traffic.Tally;
+import io.tidemark.broker.storage.log.BatchHeader;
 import io.tidemark.broker.storage.log.FileSlice;
 import io.tidemark.broker.storage.log.LogBase;
+import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.node.KafkaIds;
+import io.tidemark.node.StoreWaits;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,8 +29,8 @@ import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.FetchResponse;
 
 /**
- * Collects the response to one fetch, with a row for each partition that was read. Owns the records in its rows until
- * it is sent or discarded. Used on the connection's loop only.
+ * Collects the response to one fetch, with a row for each partition that was read, and knows when it is large enough. Owns the
+ * records in its rows until it is sent or discarded. Used on the connection's loop only.
  */
 final class FetchAnswer {
     /** A response takes no further base once it has so many bytes of them. The follower asks again for the others. */
@@ -35,6 +42,11 @@ final class FetchAnswer {
      */
     private final boolean full;
 
+    private final FetchRequest request;
+
+    /** Null if any record is enough for the client, as it is by default. */
+    private final FetchRoom room;
+
     private final Map<FetchSession.Partition, FetchResponseData.PartitionData> rows = new LinkedHashMap<>();
     private int bytes;
     private int baseBytes;
@@ -43,8 +55,22 @@ final class FetchAnswer {
     /** Rows for a replica that a reassignment adds. Empty unless there is such a replica. */
     private Set<FetchSession.Partition> forAdded = Set.of();
 
-    FetchAnswer(boolean full) {
+    /** True if the response is sent after the present look, however small it is. */
+    private boolean urgent;
+
+    /** True if the response's limit has held back records in the present look. */
+    private boolean limitReached;
+
+    /** True if a partition of the present look waits for the store. */
+    private boolean awaitsStore;
+
+    /** True if a row sends the reader to another leader. */
+    private boolean misdirected;
+
+    FetchAnswer(FetchRequest request, boolean full) {
+        this.request = request;
         this.full = full;
+        this.room = request.minBytes() > 1 ? new FetchRoom() : null;
     }
 
     /** Creates a row without records. An unknown offset is -1. */
@@ -92,8 +118,134 @@ final class FetchAnswer {
         return firstWithRecords;
     }
 
+    /** Returns the number of bytes that still fit into the response. */
+    int left() {
+        return Math.max(0, request.maxBytes() - bytes);
+    }
+
+    boolean limitReached() {
+        return limitReached;
+    }
+
+    /** True if the response is empty only because of the store. Then even a fetch without a minimum waits. */
+    boolean lacksColdRecords() {
+        return awaitsStore && bytes == 0;
+    }
+
+    /** True if the response is urgent, is large enough, or cannot grow. {@code partitions} is the size of the session. */
+    boolean isDue(int partitions) {
+        return urgent
+                || bytes >= request.minBytes() && !lacksColdRecords()
+                || room != null && room.exhausted(bytes, Math.min(request.minBytes(), request.maxBytes()), partitions);
+    }
+
+    void waitNoLonger() {
+        urgent = true;
+    }
+
+    void lookBegins() {
+        awaitsStore = false;
+        limitReached = false;
+    }
+
+    void awaitsStore() {
+        awaitsStore = true;
+    }
+
+    /** Called before {@link #found} if later appends cannot add to the partition's row. */
+    void settled() {
+        if (room != null) {
+            room.settled();
+        }
+    }
+
+    /** Called before {@link #found} if the next batch of the partition exceeds the bytes that it was allowed. */
+    void heldBack(FetchSession.Partition partition) {
+        limitReached |= left() < partition.want().maxBytes();
+    }
+
+    /** Enters the result of a read. {@code slice} contains the records, or is null if there are none. */
+    void found(
+            FetchSession.Partition partition,
+            FetchResponseData.PartitionData row,
+            FileSlice slice,
+            boolean more,
+            boolean added) {
+        int limit = Math.min(left(), partition.want().maxBytes());
+        if (slice == null) {
+            put(partition, row);
+        } else {
+            put(partition, row, slice, added);
+        }
+        int unused = limit - row.records().sizeInBytes();
+        if (room != null && (more || unused < BatchHeader.SIZE)) {
+            room.full(partition, unused);
+        }
+    }
+
+    /** Enters an outcome that is sent at once, without waiting for more data. */
+    void putUrgent(FetchSession.Partition partition, FetchResponseData.PartitionData row) {
+        partition.notRecorded();
+        urgent = true;
+        put(partition, row);
+    }
+
+    /** Enters an error. The partition may not be watched then, so the next look requests that again. */
+    void refused(FetchSession.Partition partition, FetchResponseData.PartitionData row) {
+        partition.notWatched();
+        misdirected |= LeaderHints.isDue(row);
+        putUrgent(partition, row);
+    }
+
+    /** Enters the refusal of a follower that ends below the leader's segments, with their base (H10). */
+    void startsOver(FetchSession.Partition partition, FetchResponseData.PartitionData row, LogBase base) {
+        if (request.version() >= CompactionFields.FIRST_VERSION && baseBytes < MOST_BASE_BYTES) {
+            baseBytes += BaseField.add(row, base);
+        }
+        partition.notWatched();
+        putUrgent(partition, row);
+    }
+
+    /** U3.3: replaces the rows that were read before the fetch waited, if the client has lost the right since. */
+    void withholdRevoked(SessionReader reader, FetchAccess access) {
+        List<FetchSession.Partition> revoked = reader.revoked(access);
+        for (int i = 0; i < revoked.size(); i++) {
+            FetchSession.Partition partition = revoked.get(i);
+            forget(partition);
+            Errors missing = reader.find(partition, access);
+            if (missing == Errors.NONE && !access.asBroker()) {
+                reader.session().keepDirty(partition); // The name stands for a new topic, or the right has returned.
+            } else {
+                put(
+                        partition,
+                        row(partition, missing == Errors.NONE ? Errors.TOPIC_AUTHORIZATION_FAILED : missing, -1, -1));
+            }
+        }
+    }
+
+    /** Adds the bytes of this response to the loop's counters. Must be called before {@link #take}. */
+    void count(Tally tally, boolean follower, ClusterImage image) {
+        tally.add(Counted.REASSIGNMENT_BYTES_OUT, bytesForAdded());
+        tally.add(follower ? Counted.REPLICATION_BYTES_OUT : Counted.BYTES_OUT, bytes);
+        if (follower) {
+            tally.racks().toFollower(image, request.replicaId(), bytes);
+        } else {
+            tally.racks().toConsumer(image, request.rackId(), bytes);
+        }
+    }
+
+    /** Tells the reader that its records are still being loaded, and where the leaders are that it has missed. */
+    void addHints(FetchResponse response, ClusterImage image, Call call) {
+        if (lacksColdRecords() && StoreWaits.areAskedFor(request.data())) {
+            response.maybeSetThrottleTimeMs(1);
+        }
+        if (misdirected) {
+            LeaderHints.add(response.data(), request.version(), image, call.listenerName());
+        }
+    }
+
     /** Returns the bytes of records for a replica that a reassignment adds, which are part of {@link #bytes}. */
-    int bytesForAdded() {
+    private int bytesForAdded() {
         int sum = 0;
         for (FetchSession.Partition partition : forAdded) {
             FetchResponseData.PartitionData row = rows.get(partition);
@@ -103,11 +255,12 @@ final class FetchAnswer {
     }
 
     /** Adds a row without records. */
-    void put(FetchSession.Partition partition, FetchResponseData.PartitionData row) {
+    private void put(FetchSession.Partition partition, FetchResponseData.PartitionData row) {
         rows.put(partition, row.setRecords(MemoryRecords.EMPTY));
     }
 
-    void put(FetchSession.Partition partition, FetchResponseData.PartitionData row, FileSlice slice, boolean added) {
+    private void put(
+            FetchSession.Partition partition, FetchResponseData.PartitionData row, FileSlice slice, boolean added) {
         RegionRecords records = SegmentRegion.records(slice.split());
         firstWithRecords = bytes == 0 ? partition : firstWithRecords;
         bytes += records.sizeInBytes();
@@ -118,14 +271,11 @@ final class FetchAnswer {
         }
     }
 
-    void addBase(FetchResponseData.PartitionData row, LogBase base) {
-        if (baseBytes < MOST_BASE_BYTES) {
-            baseBytes += BaseField.add(row, base);
-        }
-    }
-
     /** Removes the row that an earlier look has found, because the next look finds it again. */
     void forget(FetchSession.Partition partition) {
+        if (room != null) {
+            room.forget(partition);
+        }
         FetchResponseData.PartitionData row = rows.remove(partition);
         if (row != null && row.records() instanceof RegionRecords records) {
             bytes -= records.sizeInBytes();

@@ -203,7 +203,7 @@ public final class FetchHandler implements ApiHandler {
                 closeAbandoned(request.replicaId());
             }
         }
-        FetchAnswer answer = new FetchAnswer(resolved.outcome() != FetchSessions.Outcome.CONTINUED);
+        FetchAnswer answer = new FetchAnswer(request, resolved.outcome() != FetchSessions.Outcome.CONTINUED);
         Runnable whenDone = () -> {};
         if (resolved.outcome() == FetchSessions.Outcome.SESSIONLESS) {
             whenDone = () -> close(own, session);

@@ -17,6 +17,7 @@ import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.PartitionState;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.Errors;
@@ -164,7 +165,7 @@ final class PartitionLook extends PartitionRows.Visit implements ReadSink {
     boolean holds(int left, boolean firstNow) {
         int allowed = Math.min(left, want.maxBytes());
         if (declined) {
-            return fetch.limitReached() && !firstNow;
+            return fetch.answer().limitReached() && !firstNow;
         } else if (slice == null) {
             return !tooLarge || limit >= allowed && (first || !firstNow);
         }
@@ -183,12 +184,17 @@ final class PartitionLook extends PartitionRows.Visit implements ReadSink {
         if (outcome == Outcome.READ) {
             enterRead();
         } else if (outcome == Outcome.REDIRECTED) {
-            fetch.answerNow(partition, row);
+            fetch.answer().putUrgent(partition, row);
         } else if (base != null) {
-            fetch.startsOver(partition, row, base);
+            fetch.answer().startsOver(partition, row, base);
         } else {
             fetch.refused(partition, row);
         }
+    }
+
+    /** Returns the client id of the request, "" if it has none. */
+    private String client() {
+        return Objects.requireNonNullElse(fetch.call().header().clientId(), "");
     }
 
     private void enterRead() {
@@ -196,19 +202,23 @@ final class PartitionLook extends PartitionRows.Visit implements ReadSink {
             fetch.awaitsStore(host.name(), storeLimit);
         }
         if (settled) {
-            fetch.settled();
+            fetch.answer().settled();
         }
         if (tooLarge || slice != null && more && !settled) {
-            fetch.heldBack(partition);
+            fetch.answer().heldBack(partition);
         }
         if (compacted != null) {
             partition.offers(compacted.bound());
         }
         if (slice != null) {
             partition.readTo(nextOffset);
-            fetch.stamps().read(host.name().topic(), host.name().partition(), coldIn);
+            fetch.call().stamps().read(host.name().topic(), host.name().partition(), coldIn);
         }
-        fetch.found(partition, row, slice, more, added);
+        fetch.answer().found(partition, row, slice, more, added);
+        fetch.reader().session().wasRead(partition, more && slice == null);
+        if (more) {
+            fetch.reader().session().keepDirty(partition);
+        }
     }
 
     /** Drops the outcome. Unless the read was allowed, the next look reports the position and watches again. */
@@ -230,8 +240,8 @@ final class PartitionLook extends PartitionRows.Visit implements ReadSink {
 
     /** Notes that the reader gets the records of a tentative look. */
     void confirm() {
-        host.damage().gave(fetch.client(), readFrom());
-        if (!fetch.session().isFollower()) {
+        host.damage().gave(client(), readFrom());
+        if (!fetch.reader().session().isFollower()) {
             host.reads().sent(bytes());
         }
     }
@@ -262,24 +272,24 @@ final class PartitionLook extends PartitionRows.Visit implements ReadSink {
         if (partition.meetsAnother(host.incarnation) || watch) {
             // Must precede the read, so that no later change is missed.
             host.receive(new ReplicaEvent.Watch(
-                    fetch.reader().token(), fetch.session().isFollower()));
+                    fetch.reader().token(), fetch.reader().session().isFollower()));
         }
         // A follower whose records are on their way repeats its offset without having refused them.
         if (record && sentTo <= want.offset()) {
-            host.damage().asked(fetch.client(), want.offset());
+            host.damage().asked(client(), want.offset());
         }
-        long began = fetch.allowance().workBegins();
+        long began = fetch.call().allowance().workBegins();
         host.reads().read(request(), limit, first, this);
-        fetch.allowance().workEnds(began);
+        fetch.call().allowance().workEnds(began);
     }
 
     private boolean adds() {
-        PartitionState state = fetch.session().isFollower() ? host.state() : null;
+        PartitionState state = fetch.reader().session().isFollower() ? host.state() : null;
         return state != null && state.adding().contains(fetch.request().replicaId());
     }
 
     private Fetch request() {
-        FetchSession session = fetch.session();
+        FetchSession session = fetch.reader().session();
         FetchRequest request = fetch.request();
         if (session.isFollower()) {
             return new Fetch.OfFollower(
@@ -366,7 +376,7 @@ final class PartitionLook extends PartitionRows.Visit implements ReadSink {
         this.slice = slice;
         this.more = more;
         if (slice != null && !tentative) {
-            host.damage().gave(fetch.client(), readFrom());
+            host.damage().gave(client(), readFrom());
         }
         FetchResponseData.PartitionData row = FetchAnswer.row(partition, Errors.NONE, highWatermark, logStart);
         row.setLastStableOffset(stableOffset);

@@ -62,7 +62,7 @@ final class SessionReader implements Watcher {
         this.image = image;
         this.session = session;
         this.byId = byId;
-        this.token = home.watch(this);
+        this.token = home.readers().watch(this);
     }
 
     PartitionLoop home() {
@@ -242,7 +242,7 @@ final class SessionReader implements Watcher {
 
     /** Ends a fetch whose connection is closed. */
     void giveUpIfAlone() {
-        if (current != null && !current.wanted()) {
+        if (current != null && !current.call().connectionOpen()) {
             current.giveUp();
         }
     }
@@ -256,7 +256,7 @@ final class SessionReader implements Watcher {
     }
 
     void close() {
-        home.unwatch(token);
+        home.readers().unwatch(token);
         session.partitions().forEach(partition -> unwatch(partition, true));
         List<Queued> waiting = List.copyOf(queued);
         queued.clear();

@@ -71,7 +71,7 @@ final class ShareHost implements MarkListener, Watcher, ShareLoad.Receiver {
 
     /** May end this host at once. */
     void start() {
-        watch = loop.watch(this);
+        watch = loop.readers().watch(this);
         place.partition().receive(new ReplicaEvent.Watch(watch, false));
         if (place.partition().paused()) {
             // The watch begins behind the waiting work, and nobody would report what that work commits.
@@ -223,7 +223,7 @@ final class ShareHost implements MarkListener, Watcher, ShareLoad.Receiver {
     private void close() {
         whenEnded.run();
         timer.cancel();
-        loop.unwatch(watch);
+        loop.readers().unwatch(watch);
         place.partition().receive(new ReplicaEvent.Unwatch(watch));
         place.partition().coordinator().removeMarkListener(this);
         slots.values().forEach(MemberSlot::dismiss);

@@ -53,7 +53,7 @@ public final class DepartingLog {
 
     /** For a log without a replica. Its files have the offsets from {@code start} to {@code end}, exclusive. */
     public DepartingLog(int self, long start, long end, long highWatermark, EpochHistory epochs) {
-        this(self, new LogView(start, end, highWatermark, epochs), -1);
+        this(self, new LogView(start, end, highWatermark, epochs, LogFacts.NONE), -1);
     }
 
     /**

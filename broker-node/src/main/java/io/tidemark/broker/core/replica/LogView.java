@@ -6,8 +6,6 @@ import io.tidemark.model.EpochGuesses;
 import io.tidemark.model.EpochHistory;
 import io.tidemark.model.OffsetRange;
 import io.tidemark.model.Settlement;
-import java.util.function.LongUnaryOperator;
-import java.util.function.Supplier;
 
 /**
  * Tracks the offsets of the log as the replica knows them. Invariant: storedStart <= logStart <= highWatermark <= end
@@ -37,24 +35,17 @@ final class LogView {
 
     private EpochHistory epochs;
 
-    /** See {@link Replica#epochGuesses}. */
-    private Supplier<EpochGuesses> guesses = () -> EpochGuesses.NONE;
+    private final LogFacts facts;
     /** The guesses by which {@link #epochs} was last corrected. */
     private EpochGuesses applied = EpochGuesses.NONE;
 
     /** While the log ends below this offset, it lacks records that compaction has removed for later ones (G1.37). */
     private long completeFrom;
 
-    /** See {@link Replica#settlement}. */
-    private Supplier<Settlement> settlement = () -> Settlement.NONE;
-
     /** Of the present leader epoch. */
     private SettledBound bound = SettledBound.UNKNOWN;
 
-    /** See {@link Replica#firstUnstable}. */
-    private LongUnaryOperator firstUnstable = offset -> Long.MAX_VALUE;
-
-    LogView(long logStart, long end, long highWatermark, EpochHistory epochs) {
+    LogView(long logStart, long end, long highWatermark, EpochHistory epochs, LogFacts facts) {
         this.logStart = logStart;
         this.storedStart = logStart;
         this.end = end;
@@ -62,6 +53,10 @@ final class LogView {
         this.stagedEnd = end;
         this.epochs = epochs;
         this.highWatermark = clamp(highWatermark);
+        this.facts = facts;
+        this.completeFrom = facts.completeFrom();
+        this.committedBefore = Math.min(facts.committedBefore(), end);
+        localStart(facts.localStart());
     }
 
     long logStart() {
@@ -105,17 +100,9 @@ final class LogView {
         return Math.max(highWatermark, committedBefore);
     }
 
-    void committedBefore(long offset) {
-        committedBefore = Math.min(offset, end);
-    }
-
     /** T3.9: the last stable offset. Every transaction that begins below it has a marker below the high watermark. */
     long stableOffset() {
-        return Math.max(logStart, Math.min(highWatermark, firstUnstable.applyAsLong(highWatermark)));
-    }
-
-    void firstUnstable(LongUnaryOperator ofLog) {
-        firstUnstable = ofLog;
+        return Math.max(logStart, Math.min(highWatermark, facts.firstUnstable().applyAsLong(highWatermark)));
     }
 
     /** T3.11: the offset up to which a consumer may read. */
@@ -124,7 +111,7 @@ final class LogView {
     }
 
     EpochHistory epochs() {
-        EpochGuesses latest = guesses.get();
+        EpochGuesses latest = facts.guesses().get();
         if (!latest.learned().isEmpty() && !latest.equals(applied)) {
             epochs = latest.correct(epochs);
             applied = latest;
@@ -133,11 +120,7 @@ final class LogView {
     }
 
     EpochGuesses guesses() {
-        return guesses.get();
-    }
-
-    void guesses(Supplier<EpochGuesses> ofLog) {
-        guesses = ofLog;
+        return facts.guesses().get();
     }
 
     /** G3.15: true if only a guess could tell whether a log that ends with this epoch at that offset diverges. */
@@ -171,11 +154,7 @@ final class LogView {
     }
 
     Settlement settlement() {
-        return settlement.get();
-    }
-
-    void settlement(Supplier<Settlement> ofLog) {
-        settlement = ofLog;
+        return facts.settlement().get();
     }
 
     SettledBound bound() {

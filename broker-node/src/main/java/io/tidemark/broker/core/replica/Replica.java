@@ -1,16 +1,12 @@
 package io.tidemark.broker.core.replica;
 
 import io.tidemark.model.Check;
-import io.tidemark.model.EpochGuesses;
 import io.tidemark.model.EpochHistory;
 import io.tidemark.model.MonoTime;
 import io.tidemark.model.PartitionId;
-import io.tidemark.model.Settlement;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.TierPointer;
-import java.util.function.LongUnaryOperator;
-import java.util.function.Supplier;
 
 /**
  * Decides what one replica of a partition does: a state machine from (state, event, now) to (state, effects).
@@ -59,45 +55,13 @@ public final class Replica {
             long logStart,
             long logEnd,
             long highWatermark,
-            EpochHistory epochs) {
+            EpochHistory epochs,
+            LogFacts facts) {
         this.id = id;
         this.settings = settings;
         this.damage = new DamagedRecords(settings.self(), settings.lagTimeMaxMs());
-        this.log = new LogView(logStart, logEnd, highWatermark, epochs);
+        this.log = new LogView(logStart, logEnd, highWatermark, epochs, facts);
         this.role = new Idle(log, watchers);
-    }
-
-    /** Sets, before the first event, the offset from which on a compacted log is complete (G1.37). */
-    public void completeFrom(long offset) {
-        log.completeFrom(offset);
-    }
-
-    /** Sets, before the first event, the offset below which records are only in the cold tier. */
-    public void localStart(long offset) {
-        log.localStart(offset);
-    }
-
-    /** Sets, before the first event, a high watermark of the last run that may be above the checkpointed one (B27). */
-    public void committedBefore(long offset) {
-        log.committedBefore(offset);
-    }
-
-    /**
-     * Sets, before the first event, the function that answers for an offset: where does the oldest transaction begin
-     * that has no marker below it? The answer is Long.MAX_VALUE if there is none.
-     */
-    public void firstUnstable(LongUnaryOperator ofLog) {
-        log.firstUnstable(ofLog);
-    }
-
-    /** Sets, before the first event, the source of the log's stored {@link Settlement} (G1.30). */
-    public void settlement(Supplier<Settlement> ofLog) {
-        log.settlement(ofLog);
-    }
-
-    /** Sets, before the first event, the source of the offsets whose leader epochs the log only guesses (G3.15). */
-    public void epochGuesses(Supplier<EpochGuesses> ofLog) {
-        log.guesses(ofLog);
     }
 
     // ---- events, and their way to their owners ----

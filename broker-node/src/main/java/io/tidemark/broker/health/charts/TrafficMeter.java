@@ -67,8 +67,9 @@ public final class TrafficMeter {
 
     private static Map<String, Traffic> counts(PartitionLoop loop) {
         Map<String, Traffic> counts = new HashMap<>();
-        loop.forEachTally((topic, tally) ->
-                counts.put(topic, new Traffic(tally.of(Counted.BYTES_IN), tally.of(Counted.BYTES_OUT))));
+        loop.topicTallies()
+                .forEach((topic, tally) ->
+                        counts.put(topic, new Traffic(tally.of(Counted.BYTES_IN), tally.of(Counted.BYTES_OUT))));
         return counts;
     }
 

@@ -1,5 +1,7 @@
 package io.tidemark.broker.partition.loop;
 
+import io.tidemark.broker.latency.LoopWatch;
+import io.tidemark.broker.storage.log.RecentWrites;
 import io.tidemark.model.MonoTime;
 import java.util.List;
 
@@ -22,7 +24,23 @@ import java.util.List;
  * for a turn: the host passes them to the partitions as it reads them, and then calls {@link #runOnce}.
  */
 final class Crew implements HostedLoop {
+    /** Holds what belongs to a thread and outlasts its crews. A loop keeps it for the thread on which it is the first. */
+    static final class ThreadState {
+        /** Null if the thread keeps no copies of its writes. */
+        private final RecentWrites recentWrites;
+
+        LoopWatch stalls = LoopWatch.none();
+
+        /** Null until a crew has run. */
+        volatile Thread thread;
+
+        ThreadState(int recentBytes) {
+            this.recentWrites = recentBytes == 0 ? null : new RecentWrites(recentBytes);
+        }
+    }
+
     private final PartitionLoop[] loops;
+    private final ThreadState state;
 
     /** The time of the current turn. */
     MonoTime now;
@@ -37,11 +55,38 @@ final class Crew implements HostedLoop {
 
     Crew(List<PartitionLoop> loops, MonoTime now) {
         this.loops = loops.toArray(PartitionLoop[]::new);
+        this.state = this.loops[0].threadState;
         this.now = now;
     }
 
-    PartitionLoop first() {
-        return loops[0];
+    /** Lets these loops run together on the calling thread. */
+    static Crew form(List<PartitionLoop> loops, MonoTime now) {
+        Crew crew = new Crew(loops, now);
+        crew.refresh(now);
+        loops.forEach(loop -> loop.join(crew, loops.getFirst()));
+        crew.settle();
+        return crew;
+    }
+
+    /** Notes that the crew runs on the calling thread, and returns its new time. */
+    MonoTime refresh(MonoTime time) {
+        if (!runsOnThisThread()) {
+            state.thread = Thread.currentThread();
+        }
+        now = time;
+        return time;
+    }
+
+    boolean runsOnThisThread() {
+        return state.thread == Thread.currentThread();
+    }
+
+    RecentWrites recentWrites() {
+        return state.recentWrites;
+    }
+
+    LoopWatch stalls() {
+        return state.stalls;
     }
 
     /** Returns one loop's part of a limit for the work of a turn. */
@@ -53,12 +98,12 @@ final class Crew implements HostedLoop {
      * Runs the tasks that the loops have sent each other while they had different threads. A direct call would otherwise
      * overtake them, and so a producer's batch could overtake its last one.
      */
-    void settle() {
+    private void settle() {
         do {
             deferred = false;
             for (PartitionLoop loop : loops) {
                 settling = loop;
-                loop.runAllPosted();
+                loop.work.runAllPosted();
             }
         } while (deferred);
         settling = null;
@@ -86,27 +131,26 @@ final class Crew implements HostedLoop {
 
     @Override
     public void runOnce(MonoTime time) {
-        first().runsHere();
-        now = time;
+        refresh(time);
         newEpochs = 0;
         for (PartitionLoop loop : loops) {
-            loop.runPosted();
+            loop.work.runPosted(this);
         }
         for (PartitionLoop loop : loops) {
-            loop.runTimers();
+            loop.work.runTimers(this);
         }
         do {
             for (PartitionLoop loop : loops) {
-                loop.writeStaged();
+                loop.work.writeStaged();
             }
             for (PartitionLoop loop : loops) {
-                loop.runTurnEnd();
+                loop.work.runTurnEnd();
             }
         } while (anyStaged());
         for (PartitionLoop loop : loops) {
-            loop.beginDue();
+            loop.due.begin(now.ms());
         }
-        first().sendFetches();
+        loops[0].fetchers().endOfTurn(now);
         for (PartitionLoop loop : loops) {
             loop.endTurn();
         }
@@ -114,7 +158,7 @@ final class Crew implements HostedLoop {
 
     private boolean anyStaged() {
         for (PartitionLoop loop : loops) {
-            if (loop.hasStaged()) {
+            if (loop.work.hasStaged()) {
                 return true;
             }
         }
@@ -125,7 +169,8 @@ final class Crew implements HostedLoop {
     public MonoTime nextDeadline() {
         long next = Long.MAX_VALUE;
         for (PartitionLoop loop : loops) {
-            next = Math.min(next, loop.nextDeadlineMs());
+            next = Math.min(next, loop.work.timers.nextDeadlineMs());
+            next = Math.min(next, Math.min(loop.fetchers().nextDeadlineMs(), loop.due.nextDeadlineMs()));
         }
         return next == Long.MAX_VALUE ? null : new MonoTime(next);
     }

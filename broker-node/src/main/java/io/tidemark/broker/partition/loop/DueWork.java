@@ -28,16 +28,15 @@ final class DueWork {
     private final int loops;
     private final LoopServices loop;
     /** Null if unsynced writes may be of any age. */
-    private BackgroundSyncs.Settings bound;
+    private final BackgroundSyncs.Settings bound;
 
     /** @param loops the number of loops that the broker has */
-    DueWork(LoopServices loop, int loops) {
+    DueWork(LoopServices loop, int loops, LoopSettings settings) {
         this.loop = loop;
         this.loops = loops;
-    }
-
-    void bound(BackgroundSyncs.Settings settings) {
-        bound = settings;
+        this.bound = settings.unsyncedMaxMs() == 0
+                ? null
+                : new BackgroundSyncs.Settings(settings.unsyncedMaxMs(), loops, settings.disks());
     }
 
     private Of of(LogDirectory directory) {

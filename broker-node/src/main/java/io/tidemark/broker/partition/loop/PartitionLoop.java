@@ -3,7 +3,6 @@ package io.tidemark.broker.partition.loop;
 import io.tidemark.broker.core.replica.ReplicaSettings;
 import io.tidemark.broker.latency.LoopWatch;
 import io.tidemark.broker.partition.BackgroundSyncs;
-import io.tidemark.broker.partition.Fetchers;
 import io.tidemark.broker.partition.LogCreations;
 import io.tidemark.broker.partition.LoopServices;
 import io.tidemark.broker.partition.MirrorSources;
@@ -12,7 +11,6 @@ import io.tidemark.broker.partition.PartitionPorts;
 import io.tidemark.broker.partition.TransactionLinks;
 import io.tidemark.broker.partition.Turn;
 import io.tidemark.broker.partition.remote.RemoteCache;
-import io.tidemark.broker.partition.traffic.FetchedFrom;
 import io.tidemark.broker.partition.traffic.Tally;
 import io.tidemark.broker.storage.directory.LogDirectory;
 import io.tidemark.broker.storage.directory.Removal;
@@ -23,23 +21,15 @@ import io.tidemark.broker.storage.log.TopicSettings;
 import io.tidemark.model.MonoTime;
 import io.tidemark.model.PartitionId;
 import io.tidemark.node.MonoClock;
-import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.PriorityQueue;
 import java.util.Set;
-import java.util.Timer;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
-import java.util.function.BiConsumer;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Drives many partitions on one thread at a time, together with their timers and waiting readers. Its {@link Crew} has
@@ -48,15 +38,6 @@ import org.slf4j.LoggerFactory;
  * <p>Called on the partition loop only, except {@link #post}, {@link #execute}, {@link #index} and {@link #ports}.
  */
 public final class PartitionLoop implements HostedLoop, LoopServices {
-    private static final Logger LOG = LoggerFactory.getLogger(PartitionLoop.class);
-    /** The most posted tasks to run in one turn, so that timers and writes are not delayed for too long. */
-    private static final int POSTED_PER_TURN = 10_000;
-    /** In a larger failover, busy partitions would wait behind the syncs of thousands of idle ones (R2.41). */
-    private static final int EPOCHS_PER_TURN = 64;
-
-    /** Cancelled timers that may stay in the queue before they are removed together. */
-    private static final int MAX_CANCELLED = 1_000;
-
     /** Used if the loop has no host: its thread is then the one that has driven it last. */
     private final class ByHand implements Waker {
         @Override
@@ -64,122 +45,60 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
 
         @Override
         public boolean inLoop() {
-            return Thread.currentThread() == crew.first().thread;
-        }
-    }
-
-    private static final class Due implements Timer, Comparable<Due> {
-        private final long atMs;
-        private final PartitionLoop loop;
-        private Runnable task;
-        private boolean cancelled;
-
-        private Due(long atMs, Runnable task, PartitionLoop loop) {
-            this.atMs = atMs;
-            this.task = task;
-            this.loop = loop;
-        }
-
-        @Override
-        public void cancel() {
-            if (!cancelled && task != null) {
-                cancelled = true;
-                task = null;
-                loop.cancelled++;
-            }
-        }
-
-        private Runnable takeTask() {
-            Runnable taken = task;
-            task = null;
-            return taken;
-        }
-
-        @Override
-        public int compareTo(Due other) {
-            return Long.compare(atMs, other.atMs);
+            return crew.runsOnThisThread();
         }
     }
 
     private final int index;
     private final int loops;
+    private final int epochsPerTurn;
     private final MonoClock clock;
     private final PartitionPorts ports;
-    private final ConcurrentLinkedQueue<Runnable> posted = new ConcurrentLinkedQueue<>();
+    final TurnWork work = new TurnWork();
+    final DueWork due;
+
+    /** Belongs to the thread on which this loop is the first. */
+    final Crew.ThreadState threadState;
+
     private final Map<PartitionId, PartitionHost> hosts = new HashMap<>();
     /** Partitions that were removed from this broker, until their logs are gone. */
     private final Set<PartitionHost> leaving = new LinkedHashSet<>();
 
-    private final PriorityQueue<Due> timers = new PriorityQueue<>();
-    private Set<Turn> staged = new LinkedHashSet<>();
-    private final ArrayDeque<Runnable> turnEnd = new ArrayDeque<>();
-    private final DueWork due;
-    private final Map<Long, Watcher> watchers = new HashMap<>();
+    private final LoopReaders readers = new LoopReaders(this);
     private final Set<Turn> awaitingFeed = new LinkedHashSet<>();
     private final Slices slices = new Slices(this);
     private final LogOpenings openings = new LogOpenings(this);
 
     private final Tally tally = new Tally();
-    /** What was counted for each topic that has, or lately had, a partition on this loop. */
-    private final Map<String, Tally> topicTallies = new HashMap<>();
-
+    private final TopicTallies topicTallies = new TopicTallies(hosts.values());
+    private final SlowWrites slowWrites = new SlowWrites(this);
     private final PartitionLines lines = new PartitionLines();
     private Partitions partitions;
     private LoopFetchers fetchers;
-    private RecentWrites recentWrites;
-    private LoopWatch stalls = LoopWatch.none();
+
     private volatile TransactionLinks transactions;
     private volatile MirrorSources sources;
     private volatile RemoteCache cache;
     private volatile Waker waker = new ByHand();
-    private volatile Thread thread;
+    volatile Crew crew;
     private long nextToken;
     private long roster;
-    private int epochsPerTurn = EPOCHS_PER_TURN;
-    /** Number of cancelled timers in the queue. */
-    private int cancelled;
-
-    /** The time of the slow writes that the partitions have not been told about yet. */
-    private long stoodMs;
-
-    /** The end of the last slow write that was counted. */
-    private long stoodUntilMs = Long.MIN_VALUE;
-
-    private volatile Crew crew;
 
     /** Creates loop number {@code index} of {@code loops}. */
-    public PartitionLoop(int index, int loops, MonoClock clock, PartitionPorts ports) {
+    public PartitionLoop(int index, int loops, MonoClock clock, PartitionPorts ports, LoopSettings settings) {
         this.index = index;
         this.loops = loops;
-        this.due = new DueWork(this, loops);
+        this.epochsPerTurn = settings.epochsPerTurn();
+        this.due = new DueWork(this, loops, settings);
+        this.threadState = new Crew.ThreadState(settings.recentBytes());
         this.clock = clock;
         this.ports = ports;
         this.crew = new Crew(List.of(this), clock.now());
     }
 
-    /** Lowers {@link #EPOCHS_PER_TURN}, for simulated clusters, which have too few partitions to reach it. */
-    public void epochsPerTurn(int most) {
-        epochsPerTurn = most;
-    }
-
-    /**
-     * G2.9: syncs each write within that time; with 0, or without this call, its age causes no sync. Must be called
-     * before the loop has a partition.
-     *
-     * @param disks the number of the broker's data directories
-     */
-    public void syncWithin(long boundMs, int disks) {
-        due.bound(boundMs == 0 ? null : new BackgroundSyncs.Settings(boundMs, loops, disks));
-    }
-
-    /** Lets this loop keep so many bytes of its newest writes for readers. Must be called before the first turn. */
-    public void keepRecentWrites(int bytes) {
-        recentWrites = new RecentWrites(bytes);
-    }
-
     @Override
     public RecentWrites recentWrites() {
-        return crew.first().recentWrites;
+        return crew.recentWrites();
     }
 
     /** Must be called before the first turn. */
@@ -218,28 +137,24 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
         return cache;
     }
 
-    public void waker(Waker host) {
-        this.waker = host;
-    }
-
-    /** Sets the watch of the thread on which this loop is the first. Must be called before the first turn. */
-    public void stalls(LoopWatch ofHost) {
-        this.stalls = ofHost;
+    /** Must be called before the first turn. {@code watch} is that of the thread on which this loop is the first. */
+    public void hostedBy(Waker host, LoopWatch watch) {
+        waker = host;
+        threadState.stalls = watch;
     }
 
     @Override
     public LoopWatch stalls() {
-        return crew.first().stalls;
+        return crew.stalls();
     }
 
     public int index() {
         return index;
     }
 
-    /** Runs {@code task} on this loop, in the order of the calls. May be called on any thread. */
     @Override
     public void post(Runnable task) {
-        posted.add(task);
+        work.posted.add(task);
         waker.wake();
     }
 
@@ -265,7 +180,7 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
 
     /** Like {@link #post}. No other task comes between these. */
     void postAll(List<Runnable> tasks) {
-        posted.addAll(tasks);
+        work.posted.addAll(tasks);
         waker.wake();
     }
 
@@ -283,7 +198,6 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
         return slices;
     }
 
-    /** The time of the current turn. */
     @Override
     public MonoTime now() {
         return crew.now;
@@ -292,10 +206,7 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
     /** Reads the clock for work that the host starts between two turns, such as a request that it has just read. */
     @Override
     public MonoTime refreshTime() {
-        Crew current = crew;
-        current.first().runsHere();
-        current.now = clock.now();
-        return current.now;
+        return crew.refresh(clock.now());
     }
 
     @Override
@@ -321,32 +232,14 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
     @Override
     public void wroteSlowly(long tookMs) {
         long endMs = now().ms();
-        partitions.loops().forEach(loop -> loop.post(() -> loop.noteSlowWrite(tookMs, endMs)));
-    }
-
-    /** Counts a slow write of any loop. Writes of several loops overlap, and their common time counts once. */
-    private void noteSlowWrite(long tookMs, long endMs) {
-        if (endMs > stoodUntilMs) {
-            if (stoodMs == 0) {
-                post(this::reportSlowWrites);
-            }
-            stoodMs += endMs - Math.max(endMs - tookMs, stoodUntilMs);
-            stoodUntilMs = endMs;
-        }
-    }
-
-    private void reportSlowWrites() {
-        long totalMs = stoodMs;
-        stoodMs = 0;
-        List.copyOf(hosts.values()).forEach(host -> host.loopStood(totalMs));
+        partitions.loops().forEach(loop -> loop.post(() -> loop.slowWrites.count(tookMs, endMs)));
     }
 
     @Override
-    public Fetchers fetchers() {
+    public LoopFetchers fetchers() {
         return fetchers;
     }
 
-    /** What this loop has counted. */
     @Override
     public Tally tally() {
         return tally;
@@ -354,33 +247,16 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
 
     @Override
     public Tally tally(String topic) {
-        return topicTallies.computeIfAbsent(topic, name -> new Tally());
+        return topicTallies.of(topic);
     }
 
-    /**
-     * Returns copies of what this loop has counted for each topic. Forgets topics without a partition, here or in
-     * {@code elsewhere}: a counter must not go back because one of several partitions leaves the broker. Called on this
-     * loop only.
-     */
-    public Map<String, Tally> topicTallies(Set<String> elsewhere) {
-        if (!elsewhere.containsAll(topicTallies.keySet())) {
-            Set<String> hosted =
-                    hosts.values().stream().map(host -> host.name().topic()).collect(Collectors.toSet());
-            topicTallies.keySet().removeIf(topic -> !hosted.contains(topic) && !elsewhere.contains(topic));
-        }
-        Map<String, Tally> copies = new HashMap<>();
-        topicTallies.forEach((topic, counts) -> copies.put(topic, counts.copy()));
-        return copies;
-    }
-
-    /** Passes the counters of each topic, which must not be kept. Called on this loop only. */
-    public void forEachTally(BiConsumer<String, Tally> each) {
-        topicTallies.forEach(each);
+    public TopicTallies topicTallies() {
+        return topicTallies;
     }
 
     /** Returns the thread on which this loop is the first; null if that has not run yet. */
     public Thread thread() {
-        return thread;
+        return threadState.thread;
     }
 
     @Override
@@ -397,15 +273,7 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
         return lines;
     }
 
-    /** What the follower partitions of this loop have fetched, by leader. */
-    public List<FetchedFrom> fetchedFrom() {
-        return fetchers.fetchedFrom();
-    }
-
-    /**
-     * Returns an identifier for a waiting request or reader. It is unique in this process, and {@code token % loops} is
-     * the number of its loop.
-     */
+    /** The remainder of a token by the number of loops is the index of its loop. */
     @Override
     public long nextToken() {
         return nextToken++ * loops + index;
@@ -488,34 +356,22 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
 
     @Override
     public Timer at(long atMs, Runnable task) {
-        if (cancelled > MAX_CANCELLED && cancelled > timers.size() / 2) {
-            // Clients choose the deadlines. These can be far off, and most timers are cancelled long before.
-            timers.removeIf(timer -> timer.cancelled);
-            cancelled = 0;
-        }
-        Due timer = new Due(atMs, task, this);
-        timers.add(timer);
-        return timer;
+        return work.timers.at(atMs, task);
     }
 
     /** Number of timers in the queue, including cancelled ones. */
     public int timers() {
-        return timers.size();
-    }
-
-    /** Number of registered readers of this loop; they may watch partitions of any loop. */
-    public int watchers() {
-        return watchers.size();
+        return work.timers.size();
     }
 
     /** Runs {@code task} when everything that this turn has staged is written. */
     public void atTurnEnd(Runnable task) {
-        turnEnd.add(task);
+        work.atTurnEnd(task);
     }
 
     @Override
     public void stagedIn(Turn partition) {
-        staged.add(partition);
+        work.stagedIn(partition);
     }
 
     @Override
@@ -523,34 +379,14 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
         awaitingFeed.add(partition);
     }
 
-    /** Registers a reader of this loop and returns its token. */
-    public long watch(Watcher watcher) {
-        long token = nextToken();
-        watchers.put(token, watcher);
-        return token;
+    public LoopReaders readers() {
+        return readers;
     }
 
-    public void unwatch(long token) {
-        watchers.remove(token);
-    }
-
-    /** Notifies readers, each on its own loop. */
     @Override
     public void notifyWatchers(long[] tokens, PartitionId id, boolean data) {
         for (long token : tokens) {
-            PartitionLoop home = partitions.loop((int) (token % loops));
-            if (sharesThreadWith(home)) {
-                home.tell(token, id, data);
-            } else {
-                home.post(() -> home.tell(token, id, data));
-            }
-        }
-    }
-
-    private void tell(long token, PartitionId id, boolean data) {
-        Watcher watcher = watchers.get(token);
-        if (watcher != null) {
-            watcher.changed(id, data);
+            partitions.loop((int) (token % loops)).readers.notify(this, token, id, data);
         }
     }
 
@@ -570,21 +406,17 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
 
     @Override
     public HostedLoop together(List<HostedLoop> all) {
-        List<PartitionLoop> members =
-                all.stream().map(PartitionLoop.class::cast).toList();
-        Crew formed = new Crew(members, clock.now());
-        runsHere();
-        for (PartitionLoop member : members) {
-            member.crew = formed;
-            member.fetchers.shareWith(fetchers);
-        }
-        formed.settle();
-        return formed;
+        return Crew.form(all.stream().map(PartitionLoop.class::cast).toList(), clock.now());
     }
 
     @Override
     public void separate() {
         crew.separate();
+    }
+
+    void join(Crew formed, PartitionLoop first) {
+        crew = formed;
+        fetchers.shareWith(first.fetchers);
     }
 
     void leaveCrew() {
@@ -608,100 +440,10 @@ public final class PartitionLoop implements HostedLoop, LoopServices {
         return crew.nextDeadline();
     }
 
-    // ---- the steps of a turn ----
-
-    void runsHere() {
-        if (thread != Thread.currentThread()) {
-            thread = Thread.currentThread();
-        }
-    }
-
-    /** Runs the tasks that have been posted so far, however many they are. */
-    void runAllPosted() {
-        for (int left = posted.size(); left > 0; left--) {
-            guarded(posted.remove());
-        }
-    }
-
-    boolean hasStaged() {
-        return !staged.isEmpty();
-    }
-
-    void beginDue() {
-        due.begin(now().ms());
-    }
-
-    void sendFetches() {
-        fetchers.endOfTurn(now());
-    }
-
     void endTurn() {
         slices.turnEnded();
-        if (!posted.isEmpty() || !staged.isEmpty() || !turnEnd.isEmpty() || due.hasSyncs()) {
+        if (work.waits() || due.hasSyncs()) {
             waker.wake();
         }
-    }
-
-    /** Returns this loop's part of a limit for the work of a turn. */
-    int shareOf(int limit) {
-        return crew.shareOf(limit);
-    }
-
-    /** Ends after a slice of writes, because thousands of paused partitions may resume together (X22). */
-    void runPosted() {
-        int mostStaged = staged.size() + shareOf(Slices.ROWS);
-        for (int i = 0; i < shareOf(POSTED_PER_TURN) && staged.size() < mostStaged; i++) {
-            Runnable task = posted.poll();
-            if (task == null) {
-                return;
-            }
-            guarded(task);
-        }
-    }
-
-    void runTimers() {
-        while (!timers.isEmpty() && (timers.peek().cancelled || timers.peek().atMs <= now().ms())) {
-            Due timer = timers.poll();
-            if (timer.cancelled) {
-                cancelled--;
-            } else {
-                guarded(timer.takeTask());
-            }
-        }
-    }
-
-    void writeStaged() {
-        if (staged.isEmpty()) {
-            return;
-        }
-        Set<Turn> toWrite = staged;
-        staged = new LinkedHashSet<>();
-        for (Turn partition : toWrite) {
-            partition.writeStaged();
-        }
-    }
-
-    void runTurnEnd() {
-        for (int i = turnEnd.size(); i > 0; i--) {
-            guarded(turnEnd.poll());
-        }
-    }
-
-    /** Logs what {@code task} throws: a bug in one request must not stop the other partitions of the loop. */
-    private static void guarded(Runnable task) {
-        try {
-            task.run();
-        } catch (RuntimeException e) {
-            LOG.error("a task of an event loop failed", e);
-        }
-    }
-
-    long nextDeadlineMs() {
-        while (!timers.isEmpty() && timers.peek().cancelled) {
-            timers.poll();
-            cancelled--;
-        }
-        long next = timers.isEmpty() ? Long.MAX_VALUE : timers.peek().atMs;
-        return Math.min(next, Math.min(fetchers.nextDeadlineMs(), due.nextDeadlineMs()));
     }
 }

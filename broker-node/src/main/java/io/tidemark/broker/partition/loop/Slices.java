@@ -57,7 +57,7 @@ public final class Slices {
      */
     public void execute(Runnable task) {
         loop.execute(() -> {
-            if (done < loop.shareOf(TASKS) && waiting.isEmpty()) {
+            if (done < loop.crew.shareOf(TASKS) && waiting.isEmpty()) {
                 done++;
                 task.run();
             } else {
@@ -92,7 +92,7 @@ public final class Slices {
     }
 
     private void runWaiting() {
-        while (done < loop.shareOf(TASKS) && !waiting.isEmpty()) {
+        while (done < loop.crew.shareOf(TASKS) && !waiting.isEmpty()) {
             done++;
             waiting.remove().run();
         }

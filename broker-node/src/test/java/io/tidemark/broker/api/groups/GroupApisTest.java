@@ -11,6 +11,7 @@ import io.tidemark.broker.api.TestBroker;
 import io.tidemark.broker.coordinator.group.Groups;
 import io.tidemark.broker.coordinator.group.StreamsMember;
 import io.tidemark.broker.coordinator.group.TestGroups;
+import io.tidemark.broker.partition.loop.LoopSettings;
 import io.tidemark.broker.partition.loop.PartitionLoop;
 import io.tidemark.broker.partition.loop.Partitions;
 import io.tidemark.broker.storage.log.LogSettings;
@@ -87,7 +88,7 @@ class GroupApisTest {
                 new MetadataRecord.TopicCreated("t", TOPIC),
                 new MetadataRecord.PartitionCreated(
                         PartitionState.created(new PartitionId(TOPIC, 0), List.of(1), List.of(1), 1)));
-        PartitionLoop loop = new PartitionLoop(0, 1, MonoClock.SYSTEM, null);
+        PartitionLoop loop = new PartitionLoop(0, 1, MonoClock.SYSTEM, null, LoopSettings.BARE);
         groups = TestGroups.of(
                 Map.of("offsets.topic.num.partitions", "3", "offsets.topic.replication.factor", "2"),
                 TopicSettings.defaults(LogSettings.DEFAULTS),

@@ -8,6 +8,7 @@ import io.tidemark.broker.net.NetServer;
 import io.tidemark.broker.net.NetSettings;
 import io.tidemark.broker.net.RawClient;
 import io.tidemark.broker.net.peer.FollowerFetchers;
+import io.tidemark.broker.partition.loop.LoopSettings;
 import io.tidemark.broker.partition.loop.PartitionLoop;
 import io.tidemark.broker.partition.loop.Partitions;
 import io.tidemark.model.PartitionId;
@@ -41,7 +42,7 @@ class FollowerHomeTest {
     private final List<Integer> handledOn = new CopyOnWriteArrayList<>();
     private final NetServer server = new NetServer(NetSettings.defaults(LOOPS), failures::add);
     private final Partitions partitions = new Partitions(IntStream.range(0, LOOPS)
-            .mapToObj(index -> new PartitionLoop(index, LOOPS, MonoClock.SYSTEM, null))
+            .mapToObj(index -> new PartitionLoop(index, LOOPS, MonoClock.SYSTEM, null, LoopSettings.BARE))
             .toList());
     private int port;
 
@@ -51,7 +52,7 @@ class FollowerHomeTest {
         for (PartitionLoop loop : partitions.loops()) {
             LoopHost host = server.loops().get(loop.index());
             loop.wire(partitions, new FollowerFetchers(loop, endpoint -> null, () -> ClusterImage.EMPTY, settings));
-            loop.waker(host);
+            loop.hostedBy(host, host.ownWatch());
             host.host(loop);
         }
         LoopBoundHandler handler = new LoopBoundHandler(() -> ClusterImage.EMPTY, partitions, call -> {

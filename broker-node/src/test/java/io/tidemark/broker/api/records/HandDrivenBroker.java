@@ -12,6 +12,7 @@ import io.tidemark.broker.partition.NotedFailures;
 import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.partition.PartitionPorts;
 import io.tidemark.broker.partition.ProducerRoom;
+import io.tidemark.broker.partition.loop.LoopSettings;
 import io.tidemark.broker.partition.loop.MetadataPublisher;
 import io.tidemark.broker.partition.loop.PartitionLoop;
 import io.tidemark.broker.partition.loop.Partitions;
@@ -126,7 +127,7 @@ abstract class HandDrivenBroker {
                 new ProducerRoom(heapMegabytes()));
         List<PartitionLoop> all = new ArrayList<>();
         for (int i = 0; i < loops; i++) {
-            all.add(new PartitionLoop(i, loops, () -> new MonoTime(nowMs), ports));
+            all.add(new PartitionLoop(i, loops, () -> new MonoTime(nowMs), ports, LoopSettings.BARE));
         }
         loop = all.get(0);
         partitions = new Partitions(all);

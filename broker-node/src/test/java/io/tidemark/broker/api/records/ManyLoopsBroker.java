@@ -1,5 +1,6 @@
 package io.tidemark.broker.api.records;
 
+import io.tidemark.broker.latency.LoopWatch;
 import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.partition.loop.HostedLoop;
 import io.tidemark.broker.partition.loop.PartitionLoop;
@@ -29,17 +30,19 @@ abstract class ManyLoopsBroker extends HandDrivenBroker {
         }
         running = loop;
         for (PartitionLoop one : partitions.loops()) {
-            one.waker(new HostedLoop.Waker() {
-                @Override
-                public void wake() {
-                    handOffs += inLoop() ? 0 : 1;
-                }
+            one.hostedBy(
+                    new HostedLoop.Waker() {
+                        @Override
+                        public void wake() {
+                            handOffs += inLoop() ? 0 : 1;
+                        }
 
-                @Override
-                public boolean inLoop() {
-                    return running == one;
-                }
-            });
+                        @Override
+                        public boolean inLoop() {
+                            return running == one;
+                        }
+                    },
+                    LoopWatch.none());
         }
     }
 

@@ -9,6 +9,7 @@ import io.tidemark.broker.net.peer.PeerCallback;
 import io.tidemark.broker.net.peer.PeerLink;
 import io.tidemark.broker.net.peer.PeerResponse;
 import io.tidemark.broker.partition.PartitionHost;
+import io.tidemark.broker.partition.loop.LoopSettings;
 import io.tidemark.broker.partition.loop.MetadataPublisher;
 import io.tidemark.broker.partition.loop.PartitionLoop;
 import io.tidemark.broker.partition.loop.Partitions;
@@ -136,7 +137,7 @@ class MovedReplicaTest extends HandDrivenBroker {
     private void restart(PartitionId id) {
         PartitionHost before = loop.host(id);
         TopicSettings settings = TopicSettings.defaults(LogSettings.DEFAULTS);
-        loop = new PartitionLoop(0, 1, () -> new MonoTime(nowMs), loop.ports());
+        loop = new PartitionLoop(0, 1, () -> new MonoTime(nowMs), loop.ports(), LoopSettings.BARE);
         partitions = new Partitions(List.of(loop));
         publisher = new MetadataPublisher(ReplicaSettings.defaults(1), settings, partitions);
         wire();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.broker.api.FakeQuorum;
 import io.tidemark.broker.net.Caller;
+import io.tidemark.broker.partition.loop.LoopSettings;
 import io.tidemark.broker.partition.loop.PartitionLoop;
 import io.tidemark.broker.partition.loop.Partitions;
 import io.tidemark.broker.storage.log.LogSettings;
@@ -36,7 +37,8 @@ class CommitReceiverTest {
                 new MetadataRecord.TopicCreated(Groups.TOPIC, OFFSETS),
                 new MetadataRecord.PartitionCreated(
                         PartitionState.created(new PartitionId(OFFSETS, 0), List.of(1, 2), List.of(1, 2), leader)));
-        Partitions partitions = new Partitions(List.of(new PartitionLoop(0, 1, MonoClock.SYSTEM, null)));
+        Partitions partitions =
+                new Partitions(List.of(new PartitionLoop(0, 1, MonoClock.SYSTEM, null, LoopSettings.BARE)));
         try (Groups groups =
                 TestGroups.of(Map.of(), TopicSettings.defaults(LogSettings.DEFAULTS), quorum, partitions, () -> 0)) {
             groups.published(quorum.get());

@@ -12,6 +12,7 @@ import io.tidemark.broker.core.replica.ReplicaSettings;
 import io.tidemark.broker.partition.NoFetchers;
 import io.tidemark.broker.partition.NotedFailures;
 import io.tidemark.broker.partition.PartitionPorts;
+import io.tidemark.broker.partition.loop.LoopSettings;
 import io.tidemark.broker.partition.loop.MetadataPublisher;
 import io.tidemark.broker.partition.loop.PartitionLoop;
 import io.tidemark.broker.partition.loop.Partitions;
@@ -70,7 +71,7 @@ abstract class HandDrivenGroups {
         AlterPartitionSender alter = new AlterPartitionSender(1, () -> 1, quorum, Runnable::run);
         PartitionPorts ports = new PartitionPorts(
                 Runnable::run, Runnable::run, alter, new LogStore(directory, root), new NotedFailures());
-        loop = new PartitionLoop(0, 1, MonoClock.SYSTEM, ports);
+        loop = new PartitionLoop(0, 1, MonoClock.SYSTEM, ports, LoopSettings.BARE);
         Partitions partitions = new Partitions(List.of(loop));
         loop.wire(partitions, new NoFetchers());
         TopicSettings defaults = TopicSettings.defaults(LogSettings.DEFAULTS);

@@ -27,7 +27,7 @@ class CopiedLogTest {
     private static final int FOLLOWER = 2;
 
     private static Replica replica(int broker, long start, long end, EpochHistory epochs) {
-        Replica replica = new Replica(ID, ReplicaSettings.defaults(broker), start, end, start, epochs);
+        Replica replica = new Replica(ID, ReplicaSettings.defaults(broker), start, end, start, epochs, LogFacts.NONE);
         List<Integer> both = List.of(LEADER, FOLLOWER);
         PartitionState state = PartitionState.created(ID, both, both, LEADER).withCopy(CopyState.begun(true), EPOCH);
         replica.step(NOW, new ReplicaEvent.MetadataChanged(state, Map.of(), 0));

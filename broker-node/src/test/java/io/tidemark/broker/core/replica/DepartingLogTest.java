@@ -28,7 +28,8 @@ class DepartingLogTest {
     private static final DepartingLog.Leave NOTHING = new DepartingLog.Leave(null);
 
     private static DepartingLog departure(int confirmedIn) {
-        return new DepartingLog(1, new LogView(0, 30, 25, EpochHistory.of(0, 0, 2, 10, 4, 20)), confirmedIn);
+        return new DepartingLog(
+                1, new LogView(0, 30, 25, EpochHistory.of(0, 0, 2, 10, 4, 20), LogFacts.NONE), confirmedIn);
     }
 
     private static PartitionState state(int leader, LeaderHistory history) {

@@ -85,7 +85,8 @@ class EveryKindTest {
     }
 
     private static Replica replicaIn(Class<?> role) {
-        Replica replica = new Replica(World.PARTITION, ReplicaSettings.defaults(SELF), 0, 10, 10, EPOCHS);
+        Replica replica =
+                new Replica(World.PARTITION, ReplicaSettings.defaults(SELF), 0, 10, 10, EPOCHS, LogFacts.NONE);
         if (role != Idle.class) {
             CopyState copy = role == Preparing.class ? CopyState.MIRRORED.rewound(EPOCH, 5) : CopyState.NONE;
             replica.step(NOW, election(role == Following.class ? OTHER : SELF, copy));

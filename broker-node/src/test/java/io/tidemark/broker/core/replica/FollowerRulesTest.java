@@ -11,6 +11,7 @@ import io.tidemark.model.MonoTime;
 import io.tidemark.model.Settlement;
 import io.tidemark.model.metadata.ErrorCode;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -321,8 +322,8 @@ class FollowerRulesTest {
     @Test
     void followerStoresNoSettlementThatASwapHasOvertaken() {
         AtomicLong purgedTo = new AtomicLong();
-        Replica replica = follower("0..9@0", "0..4@0", 2).at(2).replica;
-        replica.settlement(() -> new Settlement(5, purgedTo.getAndIncrement()));
+        Replica replica = recovered(Facts.settlement(() -> new Settlement(5, purgedTo.getAndIncrement())));
+        replica.step(new MonoTime(0), election());
 
         assertThat(told(replica, new CompactedTo(8, new Settlement(8, 0), 0)))
                 .containsExactly(new Effect.StoreCompleteFrom(8), new Effect.StageFetched(0, 99, 0));
@@ -343,15 +344,21 @@ class FollowerRulesTest {
     }
 
     /** G1.37. */
-    @Test
-    void onlyAnIncompleteLogIsCutAtANewLeaderEpoch() {
-        World world = follower("0..9@0", "0..4@0", 2);
-        world.at(2).replica.completeFrom(5);
-        world.publish(world.state(1, 6, 2, List.of(1)));
-        assertThat(world.at(2).has(Effect.Truncate.class)).isFalse();
+    @ParameterizedTest
+    @CsvSource({"5, false", "6, true"})
+    void onlyAnIncompleteLogIsCutAtANewLeaderEpoch(long completeFrom, boolean cut) {
+        Effects effects = recovered(Facts.offsets(0, completeFrom, 0)).step(new MonoTime(0), election());
 
-        world.at(2).replica.completeFrom(6);
-        world.publish(world.state(1, 7, 3, List.of(1)));
-        assertThat(world.at(2).has(Effect.Truncate.class)).isTrue();
+        assertThat(effects.list().stream().anyMatch(Effect.Truncate.class::isInstance))
+                .isEqualTo(cut);
+    }
+
+    /** Returns the replica of broker 2, whose log has five records. */
+    private static Replica recovered(LogFacts facts) {
+        return new Replica(World.PARTITION, ReplicaSettings.defaults(2), 0, 5, 2, EpochHistory.of(0, 0), facts);
+    }
+
+    private static ReplicaEvent election() {
+        return new ReplicaEvent.MetadataChanged(new World(1, 1, 2).state(1, 5, 1, List.of(1)), Map.of(), 0);
     }
 }

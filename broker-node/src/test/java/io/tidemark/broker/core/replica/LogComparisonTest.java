@@ -20,7 +20,7 @@ class LogComparisonTest {
     private static final PartitionId ID = new PartitionId(new TopicId(1, 1), 0);
     private static final ReplicaSettings SETTINGS = ReplicaSettings.defaults(1);
 
-    private final Replica leader = new Replica(ID, SETTINGS, 0, 10, 10, EpochHistory.of(0, 0));
+    private final Replica leader = new Replica(ID, SETTINGS, 0, 10, 10, EpochHistory.of(0, 0), LogFacts.NONE);
 
     /** The election has the epoch 3. A broker may learn of it together with the next epoch. */
     @ParameterizedTest

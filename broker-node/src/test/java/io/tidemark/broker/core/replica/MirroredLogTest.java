@@ -30,7 +30,7 @@ class MirroredLogTest {
     private static final int FOLLOWER = 2;
 
     private static Replica replica(int broker, long start, long end, EpochHistory epochs, CopyState copy) {
-        Replica replica = new Replica(ID, ReplicaSettings.defaults(broker), start, end, end, epochs);
+        Replica replica = new Replica(ID, ReplicaSettings.defaults(broker), start, end, end, epochs, LogFacts.NONE);
         List<Integer> both = List.of(LEADER, FOLLOWER);
         PartitionState state = PartitionState.created(ID, both, both, LEADER).withCopy(copy, EPOCH);
         replica.step(NOW, new ReplicaEvent.MetadataChanged(state, Map.of(), 0));

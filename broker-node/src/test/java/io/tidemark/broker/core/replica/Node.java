@@ -62,7 +62,8 @@ final class Node {
                 usual.fetchRetryMs(),
                 lease,
                 distances);
-        this.replica = new Replica(partition, settings, log.start(), log.end(), highWatermark, log.epochs());
+        this.replica =
+                new Replica(partition, settings, log.start(), log.end(), highWatermark, log.epochs(), LogFacts.NONE);
     }
 
     /** Returns the effects of this event and of the events that follow from it. */

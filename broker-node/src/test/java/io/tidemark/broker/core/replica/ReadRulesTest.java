@@ -38,7 +38,7 @@ class ReadRulesTest {
         "9,  2,  OFFSET_OUT_OF_RANGE",
     })
     void r4_5_and_r4_6(long offset, int lastEpoch, String expected) {
-        LogView log = new LogView(10, 30, 25, EpochHistory.of(1, 10, 3, 20));
+        LogView log = new LogView(10, 30, 25, EpochHistory.of(1, 10, 3, 20), LogFacts.NONE);
         ReadVerdict refusal =
                 ReadRules.refusal(ErrorCode.NONE, new Fetch.OfConsumer(-1, offset, lastEpoch, false), log);
         String outcome = "ok";

@@ -24,7 +24,8 @@ class RepairSourceTest {
     void followerTakesCompactedBatchesOnlyAfterItsLeaderHasConfirmedItsLog() {
         PartitionId id = new PartitionId(new TopicId(1, 1), 0);
         MonoTime now = new MonoTime(0);
-        Replica replica = new Replica(id, ReplicaSettings.defaults(1), 0, 39, 39, EpochHistory.EMPTY.assign(0, 0));
+        Replica replica =
+                new Replica(id, ReplicaSettings.defaults(1), 0, 39, 39, EpochHistory.EMPTY.assign(0, 0), LogFacts.NONE);
         PartitionState afterUncleanElection = new PartitionState(
                 id,
                 List.of(1, 2),
@@ -55,8 +56,7 @@ class RepairSourceTest {
     @Test
     void nobodyIsJudgedByGuessedEpochsUntilARepairHasFoundThem() {
         EpochGuesses[] guesses = {new EpochGuesses(List.of(new OffsetRange(10, 20)), List.of())};
-        LogView log = new LogView(0, 30, 30, EpochHistory.of(0, 0, 1, 5, 3, 10));
-        log.guesses(() -> guesses[0]);
+        LogView log = new LogView(0, 30, 30, EpochHistory.of(0, 0, 1, 5, 3, 10), Facts.guesses(() -> guesses[0]));
         assertThat(log.cannotCompare(1, 11)).isTrue();
         assertThat(log.cannotCompare(2, 20)).isTrue();
         assertThat(log.cannotCompare(1, 10)).isFalse();

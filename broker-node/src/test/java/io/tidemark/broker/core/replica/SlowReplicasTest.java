@@ -66,7 +66,7 @@ class SlowReplicasTest {
         }
         ReplicaSettings settings = ReplicaSettings.of(1, 30_000, slowMs, 1000, LeaderLease.endless());
         settings.distances().set(roundTripsMs);
-        leader = new Replica(ID, settings, 0, 0, 0, EpochHistory.EMPTY);
+        leader = new Replica(ID, settings, 0, 0, 0, EpochHistory.EMPTY, LogFacts.NONE);
         commit(1, 0, List.copyOf(brokers.keySet()));
         run(20_000);
     }

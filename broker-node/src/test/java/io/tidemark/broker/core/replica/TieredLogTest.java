@@ -46,11 +46,21 @@ class TieredLogTest {
 
     /** @param log the start, the local start, the end, and then each epoch with its first offset */
     private static Replica recovered(int broker, String log) {
+        return recovered(broker, log, 0);
+    }
+
+    private static Replica recovered(int broker, String log, long committedBefore) {
         long[] at =
                 Arrays.stream(log.split("\\D+", -1)).mapToLong(Long::parseLong).toArray();
         EpochHistory epochs = EpochHistory.of(Arrays.copyOfRange(at, 3, at.length));
-        Replica replica = new Replica(ID, ReplicaSettings.defaults(broker), at[0], at[2], 0, epochs);
-        replica.localStart(at[1]);
+        Replica replica = new Replica(
+                ID,
+                ReplicaSettings.defaults(broker),
+                at[0],
+                at[2],
+                0,
+                epochs,
+                Facts.offsets(at[1], 0, committedBefore));
         replica.step(NOW, new ReplicaEvent.PointerMoved(POINTER));
         return replica;
     }
@@ -151,8 +161,7 @@ class TieredLogTest {
     @ParameterizedTest
     @CsvSource({"30, false", "31, true"})
     void divergedLeaderSetsAsideWhatItKnewToBeCommitted(long committed, boolean kept) {
-        Replica leader = recovered(LEADER, "0-0-70 3:0");
-        leader.committedBefore(committed);
+        Replica leader = recovered(LEADER, "0-0-70 3:0", committed);
         leader.step(NOW, election(LEADER, EPOCH));
 
         assertThat(offer(leader, EPOCH, 50).get(0) instanceof Effect.SetAside aside && aside.offset() == 30)
@@ -183,8 +192,7 @@ class TieredLogTest {
     @ParameterizedTest
     @CsvSource({"10-40-70, true", "10-60-70, true", "10-70-70, false"})
     void followerSetsAsideOnlyIfItHasLocalRecords(String offsets, boolean kept) {
-        Replica follower = recovered(FOLLOWER, offsets + " 3:10 5:30");
-        follower.committedBefore(70);
+        Replica follower = recovered(FOLLOWER, offsets + " 3:10 5:30", 70);
         follower.step(NOW, electionFromTheElr());
         diverge(follower);
 

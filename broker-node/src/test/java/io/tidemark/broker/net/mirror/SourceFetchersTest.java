@@ -11,6 +11,7 @@ import io.tidemark.broker.partition.NoFetchers;
 import io.tidemark.broker.partition.NotedFailures;
 import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.partition.PartitionPorts;
+import io.tidemark.broker.partition.loop.LoopSettings;
 import io.tidemark.broker.partition.loop.PartitionLoop;
 import io.tidemark.broker.partition.loop.Partitions;
 import io.tidemark.broker.storage.directory.DataDirectory;
@@ -78,7 +79,8 @@ class SourceFetchersTest {
                 0,
                 1,
                 () -> new MonoTime(nowMs),
-                new PartitionPorts(task -> disks.execute(task), Runnable::run, null, logs, new NotedFailures()));
+                new PartitionPorts(task -> disks.execute(task), Runnable::run, null, logs, new NotedFailures()),
+                LoopSettings.BARE);
         loop.wire(new Partitions(List.of(loop)), new NoFetchers());
         source = new ScriptedSource(loop);
         loop.sources(new SourceFetchers(

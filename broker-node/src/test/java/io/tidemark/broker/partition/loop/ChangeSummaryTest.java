@@ -55,7 +55,8 @@ class ChangeSummaryTest {
                 1,
                 () -> new MonoTime(nowMs),
                 new PartitionPorts(
-                        Runnable::run, Runnable::run, null, new LogStore(directory, ROOT), new NotedFailures()));
+                        Runnable::run, Runnable::run, null, new LogStore(directory, ROOT), new NotedFailures()),
+                LoopSettings.BARE);
         Partitions partitions = new Partitions(List.of(loop));
         loop.wire(partitions, new NoFetchers());
         publisher = new MetadataPublisher(

@@ -149,7 +149,7 @@ class HealthOfLoopsTest {
                 null,
                 new LogStore(directory, root, room, (log, problem) -> {}),
                 new NotedFailures());
-        loop = new PartitionLoop(0, 1, () -> new MonoTime(nowMs), ports);
+        loop = new PartitionLoop(0, 1, () -> new MonoTime(nowMs), ports, LoopSettings.BARE);
         partitions = new Partitions(List.of(loop));
         loop.wire(partitions, new NoFetchers());
     }
