@@ -100,6 +100,8 @@
 #   run N             one node of this machine in the foreground, for a service manager
 #   unit N            prints a systemd unit for a node of this machine (docs/operating/deploy.md)
 #   stand-in N TASK   answers in place of a node that cannot; check and bundle run this
+#   launch N          starts a node with the keys that its machine has; roll runs this
+#   resolve           prints all that the other commands of tidemark need of the inventory
 #   bootstrap         prints the brokers' addresses, for --bootstrap-server
 #   controllers       prints the controllers, as in controller.quorum.voters
 #   brokers           prints the brokers in the same way
@@ -235,22 +237,20 @@ settings_of() {
 # Prints the health port of node $1: the inventory's setting, or 1000 above the node's own port.
 health_port() { property_of "$1" health.port "$((port[$1] + 1000))"; }
 
-# Prints the health addresses of all nodes with the roles "$@" as ID@HOST:PORT,... and names the nodes without a fixed
-# port on stderr.
-health_addresses() {
-  local of id list='' without=()
-  for of in "$@"; do
-    for id in $(of_role "$of"); do
-      if [[ $(health_port "$id") -gt 0 ]]; then
-        list+=,$id@${in_address[$id]}:$(health_port "$id")
-      else
-        without+=("$id")
-      fi
-    done
+# Prints what io.tidemark.node.ResolvedCluster reads.
+resolve() {
+  local id health login
+  login=$(login_of "$data")
+  printf '%s\n' "id $(known_id)" "rpc $(rpc)" "inventory $inventory"
+  printf 'script %s\n' "$BIN/cluster.sh" "${named[@]}"
+  [[ ! -e $login ]] || echo "login $login"
+  for id in "${ids[@]}"; do
+    echo "${role[$id]} $id@${in_address[$id]}:${port[$id]}"
+    health=$(health_port "$id")
+    [[ $health -le 0 ]] || echo "health $id@${in_address[$id]}:$health"
+    [[ -z ${own_host[${host[$id]}]:-} ]] || echo "local $id"
+    ! is_here "$id" || echo "directory $id ${disks[$id]//$'\n'/$'\n'"directory $id "}"
   done
-  [[ ${#without[@]} -eq 0 ]] || echo "$(typed_name): not asked, because they have no fixed port for health and metrics" \
-    "(set ROLE health.port=PORT in $inventory): ${without[*]}" >&2
-  echo "${list#,}"
 }
 
 # --- files of a node
@@ -880,9 +880,7 @@ format_from_image() {
     ! has_mark "$id" quorum.started \
       || die "${path[$id]} still holds the log of controller $id: move it away first"
   done
-  jvm_options controller "$data/logs/quorum"
-  java_tool "${JVM_OPTIONS[@]}" -XX:TieredStopAtLevel=1 -cp "$CLASS_PATH" io.tidemark.tool.cli.CliMain quorum check-image \
-    "$image" || die "nothing was formatted: the controllers cannot start from $image"
+  in_java quorum check-image "$image" || die "nothing was formatted: the controllers cannot start from $image"
   on_nodes await-image -- "${controllers[@]}" || exit 1
   [[ ${#kept[@]} -eq 0 ]] || on_nodes format-nodes awaiting-image "$cluster_id" -- "${kept[@]}" || exit 1
   [[ ${#brokers[@]} -eq 0 ]] || on_nodes format-nodes again "$cluster_id" -- "${brokers[@]}" || exit 1
@@ -895,8 +893,7 @@ format_from_image() {
   for id in "${controllers[@]}"; do
     arguments+=(--directory "$id=${directory[$id]}")
   done
-  java_tool "${JVM_OPTIONS[@]}" -XX:TieredStopAtLevel=1 -cp "$CLASS_PATH" io.tidemark.tool.cli.CliMain quorum new-quorum \
-    --image "$image" --controllers "$(controllers)" --cluster-id "$cluster_id" "${arguments[@]}" || exit 1
+  in_java quorum new-quorum --image "$image" --controllers "$(controllers)" --cluster-id "$cluster_id" "${arguments[@]}" || exit 1
   for id in "${sent[@]}"; do
     send_directory "$id" "$staged/$id" || exit 1
   done
@@ -950,8 +947,24 @@ java_tool() {
   if [[ $dry_run == yes ]]; then quoted "$JAVA" "${words[@]}"; else "$JAVA" "$@"; fi
 }
 
-# Sets JVM_OPTIONS for a tool that only reads, and so writes no log file.
-reader_options() { jvm_options controller "$data/logs" "-Dlog4j2.configurationFile=$ROOT/config/log4j2-tools.xml"; }
+# Runs the subcommand "$@" of Java for this cluster. Only the changes of the quorum write a log file.
+in_java() {
+  require_java
+  require_class_path
+  if [[ $1 == quorum && $2 != members ]]; then
+    jvm_options controller "$data/logs/quorum"
+  else
+    jvm_options controller "$data/logs" "-Dlog4j2.configurationFile=$ROOT/config/log4j2-tools.xml"
+  fi
+  [[ $dry_run == no ]] || printf '%s ' "TIDEMARK_RESOLVED=\$($(hint resolve))"
+  TIDEMARK_RESOLVED=$(resolve) java_tool "${JVM_OPTIONS[@]}" -XX:TieredStopAtLevel=1 -cp "$CLASS_PATH" io.tidemark.tool.cli.CliMain "$@"
+}
+
+# Like in_java, but Java takes the place of this script, and so gets its signals.
+become_java() {
+  [[ $dry_run == no ]] || { in_java "$@"; return; }
+  TIDEMARK_RESOLVED=$(resolve) run_java -XX:MaxRAMPercentage=60 io.tidemark.tool.cli.CliMain "$@"
+}
 
 model_main() {
   archive_options controller
@@ -959,14 +972,7 @@ model_main() {
 }
 
 # Queries or changes the quorum: quorum_main COMMAND ARGUMENTS...
-quorum_main() {
-  require_formatted
-  require_java
-  require_class_path
-  if [[ $1 == members ]]; then reader_options; else jvm_options controller "$data/logs/quorum"; fi
-  java_tool "${JVM_OPTIONS[@]}" -XX:TieredStopAtLevel=1 -cp "$CLASS_PATH" io.tidemark.tool.cli.CliMain quorum "$1" \
-    --controllers "$(controllers)" --cluster-id "$(cluster_id)" --rpc "$(rpc)" "${@:2}"
-}
+quorum_main() { require_formatted && in_java quorum "$@"; }
 
 require_controller() {
   [[ ${role[${1:-}]:-} == controller ]] \
@@ -1030,8 +1036,6 @@ quorum() {
   local command=$1
   shift
   require_formatted
-  require_java
-  require_class_path
   case $command in
     members) quorum_main members "$@" ;;
     transfer)
@@ -1052,22 +1056,8 @@ quorum() {
   esac
 }
 
-# Asks the controllers for the cluster's state; "$@" are arguments of the status tool.
-ask() {
-  require_formatted
-  require_java
-  require_class_path
-  reader_options
-  java_tool "${JVM_OPTIONS[@]}" -XX:TieredStopAtLevel=1 -cp "$CLASS_PATH" io.tidemark.tool.cli.CliMain status \
-    --controllers "$(controllers)" --cluster-id "$(cluster_id)" --rpc "$(rpc)" "$@"
-}
-
-# Like ask, but also asks every node with a health port.
-ask_all() {
-  local nodes
-  nodes=$(health_addresses controller broker)
-  ask ${nodes:+--nodes "$nodes"} "$@"
-}
+# Asks the controllers and the health ports for the cluster's state; "$@" are arguments of the status tool.
+ask() { require_formatted && in_java status "$@"; }
 
 health() {
   local id lost='' controllers
@@ -1079,25 +1069,7 @@ health() {
       [[ ${state[$id]} == unreachable || ! -e $data/cluster.started ]] || has_mark "$id" meta.properties || lost+=,$id
     done
   fi
-  ask_all --health ${lost:+--lost "${lost#,}"} "$@"
-}
-
-# Passes the command "$@", check or bundle, on to Java.
-examine() {
-  local words=("$BIN/tidemark" cluster "$@" "--script=$BIN/cluster.sh" "${named[@]/#/--script=}" --controllers "$(controllers)"
-    --rpc "$(rpc)" "--cluster-id=$(known_id)" "--health-ports=$(health_addresses controller broker)")
-  if [[ $dry_run == yes ]]; then quoted "${words[@]}"; else exec "${words[@]}"; fi
-}
-
-why() {
-  local brokers
-  brokers=$(health_addresses broker)
-  [[ -n $brokers ]] || die "why needs the brokers' ports for health and metrics, and no broker has one"
-  require_java
-  require_class_path
-  reader_options
-  java_tool "${JVM_OPTIONS[@]}" -XX:TieredStopAtLevel=1 -cp "$CLASS_PATH" io.tidemark.tool.cli.CliMain why \
-    --brokers "$brokers" "$@"
+  ask --health ${lost:+--lost "${lost#,}"} "$@"
 }
 
 status() {
@@ -1113,7 +1085,7 @@ status() {
     done
     echo
   fi
-  ask_all "$@"
+  ask "$@"
 }
 
 nodes() {
@@ -1152,7 +1124,7 @@ name_cluster() {
   line=$(cluster_line "$inventory" "$data")
   case $name in
     "secure timer" | run | unit | logs | bootstrap | controllers | brokers | nodes | rpc | cluster-id | directory | directories \
-      | health-address | console | stand-in)
+      | health-address | console | stand-in | resolve)
       echo "$line" >&2
       ;;
     *) if [[ -n ${GIVEN[--json]:-} || $dry_run == yes ]]; then echo "$line" >&2; else echo "$line"; fi ;;
@@ -1225,13 +1197,13 @@ case $command in
   status) status "$@" ;;
   health) with_launches "${ids[*]}" health "$@" ;;
   wait-healthy) health --wait "${GIVEN[--timeout]:-60}" ${GIVEN[--json]:+--json} ;;
-  why) why "$@" ;;
+  why) in_java why "$@" ;;
   racks) ask --racks "$@" ;;
-  check | bundle) examine "$command" "$@" ;;
+  check | bundle) become_java cluster "$command" "$@" ;;
   stand-in) on_nodes stand-in "$2" -- "$1" ;;
   console) console "${WORDS[@]}" ;;
   safe-to-stop) safe_to_stop "$(IFS=, && echo "${WORDS[*]}")" ${GIVEN[--json]:+--json} ;;
-  roll) roll ;;
+  roll) roll "$@" ;;
   migrate) mapfile -t chosen < <(of_role controller) && start_where_they_are "${chosen[@]}" && quorum_main migrate "$@" ;;
   diff) differences "$@" ;;
   start) if [[ -n ${GIVEN[--new]:-} ]]; then start_new "${WORDS[0]}"; else start_where_they_are "${WORDS[0]}"; fi ;;
@@ -1249,6 +1221,8 @@ case $command in
   unit) require_here "$1"; unit_text "$1" ;;
   directories) directories "$1" ;;
   disk) disk_command "$@" ;;
+  launch) on_nodes start -- "$1" ;;
+  resolve) resolve ;;
   bootstrap) bootstrap ;;
   controllers) controllers ;;
   brokers) nodes_with_role broker ;;

@@ -29,36 +29,9 @@ help_of() {
   printf '\n%s --help explains the options before COMMAND, and the environment.\n' "$(command_for "${0##*/}")"
 }
 
-# Prints the line of the standard input that differs least from $1, if it differs little.
-nearest() {
-  awk -v word="$1" '
-    function least(a, b) { return a < b ? a : b }
-    # The number of characters to insert, remove or replace.
-    function distance(a, b,   i, j, row, corner, next_corner) {
-      for (j = 0; j <= length(b); j++) row[j] = j
-      for (i = 1; i <= length(a); i++) {
-        corner = row[0]
-        row[0] = i
-        for (j = 1; j <= length(b); j++) {
-          next_corner = row[j]
-          row[j] = least(corner + (substr(a, i, 1) != substr(b, j, 1)), least(row[j], row[j - 1]) + 1)
-          corner = next_corner
-        }
-      }
-      return row[length(b)]
-    }
-    BEGIN { smallest = least(3, length(word)) }
-    { d = distance(word, $0) }
-    d < smallest { smallest = d; found = $0 }
-    END { if (found != "") print found }'
-}
-
-# Prints the end of a message that suggests the one of "${@:2}" that is similar to $1; nothing if none is.
-did_you_mean() {
-  local similar
-  similar=$(printf '%s\n' "${@:2}" | nearest "$1")
-  echo "${similar:+; did you mean $similar?}"
-}
+# Prints the end of a message that suggests the one of "${@:2}" that is similar to $1. Prints nothing if none is, or if the
+# jars are not built yet.
+did_you_mean() { (TIDEMARK_BUILT=yes run_java io.tidemark.tool.cli.CliMain nearest "$@") 2>/dev/null || true; }
 
 # Ends the script, because there is no command $1, and names a similar one.
 unknown_command() {

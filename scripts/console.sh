@@ -3,19 +3,10 @@
 
 # Prints the address of the console of broker $1, or without it of the first broker that has one.
 console() {
-  local brokers found id address
+  local found id address
   [[ ${GIVEN[--port]:-1} =~ ^[1-9][0-9]{0,4}$ ]] || die "--port needs the number of a port"
-  if [[ $# -gt 0 ]]; then
-    [[ ${role[$1]} == broker ]] || die "node $1 is a controller, and only brokers serve the console"
-    brokers=$1@${in_address[$1]}:$(health_port "$1")
-  else
-    brokers=$(health_addresses broker)
-  fi
-  [[ $brokers =~ :[1-9][0-9]*$ ]] || die "console needs a broker's port for health and metrics; the broker's log names its console too"
-  require_java
-  require_class_path
-  reader_options
-  found=$(java_tool "${JVM_OPTIONS[@]}" -XX:TieredStopAtLevel=1 -cp "$CLASS_PATH" io.tidemark.tool.cli.CliMain console "$brokers")
+  [[ $# -eq 0 || ${role[$1]} == broker ]] || die "node $1 is a controller, and only brokers serve the console"
+  found=$(in_java console "$@")
   [[ $dry_run == no ]] || { echo "$found"; return; }
   read -r id address <<<"$found"
   if [[ -n ${own_host[${host[$id]}]:-} ]] || [[ ! $address =~ ^(https?)://(127\.[0-9.]+|localhost|\[::1\]):([0-9]+)/$ ]]; then

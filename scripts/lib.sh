@@ -46,9 +46,8 @@ usage() {
 command_name() {
   case $1 in
     tidemark.sh) echo tidemark ;;
-    metadata-log.sh) echo "tidemark metadata" ;;
     class-archives.sh) echo "tidemark cache" ;;
-    cluster.sh | drill.sh | kafka.sh | log.sh | quickstart.sh) echo "tidemark ${1%.sh}" ;;
+    cluster.sh | drill.sh | kafka.sh | quickstart.sh) echo "tidemark ${1%.sh}" ;;
     *) echo "$1" ;;
   esac
 }
@@ -239,8 +238,9 @@ quick_start_options() {
 }
 
 # Sets CLIENT_OPTIONS for the commands of io.tidemark.tool.cli, which report failures themselves and have no log.
+# CLASSES_OF may name another archive of classes.
 client_options() {
-  archive_options cli
+  archive_options "${CLASSES_OF:-cli}"
   quick_start_options
   CLIENT_OPTIONS=(-XX:+UseSerialGC "${QUICK_START[@]}" -XX:-UsePerfData "${ARCHIVE_OPTIONS[@]}"
     -Dslf4j.internal.verbosity=WARN -Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider)
@@ -253,6 +253,23 @@ kafka_properties() {
   for word in ${KAFKA_OPTS:-}; do
     [[ $word != -D* || $word == -Dcom.sun.management.* || $word == -Dlog4j* ]] || KAFKA_PROPERTIES+=("$word")
   done
+}
+
+# Runs Java in place of this script. The arguments are further options, the class, and its arguments.
+run_java() {
+  local stream terminals=
+  require_java
+  require_class_path
+  client_options
+  kafka_properties
+  for stream in 0 1 2; do
+    [[ ! -t $stream ]] || terminals+=$stream
+  done
+  # Without a locale, Java would replace the characters beyond ASCII in keys, headers and names.
+  # shellcheck disable=SC2031
+  [[ ! $(locale charmap 2>&1) =~ ANSI|ASCII|locale: ]] || export LC_ALL=C.UTF-8
+  exec "$JAVA" "${CLIENT_OPTIONS[@]}" "${KAFKA_PROPERTIES[@]}" "-Dtidemark.terminals=$terminals" \
+    -cp "$CLASS_PATH${CLASSPATH:+:$CLASSPATH}" "$@"
 }
 
 # The options that Kafka's variables ask for; kafka-variables.sh fills it. Those of Tidemark's variables follow and win.

@@ -101,7 +101,7 @@ To use it:
       --max-messages 5 --formatter-property print.offset=true
   $(command_for kafka.sh) producer-perf-test --bootstrap-server $bootstrap --topic $topic --num-records 100000 \\
       --record-size 1000 --throughput -1 --command-property acks=all
-  $(command_for metadata-log.sh)$of_cluster why $topic 0
+  $(command_for tidemark.sh) metadata$of_cluster why $topic 0
   $(command_for cluster.sh)$of_cluster status
   $(command_for cluster.sh)$of_cluster kill 1
   $(command_for cluster.sh)$of_cluster start 1      # also pause 1, resume 1, logs 1

@@ -1,25 +1,30 @@
 # Restarts nodes one at a time, each only if it is safe to stop, and finds those that need it; to be sourced by cluster.sh.
 # shellcheck shell=bash disable=SC2034,SC2154
 
-# Holds the cluster until this script ends, if the command $1 stops nodes after a check, installs or sends keys. The program
-# io.tidemark.tool.cli.hold.HoldCluster does that. No other process inherits the pipes of a coprocess.
-hold_cluster() {
-  local id there options=()
-  [[ $1 =~ ^(roll|deploy|stop|restart|secure|secure\ rotate|operator\ (add|remove)|quorum\ (remove|replace))$ \
-    && -z ${GIVEN[--force]:-} && $dry_run == no ]] || return 0
-  # The controllers check their own majority, and their repair must not wait for other machines.
-  [[ $1 != quorum* ]] || options=(--any-machines)
+# Sets HOLD_OPTIONS to what io.tidemark.tool.cli.hold.HoldOptions reads. "$@" are the arguments of this script's command.
+hold_options() {
+  local id there
+  HOLD_OPTIONS=("--from=$HOSTNAME" "--process=$$" "--command=$command${1:+ $*}")
   for id in "${ids[@]}"; do
     there=$(quoted bash -s "$data")
     is_here "$id" || there=$(dry_run=yes over_ssh "${host[$id]}" "exec bash -s $(far "$(data_of "${host[$id]}")")")
     # The hold has a connection of its own, which ends with it.
-    options+=("--machine=${host[$id]}=${there/ControlMaster=auto/ControlPath=none}")
+    HOLD_OPTIONS+=("--machine=${host[$id]}=${there/ControlMaster=auto/ControlPath=none}")
   done
+}
+
+# Holds the cluster until this script ends, if the command $1 stops nodes after a check, installs or sends keys. A roll holds
+# it by itself. No other process inherits the pipes of a coprocess.
+hold_cluster() {
+  [[ $1 =~ ^(deploy|stop|restart|secure|secure\ rotate|operator\ (add|remove)|quorum\ (remove|replace))$ \
+    && -z ${GIVEN[--force]:-} && $dry_run == no ]] || return 0
+  hold_options "${@:2}"
+  # The controllers check their own majority, and their repair must not wait for other machines.
+  [[ $1 != quorum* ]] || HOLD_OPTIONS+=(--any-machines)
   require_java
   require_class_path
   client_options
-  coproc HOLD { exec "$JAVA" -Xmx32m "${CLIENT_OPTIONS[@]}" -cp "$CLASS_PATH" io.tidemark.tool.cli.CliMain hold \
-    "--from=$HOSTNAME" "--process=$$" "--command=$command${2:+ ${*:2}}" "${options[@]}"; }
+  coproc HOLD { exec "$JAVA" -Xmx32m "${CLIENT_OPTIONS[@]}" -cp "$CLASS_PATH" io.tidemark.tool.cli.CliMain hold "${HOLD_OPTIONS[@]}"; }
   HOLDING=yes
   is_held || exit 1
 }
@@ -40,7 +45,7 @@ still_holds() {
   [[ -z $HOLDING ]] || is_held || { echo "this command has lost its hold on the cluster; repeat it" >&2; return 1; }
 }
 
-safe_to_stop() { ask_all --safe-to-stop "$@" && still_holds; }
+safe_to_stop() { ask --safe-to-stop "$@" && still_holds; }
 
 # Prints what the inventory and this installation give node $1, whatever variables the shell has.
 plan_of() (
@@ -116,9 +121,7 @@ print_roll() {
 }
 
 roll() {
-  local only=${GIVEN[--only]:-} timeout=${GIVEN[--timeout]:-60} chosen=("${WORDS[@]}") order=() id of answer begun
-  local problem='' since
-  local -A told=()
+  local only=${GIVEN[--only]:-} timeout=${GIVEN[--timeout]:-60} chosen=("${WORDS[@]}") order=() id of
   [[ ${#chosen[@]} -gt 0 ]] || chosen=("${ids[@]}")
   # Controllers first, then brokers. A dry run, which asks no controller, keeps this order.
   for of in ${only:-controllers brokers}; do
@@ -128,40 +131,6 @@ roll() {
   done
   [[ ${#order[@]} -gt 0 ]] || die "there is nothing to restart"
   [[ $dry_run == no ]] || { print_roll "$timeout" "${order[@]}"; return; }
-  begun=$SECONDS
-  may_restart "${order[@]}" || die "nothing was restarted"
-  health --wait "$timeout" || case $? in
-    2) die "nothing was restarted: --timeout $timeout is wrong" ;;
-    *) die "nothing was restarted: a cluster that is not healthy is not rolled" ;;
-  esac
-  # A single node needs no order.
-  if [[ ${#order[@]} -gt 1 ]]; then
-    answer=$(ask --roll-order "$(IFS=, && echo "${order[*]}")") || die "nothing was restarted: no controller answers"
-    mapfile -t order <<<"$answer"
-  fi
-  echo "restarting, in this order: ${order[*]}"
-  for id in "${order[@]}"; do
-    since=$SECONDS
-    if ! ask_all --safe-to-stop "$id"; then
-      problem="refused: node $id is not safe to stop"
-    elif ! still_holds; then
-      problem="node $id was not stopped"
-    elif ! (on_nodes stop -- "$id"); then
-      problem="node $id was not stopped in order, and not started again"
-    elif ! (on_nodes start -- "$id"); then
-      problem="node $id is stopped and did not start"
-    elif ! health --wait "$timeout"; then
-      problem="the cluster was not healthy within --timeout $timeout after the restart of node $id"
-      told[$id]="restarted in $((SECONDS - since)) s, not healthy"
-    else
-      told[$id]="restarted, healthy after $((SECONDS - since)) s"
-    fi
-    [[ -z $problem ]] || break
-  done
-  echo
-  for id in "${order[@]}"; do
-    printf '%-6s %-11s %s\n' "$id" "${role[$id]}" "${told[$id]:-not restarted}"
-  done
-  [[ -z $problem ]] || die "$problem"
-  echo "rolled ${#order[@]} node${order[1]:+s} in $((SECONDS - begun)) s"
+  hold_options "$@"
+  with_launches "${order[*]}" become_java roll "${HOLD_OPTIONS[@]}" --timeout "$timeout" "${order[@]}"
 }

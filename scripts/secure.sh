@@ -34,9 +34,9 @@ folder_digest() {
 use_identity() {
   local needed=yes adopt=
   case $command in
-    secure | user | operator | format | up | down | start | kill | pause | resume | logs | copy-log | run | unit | stand-in \
+    secure | user | operator | format | up | down | start | kill | pause | resume | logs | copy-log | run | unit | stand-in | launch \
       | console | nodes | rpc | cluster-id | directory | directories | health-address) needed=no ;;
-    deploy | bootstrap | controllers | brokers) needed=maybe ;;
+    deploy | bootstrap | resolve | controllers | brokers) needed=maybe ;;
   esac
   [[ -z ${GIVEN[--force]:-} || $command == quorum ]] || needed=no
   [[ $command != deploy || ! -d $data/security/issuers || -e $(secret_file) ]] || adopt=--adopt
@@ -46,7 +46,7 @@ use_identity() {
     with_machines $adopt open || exit 1
     folder_digest 2>/dev/null >"$data/security.digest" || true
   fi
-  [[ $command != bootstrap || -e $(login_of "$data") || -z ${of_cluster[secret]:-} || -e $(secret_file) ]] \
+  [[ ! $command =~ ^(bootstrap|resolve)$ || -e $(login_of "$data") || -z ${of_cluster[secret]:-} || -e $(secret_file) ]] \
     || echo "the cluster's secret $(secret_file) is missing; copy it from your vault, or give clients --command-config" >&2
   use_operator_of "$data"
 }

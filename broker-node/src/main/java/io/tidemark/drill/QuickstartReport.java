@@ -1,9 +1,8 @@
 package io.tidemark.drill;
 
+import io.tidemark.model.codec.Json;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 
 /**
  * The result of a quickstart; times are in milliseconds.
@@ -56,7 +55,7 @@ record QuickstartReport(
         fields.put("before", fields(before));
         fields.put("after", fields(after));
         fields.put("rejoined", fields(rejoined));
-        return json(fields);
+        return Json.of(fields);
     }
 
     private static Map<String, Object> fields(PartitionView view) {
@@ -66,18 +65,5 @@ record QuickstartReport(
         fields.put("isr", view.isr());
         fields.put("elr", view.elr());
         return fields;
-    }
-
-    /** Writes numbers, booleans, lists and objects; no value here is a text that needs escaping. */
-    private static String json(Object value) {
-        if (value instanceof Map<?, ?> map) {
-            return map.entrySet().stream()
-                    .map(entry -> "\"" + entry.getKey() + "\":" + json(entry.getValue()))
-                    .collect(Collectors.joining(",", "{", "}"));
-        }
-        if (value instanceof List<?> list) {
-            return list.stream().map(QuickstartReport::json).collect(Collectors.joining(",", "[", "]"));
-        }
-        return String.valueOf(value);
     }
 }

@@ -5,12 +5,15 @@ import io.tidemark.config.ControllerConfig;
 import io.tidemark.config.NodeConfig;
 import io.tidemark.config.SavedText;
 import io.tidemark.config.Variables;
+import io.tidemark.model.metadata.MetadataRecord.UserScramCredentialSet;
 import io.tidemark.node.AnyDirectory;
+import io.tidemark.node.Beginning;
 import io.tidemark.node.DirectoryException;
 import io.tidemark.node.DirectoryIdentity;
-import io.tidemark.node.FormatMain;
+import io.tidemark.node.Formatting;
 import io.tidemark.node.ProcessStart;
 import io.tidemark.node.ScramSecrets;
+import io.tidemark.node.Uuids;
 import io.tidemark.quorum.ratis.BlankStart;
 import io.tidemark.tls.SecretFile;
 import java.io.IOException;
@@ -18,7 +21,6 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.Security;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -110,25 +112,27 @@ public final class ContainerMain {
                 ? new BlankStart.Plan(known.orElseThrow(), false)
                 : BlankStart.plan(
                         node, known, environment.getOrDefault(FORMER_ID, FORMER_DEFAULT), System.out::println);
-        List<String> words =
-                new ArrayList<>(List.of("format", "--ignore-formatted", "-c", file.toString(), "-t", plan.clusterId()));
-        if (plan.founds()) {
-            words.addAll(firstUser(environment));
-            if (!node.controller().orElseThrow().quorumNamed()) {
-                words.add("--standalone");
-            }
-        } else if (controller != null) {
-            // The option has no effect on a directory that is formatted.
-            words.add("--no-initial-controllers");
+        Beginning beginning = Beginning.CONFIGURED;
+        if (plan.founds() && !node.controller().orElseThrow().quorumNamed()) {
+            beginning = Beginning.ALONE;
+        } else if (!plan.founds() && controller != null) {
+            // This has no effect on a directory that is formatted.
+            beginning = Beginning.JOINING;
         }
-        if (FormatMain.run(words, System.out, System.err) != 0) {
+        List<UserScramCredentialSet> users = plan.founds() ? firstUser(environment) : List.of();
+        try {
+            new Formatting(Uuids.requireOfCluster(plan.clusterId()), true, beginning, users)
+                    .apply(file, System.out, System.err);
+        } catch (ConfigException | DirectoryException | IllegalArgumentException e) {
+            System.err.println(e.getMessage());
             throw new IOException(
-                    "check CLUSTER_ID, KAFKA_NODE_ID and KAFKA_LOG_DIRS, and that the container's user can write to the volume");
+                    "check CLUSTER_ID, KAFKA_NODE_ID and KAFKA_LOG_DIRS, and that the container's user can write to the volume",
+                    e);
         }
     }
 
-    /** Returns the options of {@code format} that give a new cluster the user "admin", if a variable asks for it. */
-    private static List<String> firstUser(Map<String, String> environment) throws IOException {
+    /** Returns the user "admin" for a new cluster, if a variable asks for it. */
+    private static List<UserScramCredentialSet> firstUser(Map<String, String> environment) throws IOException {
         String name = environment.getOrDefault(ADMIN_PASSWORD, "");
         if (name.isEmpty()) {
             return List.of();
@@ -140,7 +144,7 @@ public final class ContainerMain {
         if (password.isEmpty()) {
             throw new IOException(ADMIN_PASSWORD + " must name a readable file with the password in its first line");
         }
-        return List.of("--add-scram", ScramSecrets.argument("admin", password));
+        return List.of(ScramSecrets.credential("admin", password));
     }
 
     /**

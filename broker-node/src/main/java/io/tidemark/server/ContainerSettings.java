@@ -120,6 +120,9 @@ record ContainerSettings(
             key = secret.group(1) + (store ? ".location" : ".password");
             try {
                 value = store ? file.toString() : SavedText.read(file).strip();
+            } catch (SavedText.EncodingException e) {
+                problems.add(variable + ": " + e.getMessage());
+                return;
             } catch (IOException e) {
                 // The value may be the password itself.
                 problems.add(variable + " must name a file in " + secrets

@@ -2,6 +2,7 @@ package io.tidemark.server;
 
 import io.tidemark.config.KnownKeys;
 import io.tidemark.config.Safeguards;
+import io.tidemark.config.Typos;
 import io.tidemark.config.Variables;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -43,7 +44,7 @@ final class ContainerVariables {
             return Optional.of(withNames(Variables.keyOf(variable.replaceFirst("^" + BITNAMI, Variables.PREFIX))));
         }
         String dotted = Safeguards.dotted(variable);
-        boolean meant = KnownKeys.distance(dotted.replaceFirst("\\..*", ""), "kafka") <= 1
+        boolean meant = Typos.distance(dotted.replaceFirst("\\..*", ""), "kafka") <= 1
                 || OF_OTHER_IMAGES.matcher(dotted).matches();
         return meant && !KnownKeys.contains(variable) ? Optional.of(variable) : Optional.empty();
     }

@@ -5,9 +5,10 @@ import io.tidemark.config.CancelledSafeguards;
 import io.tidemark.config.ConfigException;
 import io.tidemark.config.Safeguards;
 import io.tidemark.config.SavedText;
+import io.tidemark.node.Beginning;
 import io.tidemark.node.DirectoryException;
 import io.tidemark.node.DirectoryIdentity;
-import io.tidemark.node.FormatMain;
+import io.tidemark.node.Formatting;
 import io.tidemark.node.ProcessStart;
 import io.tidemark.node.Threads;
 import io.tidemark.node.Uuids;
@@ -96,11 +97,7 @@ public final class DevelopmentMain {
                 throw new DirectoryException(
                         directory + " has lost its meta.properties; to start with no data, remove " + file.getParent());
             }
-            int status = FormatMain.run(
-                    List.of("format", "-c", file.toString(), "-t", Uuids.random()), System.out, System.err);
-            if (status != 0) {
-                System.exit(status);
-            }
+            new Formatting(Uuids.random(), false, Beginning.CONFIGURED, List.of()).apply(file, System.out, System.err);
         }
         Files.write(formatted, new byte[0]);
     }

@@ -12,6 +12,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.Collection;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Runs the only controller of a test cluster of {@code io.tidemark.junit}, inside the caller's process. */
@@ -39,11 +40,27 @@ public final class EmbeddedController implements Closeable {
         ByteArrayOutputStream text = new ByteArrayOutputStream();
         PrintStream out = new PrintStream(text, true, UTF_8);
         MetadataTool.run(
-                out, out, false, false, "why", "--dir", directory.path().toString());
+                Optional.empty(),
+                out,
+                out,
+                false,
+                false,
+                "why",
+                "--dir",
+                directory.path().toString());
         for (String topic : topics) {
             out.println("\n" + topic + ":");
             MetadataTool.run(
-                    out, out, false, false, "why", "--dir", directory.path().toString(), "--", topic);
+                    Optional.empty(),
+                    out,
+                    out,
+                    false,
+                    false,
+                    "why",
+                    "--dir",
+                    directory.path().toString(),
+                    "--",
+                    topic);
         }
         return text.toString(UTF_8);
     }

@@ -179,7 +179,7 @@ record StraySecurity(Map<String, String> environment, Map<String, String> proper
     /** A JAAS file may have only the logins of clients, as for ZooKeeper. One that cannot be read may have any. */
     private static boolean isOfAServer(String jaasFile) {
         try {
-            return SavedText.read(Path.of(jaasFile.replaceFirst("^=?(file:)?", "")))
+            return SavedText.ascii(Path.of(jaasFile.replaceFirst("^=?(file:)?", "")))
                     .replaceAll("(?s:/\\*.*?\\*/)|(?m:^\\s*//.*)", "")
                     .matches("(?si).*KafkaServer\"?\\s*\\{.*");
         } catch (IOException | IllegalArgumentException e) {

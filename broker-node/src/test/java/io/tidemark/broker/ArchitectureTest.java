@@ -398,6 +398,7 @@ class ArchitectureTest {
                         CHECK + "..",
                         TOOL + "cli",
                         TOOL + "cli.check",
+                        TOOL + "cli.hold",
                         TOOL + "status")
                 .check(brokerClasses);
     }

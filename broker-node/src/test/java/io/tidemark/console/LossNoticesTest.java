@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.broker.api.admin.LogLevels;
 import io.tidemark.broker.net.LogLines;
 import io.tidemark.broker.security.access.AuditLog;
-import io.tidemark.config.QuorumVoter;
 import io.tidemark.model.metadata.PossibleLoss;
 import io.tidemark.quorum.ratis.QuorumHarness;
 import io.tidemark.quorum.status.StatusTool;
@@ -67,15 +66,9 @@ class LossNoticesTest {
     /** Returns the output of a health check that has passed. */
     private String health() {
         QuorumHarness quorum = cluster.brokers.quorum();
-        QuorumVoter only = quorum.voters().get(0);
+
         ByteArrayOutputStream said = new ByteArrayOutputStream();
-        int status = StatusTool.run(
-                new PrintStream(said, true, UTF_8),
-                "--health",
-                "--wait=60s",
-                "--controllers=" + only.id() + "@" + only.address(),
-                "--cluster-id=" + quorum.clusterId(),
-                "--rpc=" + quorum.rpc());
+        int status = StatusTool.run(quorum.resolved(), new PrintStream(said, true, UTF_8), "--health", "--wait=60s");
         assertThat(status).as("%s", said).isZero();
         return said.toString(UTF_8);
     }

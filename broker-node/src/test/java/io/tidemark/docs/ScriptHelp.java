@@ -2,12 +2,15 @@ package io.tidemark.docs;
 
 import static io.tidemark.docs.Table.code;
 
+import io.tidemark.quorum.inspect.MetadataTool;
+import io.tidemark.tool.log.LogTool;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
 
 /** Generates the reference of a script from the comment at its head, which is also its answer to --help. */
 final class ScriptHelp {
@@ -30,7 +33,21 @@ final class ScriptHelp {
     /** This script has several commands. */
     private static final String OF_ONE_NODE = "tidemark.sh";
 
+    /** These scripts only start a command that has its help in Java. */
+    private static final Map<String, Class<?>> IN_JAVA =
+            Map.of("log.sh", LogTool.class, "metadata-log.sh", MetadataTool.class);
+
     private ScriptHelp() {}
+
+    private static String section(Command tool) {
+        Table table = new Table("command", "what it does");
+        for (Class<?> below : tool.subcommands()) {
+            Command command = below.getAnnotation(Command.class);
+            table.row(code(command.name()), command.header()[0]);
+        }
+        return "## " + tool.name() + "\n\n" + tool.description()[0] + "\n\n    " + tool.customSynopsis()[0] + "\n\n"
+                + table;
+    }
 
     /** Returns the table of the scripts and their commands. */
     static String paths() {
@@ -42,6 +59,9 @@ final class ScriptHelp {
 
     /** The comment has paragraphs: a summary, the usage, and then the commands if the script lists any. */
     static String section(String script) {
+        if (IN_JAVA.containsKey(script)) {
+            return section(IN_JAVA.get(script).getAnnotation(Command.class));
+        }
         String[] paragraphs = Tree.read(Tree.SOURCES.root().resolve("scripts").resolve(script))
                 .lines()
                 .skip(1)

@@ -2,10 +2,14 @@ package io.tidemark.drill;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.config.QuorumVoter;
 import io.tidemark.docs.Links;
 import io.tidemark.docs.Tree;
 import io.tidemark.drill.ScriptsTest.Result;
+import io.tidemark.node.ResolvedCluster;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -69,10 +73,12 @@ abstract class ClusterScriptCases {
                 "esac",
                 "case \"$*\" in *-version*) echo 'openjdk version \"25.0.1\"' >&2; exit 0 ;; esac",
                 "while [ $# -gt 0 ]; do case \"$1\" in io.tidemark.*) break ;; esac; shift; done",
+                "[ \"$2\" != nearest ] || exec '" + System.getProperty("java.home") + "/bin/java' -cp '"
+                        + System.getProperty("java.class.path") + "' \"$@\"",
                 "main=${1##*.}; shift",
                 "case \"$*\" in",
                 "  hold*) while read -r _; do echo held; [ ! -f '" + folder + "/answers/hold' ] || exit; done; exit ;;",
-                "  *--keep-heaps*) exit ;;",
+                "  *--may-restart*) exit ;;",
                 "esac",
                 "echo \"$main $*\" >>'" + folder + "/asked'",
                 "for word; do",
@@ -159,7 +165,7 @@ abstract class ClusterScriptCases {
         return files;
     }
 
-    private static final String DRY = "brokers|nodes|copy-log 1 orders 0 copies|"
+    private static final String DRY = "migrate|resolve|launch 1|brokers|nodes|copy-log 1 orders 0 copies|"
             + "directories 1|disk list|disk format 1 b1 --yes|"
             + "deploy|deploy --start|format --ignore-formatted|format --from-image FOLDER/image"
             + "|up|down|status|status --json|health|health --json|wait-healthy --timeout 5|why t 0|start 1|start 105"
@@ -219,17 +225,48 @@ abstract class ClusterScriptCases {
         assertThat(unit.out()).contains("--inventory \"" + inventory + "\" --data \"" + data + "\" run 1");
     }
 
+    @Test
+    void inventoryIsResolvedToOneValue() throws Exception {
+        Files.writeString(
+                inventory, Files.readString(inventory) + "2 broker 2001:db8::2 6 b2\nset controller health.port=-1\n");
+        ResolvedCluster resolved = ResolvedCluster.parse(cluster("resolve").out());
+        ByteArrayOutputStream note = new ByteArrayOutputStream();
+        resolved.noteUnasked(new PrintStream(note, true, StandardCharsets.UTF_8));
+
+        assertThat(resolved.id()).isEqualTo(CLUSTER);
+        assertThat(resolved.controllers()).hasSize(4);
+        assertThat(resolved.bootstrap()).isEqualTo("127.0.0.1:5,[2001:db8::2]:6");
+        assertThat(resolved.healthPorts()).extracting(QuorumVoter::port).containsExactly(1005, 1006);
+        assertThat(resolved.inventory().orElseThrow().local()).contains(1).doesNotContain(2);
+        assertThat(resolved.inventory().orElseThrow().directoriesOf(1)).containsExactly(data.resolve("b1"));
+        assertThat(note.toString(StandardCharsets.UTF_8)).contains("health.port=PORT", ": 101 102 103 104\n");
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {"health", "wait-healthy --timeout 5", "safe-to-stop 1"})
-    void nodesWithoutHealthPortAreNotAsked(String command) throws Exception {
-        String nodes = Files.readString(inventory);
-        Files.writeString(inventory, nodes + "set controller health.port=-1\n");
-        assertThat(cluster(command).err()).contains("health.port=PORT", "101 102 103 104");
-        Files.writeString(inventory, nodes + "set all health.port=-1\n");
-        assertThat(cluster(command).err()).contains("health.port=PORT", "101 102 103 104 1");
-        assertThat(asked()).hasSize(2);
-        assertThat(asked().get(0)).contains(" --nodes 1@127.0.0.1:1005");
-        assertThat(asked().get(1)).contains("CliMain status", "--controllers").doesNotContain("--nodes");
+    @ValueSource(strings = {"why t 0", "console"})
+    void commandNeedsABrokerWithHealthPort(String command) throws Exception {
+        Files.writeString(inventory, Files.readString(inventory) + "set broker health.port=-1\n");
+        useRealJava();
+        Result refused = cluster(command);
+
+        assertThat(refused.status()).isEqualTo(1);
+        assertThat(refused.err()).contains("health.port=PORT", "for health and metrics");
+    }
+
+    @Test
+    void rollOfAClusterThatDoesNotAnswerStopsNoNode() throws Exception {
+        runs(1, true);
+        useRealJava();
+        Result refused = cluster("roll 1 --timeout 1");
+
+        assertThat(refused.err()).contains("nothing was restarted: a cluster that is not healthy is not rolled");
+        assertThat(refused.status()).isEqualTo(1);
+        assertThat(nodes).allMatch(Process::isAlive);
+    }
+
+    private void useRealJava() {
+        environment.put("JAVA_HOME", System.getProperty("java.home"));
+        environment.put("TIDEMARK_CLASSPATH", System.getProperty("java.class.path"));
     }
 
     @Test
@@ -252,15 +289,6 @@ abstract class ClusterScriptCases {
         Files.delete(data.resolve("cluster.started"));
         cluster("health");
         assertThat(asked()).last().asString().doesNotContain("--lost");
-    }
-
-    @Test
-    void whyNeedsABrokerWithHealthPort() throws Exception {
-        Files.writeString(inventory, Files.readString(inventory) + "set broker health.port=-1\n");
-        Result refused = cluster("why t 0");
-        assertThat(refused.status()).isEqualTo(1);
-        assertThat(refused.err()).contains("health.port=PORT", "why needs the brokers' ports");
-        assertThat(asked()).isEmpty();
     }
 
     @Test
@@ -366,10 +394,11 @@ abstract class ClusterScriptCases {
                         .out())
                 .isEqualTo("127.0.0.1:5\n");
         Files.createDirectory(data.resolve("c101"));
+        useRealJava();
         Result log = ScriptsTest.run(
                 List.of(scripts.resolve("metadata-log.sh").toString(), "--data", data.toString(), "verify"),
                 environment);
-        assertThat(asked()).as(log.err()).singleElement().asString().contains("verify --dir " + data.resolve("c101"));
+        assertThat(log.err()).contains("reading " + data.resolve("c101"));
     }
 
     @Test
@@ -412,7 +441,7 @@ abstract class ClusterScriptCases {
                 .endsWith("node-1.properties");
         assertThat(asked()).last().asString().startsWith("BrokerMain ");
         cluster("start 104 --new");
-        assertThat(asked()).last().asString().startsWith("QuorumTool plan ").contains(" 104 ");
+        assertThat(asked()).last().asString().startsWith("CliMain quorum plan ").contains(" 104 ");
     }
 
     @Test
@@ -559,7 +588,7 @@ abstract class ClusterScriptCases {
         assertThat(asked())
                 .singleElement()
                 .asString()
-                .startsWith("QuorumTool plan ")
+                .startsWith("CliMain quorum plan ")
                 .endsWith(" 104 --state running --pid " + nodes.get(0).pid() + " --marks , --directory "
                         + data.resolve("c104"));
     }
@@ -575,7 +604,7 @@ abstract class ClusterScriptCases {
         assertThat(result.status()).isEqualTo(1);
         assertThat(result.err()).contains("controller 104 runs, but is not a member of the quorum after 1 s");
         assertThat(asked().get(0)).contains(" --marks ,meta.properties,quorum.joining, ");
-        assertThat(asked().get(1)).startsWith("QuorumTool await ").endsWith(" 104 --timeout 1");
+        assertThat(asked().get(1)).startsWith("CliMain quorum await ").endsWith(" 104 --timeout 1");
         answer("await", "");
         Result added = cluster("quorum add 104");
         assertThat(added.status()).as(added.err()).isZero();
@@ -602,7 +631,7 @@ abstract class ClusterScriptCases {
         assertThat(result.out()).contains("\ncontroller 104 is a member already\n");
         assertThat(asked()).hasSize(2);
         assertThat(asked().get(0)).contains(" 104 --replaces 103 ");
-        assertThat(asked().get(1)).startsWith("QuorumTool remove").contains(" 103");
+        assertThat(asked().get(1)).startsWith("CliMain quorum remove").contains(" 103");
         assertThat(data.resolve("c103/quorum.removed")).exists();
     }
 
@@ -618,7 +647,7 @@ abstract class ClusterScriptCases {
         assertThat(asked().get(0)).contains(" 104 --replaces 103 ").endsWith(" --timeout 2m");
         assertThat(asked().get(1)).endsWith(" 104 --timeout 120");
         assertThat(asked().get(2)).endsWith(" 103 --timeout 2m");
-        assertThat(asked().get(3)).startsWith("QuorumTool transfer").endsWith(" --timeout 2m");
+        assertThat(asked().get(3)).startsWith("CliMain quorum transfer").endsWith(" --timeout 2m");
     }
 
     @Test
@@ -663,19 +692,8 @@ abstract class ClusterScriptCases {
                 .endsWith("super.users=User:admin;User:operator-admin;User:ann");
     }
 
-    @Test
-    void rollUsesTheOrderOfTheStatusTool() throws Exception {
-        answer("--health", "healthy\n");
-        answer("--roll-order", "102\n101\n1\n");
-        Result result = cluster("roll 1 101 102");
-        assertThat(asked().get(1)).startsWith("StatusTool ").endsWith(" --roll-order 101,102,1");
-        assertThat(result.out()).contains("restarting, in this order: 102 101 1\n", "not restarted");
-        assertThat(result.err()).contains("refused: node 102 is not safe to stop");
-        assertThat(result.status()).isEqualTo(1);
-    }
-
     @ParameterizedTest
-    @ValueSource(strings = {"roll 1", "stop 1", "restart 1"})
+    @ValueSource(strings = {"stop 1", "restart 1"})
     void commandThatHasLostItsHoldStopsNoNode(String command) throws Exception {
         runs(1, true);
         answer("--health", "healthy\n");
@@ -705,7 +723,7 @@ abstract class ClusterScriptCases {
         Result result = cluster("format --from-image " + folder.resolve("image"));
         assertThat(result.status()).isEqualTo(1);
         assertThat(result.err()).contains("nothing was formatted");
-        assertThat(asked()).hasSize(1).first().asString().startsWith("QuorumTool check-image ");
+        assertThat(asked()).hasSize(1).first().asString().startsWith("CliMain quorum check-image ");
         Files.delete(folder.resolve("asked"));
         assertThat(files()).isEqualTo(before);
     }
@@ -725,7 +743,7 @@ abstract class ClusterScriptCases {
         assertThat(asked()).hasSize(4);
         assertThat(asked().get(1)).startsWith("FormatMain format").contains("--awaiting-image", "node-104");
         assertThat(asked().get(2)).startsWith("FormatMain format").doesNotContain("--awaiting-image");
-        assertThat(asked().get(3)).startsWith("QuorumTool new-quorum");
+        assertThat(asked().get(3)).startsWith("CliMain quorum new-quorum");
         assertThat(data.resolve("c101/quorum.awaiting-image")).exists();
         assertThat(data.resolve("c102/quorum.awaiting-image")).exists();
     }
@@ -749,7 +767,7 @@ abstract class ClusterScriptCases {
         answer("format", "");
         Result result = cluster("format --from-image " + folder.resolve("image"));
         assertThat(result.status()).isEqualTo(1);
-        assertThat(asked()).last().asString().startsWith("QuorumTool new-quorum");
+        assertThat(asked()).last().asString().startsWith("CliMain quorum new-quorum");
         assertThat(far.resolve("quorum.awaiting-image")).exists();
     }
 
@@ -853,7 +871,9 @@ abstract class ClusterScriptCases {
         List<String> words = new ArrayList<>(
                 List.of("bash", ROOT.resolve("scripts/metadata-log.sh").toString()));
         words.addAll(argument.isEmpty() ? List.of() : List.of(argument));
-        Process process = new ProcessBuilder(words).redirectErrorStream(true).start();
+        ProcessBuilder builder = new ProcessBuilder(words).redirectErrorStream(true);
+        builder.environment().put("TIDEMARK_CLASSPATH", System.getProperty("java.class.path"));
+        Process process = builder.start();
         assertThat(new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
                 .isNotEmpty();
         assertThat(process.waitFor()).isEqualTo(2);

@@ -2,7 +2,10 @@ package io.tidemark.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.config.QuorumRpc;
+import io.tidemark.config.QuorumVoter;
 import io.tidemark.model.metadata.PartitionState;
+import io.tidemark.node.ResolvedCluster;
 import io.tidemark.tool.log.LogTool;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -20,6 +23,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
@@ -202,9 +206,14 @@ class DamagedPartitionTest {
     private static String tool(BrokerCluster cluster, int status, String command) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         PrintStream out = new PrintStream(bytes, true, StandardCharsets.UTF_8);
-        String where = " --timeout 60 --bootstrap " + cluster.bootstrap() + " --brokers 1@127.0.0.1:"
-                + cluster.healthPort(1) + ",2@127.0.0.1:" + cluster.healthPort(2);
-        assertThat(LogTool.run(out, out, (command + where).split(" ")))
+        List<QuorumVoter> brokers = Stream.of(cluster.bootstrap().split(",", -1))
+                .map(address -> QuorumVoter.parseList("1@" + address).getFirst())
+                .toList();
+        List<QuorumVoter> health =
+                QuorumVoter.parseList("1@127.0.0.1:" + cluster.healthPort(1) + ",2@127.0.0.1:" + cluster.healthPort(2));
+        ResolvedCluster resolved =
+                new ResolvedCluster("", QuorumRpc.GRPC, List.of(), brokers, health, Optional.empty());
+        assertThat(LogTool.run(Optional.of(resolved), out, out, (command + " --timeout 60").split(" ")))
                 .as("%s", bytes)
                 .isEqualTo(status);
         return bytes.toString(StandardCharsets.UTF_8);

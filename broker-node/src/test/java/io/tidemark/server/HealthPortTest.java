@@ -2,6 +2,7 @@ package io.tidemark.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.config.QuorumVoter;
 import io.tidemark.model.metadata.Endpoint;
 import io.tidemark.tool.status.WhyTool;
 import java.io.ByteArrayOutputStream;
@@ -190,11 +191,8 @@ class HealthPortTest {
 
     private static Answer why(String addresses, String... arguments) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        String[] all = new String[arguments.length + 2];
-        all[0] = "--brokers";
-        all[1] = addresses;
-        System.arraycopy(arguments, 0, all, 2, arguments.length);
-        int status = WhyTool.run(new PrintStream(bytes, true, StandardCharsets.UTF_8), all);
+        int status = WhyTool.run(
+                QuorumVoter.parseList(addresses), new PrintStream(bytes, true, StandardCharsets.UTF_8), arguments);
         return new Answer(status, bytes.toString(StandardCharsets.UTF_8));
     }
 

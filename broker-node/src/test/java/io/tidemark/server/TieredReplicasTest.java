@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -275,7 +276,7 @@ class TieredReplicasTest {
         String command = "skip kept 0 5 9 --reason test --timeout 30 --bootstrap " + brokers.bootstrap()
                 + " --brokers 1@127.0.0.1:" + brokers.healthPort(1);
 
-        int status = LogTool.run(out, out, command.split(" "));
+        int status = LogTool.run(Optional.empty(), out, out, command.split(" "));
 
         assertThat(output.toString(StandardCharsets.UTF_8)).contains("offset 5 is in the cold tier");
         assertThat(status).isOne();

@@ -119,7 +119,8 @@ class TransactionsTest {
                     .mapToObj(id -> id + "@127.0.0.1:" + cluster.healthPort(id))
                     .collect(Collectors.joining(","));
             ByteArrayOutputStream out = new ByteArrayOutputStream();
-            WhyTool.run(new PrintStream(out, true, StandardCharsets.UTF_8), "--brokers", addresses, topic, "0");
+            WhyTool.run(
+                    QuorumVoter.parseList(addresses), new PrintStream(out, true, StandardCharsets.UTF_8), topic, "0");
             return out.toString(StandardCharsets.UTF_8);
         }
 

@@ -44,7 +44,7 @@ public final class CancelledSafeguards {
                 lines.put((String) key, Safeguards.bare((String) value));
                 return null;
             }
-        }.load(new StringReader(OVERRIDES.split(SavedText.read(file), 2)[0]));
+        }.load(new StringReader(OVERRIDES.split(SavedText.ascii(file), 2)[0]));
         Map<String, String> protocols = protocols(Iterables.getLast(lines.get(Safeguards.PROTOCOLS), ""));
         // TLS on the controllers' port is a login by certificate. "tidemark certificates" appends it in place of SASL.
         for (String name :

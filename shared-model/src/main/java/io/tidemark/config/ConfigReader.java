@@ -1,5 +1,6 @@
 package io.tidemark.config;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -46,7 +47,9 @@ public final class ConfigReader {
         Map<String, String> written;
         List<String> cancelled;
         try {
-            written = SavedText.withHome(SavedText.properties(file, properties));
+            byte[] text = SavedText.textBytes(file);
+            written = SavedText.withHome(SavedText.properties(text));
+            properties.load(new ByteArrayInputStream(text));
             cancelled = properties.repeated.isEmpty() ? List.of() : CancelledSafeguards.in(file);
         } catch (NoSuchFileException e) {
             throw new ConfigException(file.toString(), List.of("the file does not exist"));

@@ -52,40 +52,6 @@ public final class KnownKeys {
         Set<String> own = new TreeSet<>(all);
         own.removeAll(KafkaKeys.names());
         all.addAll(KafkaKeys.names());
-        return closest(key, all, 1).or(() -> closest(key, own, Math.min(5, key.length() / 4)));
-    }
-
-    private static Optional<String> closest(String key, Set<String> candidates, int limit) {
-        String best = null;
-        int bestDistance = limit + 1;
-        for (String candidate : candidates) {
-            int distance = distance(key, candidate);
-            if (distance < bestDistance) {
-                best = candidate;
-                bestDistance = distance;
-            }
-        }
-        return Optional.ofNullable(best);
-    }
-
-    /** Returns the edit distance: the least number of inserted, removed, replaced or swapped characters. */
-    public static int distance(String left, String right) {
-        int[][] rows = new int[left.length() + 1][right.length() + 1];
-        for (int i = 0; i <= left.length(); i++) {
-            for (int j = 0; j <= right.length(); j++) {
-                if (i == 0 || j == 0) {
-                    rows[i][j] = i + j;
-                    continue;
-                }
-                boolean same = left.charAt(i - 1) == right.charAt(j - 1);
-                int least = Math.min(rows[i - 1][j - 1] + (same ? 0 : 1), 1 + Math.min(rows[i - 1][j], rows[i][j - 1]));
-                boolean swapped = i > 1
-                        && j > 1
-                        && left.charAt(i - 1) == right.charAt(j - 2)
-                        && left.charAt(i - 2) == right.charAt(j - 1);
-                rows[i][j] = swapped ? Math.min(least, rows[i - 2][j - 2] + 1) : least;
-            }
-        }
-        return rows[left.length()][right.length()];
+        return Typos.closest(key, all, 1).or(() -> Typos.closest(key, own, Math.min(5, key.length() / 4)));
     }
 }

@@ -120,8 +120,8 @@ public final class Safeguards {
                 .max(Comparator.comparingInt(String::length));
         String general = ListenerKeys.general(dotted.replaceFirst("^kafka\\.(cfg\\.)?", ""));
         return atTheEnd.or(() -> names().stream()
-                .filter(key -> KnownKeys.distance(general, key) <= Math.min(4, key.length() / 4))
-                .min(Comparator.comparingInt(key -> KnownKeys.distance(general, key))));
+                .filter(key -> Typos.distance(general, key) <= Math.min(4, key.length() / 4))
+                .min(Comparator.comparingInt(key -> Typos.distance(general, key))));
     }
 
     /** Returns the words of a name in lower case and joined by dots, however the name separates them. */

@@ -1,24 +1,39 @@
 package io.tidemark.config;
 
+import com.google.common.primitives.Bytes;
+import java.io.ByteArrayInputStream;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.StringReader;
+import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Properties;
+import java.util.PropertyResourceBundle;
+import java.util.ResourceBundle;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 
-/** Reads text files as editors save them: in UTF-8 with or without a byte order mark, or in Latin-1. */
+/** Reads the text files that users name. They are in UTF-8, and properties may also be in Latin-1. */
 public final class SavedText {
     /** The size of the largest file, so that a wrong path does not fill the memory. scripts/inventory.sh has the same. */
     private static final int MOST_BYTES = 1 << 20;
+
+    /** Windows' editors begin a file in UTF-8 with this mark, which would become part of the first key or of a password. */
+    private static final byte[] MARK = "\uFEFF".getBytes(StandardCharsets.UTF_8);
+
+    /** A file's bytes are not text in the expected encoding. The message has the remedy. */
+    public static final class EncodingException extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        private EncodingException(Path file) {
+            super(file.getFileName() + " is not text in UTF-8; save it as UTF-8");
+        }
+    }
 
     private SavedText() {}
 
@@ -33,25 +48,42 @@ public final class SavedText {
         }
     }
 
-    /** Decodes each line by itself, because several editors may have written one file. Lines end with LF. */
+    /** Reads a file in UTF-8. */
     public static String read(Path file) throws IOException {
-        String bytes = new String(bytes(file), StandardCharsets.ISO_8859_1);
-        if (bytes.indexOf('\0') >= 0) {
-            throw new IOException("it is in UTF-16, or is no text; save it as UTF-8");
+        try {
+            return StandardCharsets.UTF_8
+                    .newDecoder()
+                    .decode(ByteBuffer.wrap(textBytes(file)))
+                    .toString();
+        } catch (CharacterCodingException e) {
+            throw new EncodingException(file);
         }
-        return bytes.lines().map(SavedText::decoded).collect(Collectors.joining("\n", "", "\n"));
+    }
+
+    /** Reads a file of which only the ASCII characters matter, such as its keys. */
+    public static String ascii(Path file) throws IOException {
+        return new String(textBytes(file), StandardCharsets.US_ASCII);
     }
 
     /** Reads a properties file, and strips its values. */
     public static Map<String, String> properties(Path file) throws IOException {
-        return properties(file, new Properties());
+        return properties(textBytes(file));
     }
 
-    static Map<String, String> properties(Path file, Properties parser) throws IOException {
-        parser.load(new StringReader(read(file)));
+    static Map<String, String> properties(byte[] text) throws IOException {
+        ResourceBundle parsed = new PropertyResourceBundle(new ByteArrayInputStream(text));
         Map<String, String> values = new TreeMap<>();
-        parser.forEach((key, value) -> values.put((String) key, ((String) value).strip()));
+        parsed.keySet().forEach(key -> values.put(key, parsed.getString(key).strip()));
         return values;
+    }
+
+    /** Refuses a file with a zero byte, as UTF-16 has them, because it would pass for properties with unknown keys. */
+    static byte[] textBytes(Path file) throws IOException {
+        byte[] bytes = bytes(file);
+        if (Bytes.contains(bytes, (byte) 0)) {
+            throw new EncodingException(file);
+        }
+        return Bytes.indexOf(bytes, MARK) == 0 ? Arrays.copyOfRange(bytes, MARK.length, bytes.length) : bytes;
     }
 
     /** Returns the line of a properties file that gives the key this value. */
@@ -66,18 +98,6 @@ public final class SavedText {
 
     private static String escaped(String text) {
         return text.replace("\\", "\\\\").replace("\n", "\\n").replace("\r", "\\r");
-    }
-
-    private static String decoded(String latin1) {
-        try {
-            String line = StandardCharsets.UTF_8
-                    .newDecoder()
-                    .decode(StandardCharsets.ISO_8859_1.encode(latin1))
-                    .toString();
-            return line.startsWith("\uFEFF") ? line.substring(1) : line;
-        } catch (CharacterCodingException noUtf8) {
-            return latin1;
-        }
     }
 
     /**

@@ -39,6 +39,16 @@ public final class Quantities {
         return hours < 24 ? hours + " h " + minutes % 60 + " min" : hours / 24 + " d " + hours % 24 + " h";
     }
 
+    /** Like {@link #time}, and finer below an hour: {@code 250 ms}, {@code 3.2 s}, {@code 4 min 10 s}. */
+    public static String exactTime(long ms) {
+        if (ms < 1_000) {
+            return ms + " ms";
+        } else if (ms < 60_000) {
+            return ms / 1_000 + "." + ms % 1_000 / 100 + " s";
+        }
+        return ms < 3_600_000 ? time(ms) + " " + time(ms % 60_000) : time(ms);
+    }
+
     /** {@code 0.4 ms}, {@code 212 ms}, {@code 20.5 s}. */
     public static String millis(double ms) {
         return ms >= 10_000

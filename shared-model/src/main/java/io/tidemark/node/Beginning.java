@@ -11,15 +11,15 @@ import java.util.Map;
  * @param option the option that asked for it
  * @param founders the first members; empty if there are none, or this controller is the only one
  */
-record Beginning(String option, List<QuorumVoter> founders) {
+public record Beginning(String option, List<QuorumVoter> founders) {
     /** The controller's file names the members. */
-    static final Beginning CONFIGURED = new Beginning("", List.of());
+    public static final Beginning CONFIGURED = new Beginning("", List.of());
 
     /** The controller founds a quorum alone. */
-    static final Beginning ALONE = new Beginning("--standalone", List.of());
+    public static final Beginning ALONE = new Beginning("--standalone", List.of());
 
     /** The controller joins a running quorum when it starts. */
-    static final Beginning JOINING = new Beginning("--no-initial-controllers", List.of());
+    public static final Beginning JOINING = new Beginning("--no-initial-controllers", List.of());
 
     /** The controller must not start before it receives an image. */
     static final Beginning AWAITING_IMAGE = new Beginning("--awaiting-image", List.of());

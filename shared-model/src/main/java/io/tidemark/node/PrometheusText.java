@@ -5,7 +5,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Writes metrics in the text format 0.0.4 of Prometheus, in which all values of one name must be consecutive. */
+/**
+ * Writes metrics in the text format 0.0.4 of Prometheus, in which all values of one name must be consecutive. Prometheus' own writer
+ * would change the series: it appends {@code _total} to every counter, also to Kafka's {@code _count}. It also prints whole numbers
+ * as {@code 1.2E8}, which {@code cluster health} and {@code cluster check} of the previous release misread.
+ */
 final class PrometheusText {
     static final String CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
 

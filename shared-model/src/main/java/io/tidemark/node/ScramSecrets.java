@@ -1,11 +1,11 @@
 package io.tidemark.node;
 
+import io.tidemark.model.metadata.MetadataRecord.UserScramCredentialSet;
 import io.tidemark.model.metadata.ScramKeys;
 import io.tidemark.model.metadata.ScramUser;
 import io.tidemark.model.metadata.Secret;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
-import java.util.Base64;
 import org.apache.kafka.common.security.scram.internals.ScramFormatter;
 import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 
@@ -50,13 +50,10 @@ public final class ScramSecrets {
         }
     }
 
-    /** Returns the value of {@code format --add-scram} for any password, also one that this syntax cannot quote. */
-    public static String argument(String name, String password) {
+    /** Returns a credential for SCRAM-SHA-512, with a new salt. */
+    public static UserScramCredentialSet credential(String name, String password) {
         ScramUser user = new ScramUser(name, ScramUser.SHA_512);
-        byte[] salt = random().bytes();
-        Base64.Encoder base64 = Base64.getEncoder();
-        return user.mechanismName() + "=[name=" + name + ",salt=" + base64.encodeToString(salt) + ",saltedpassword="
-                + base64.encodeToString(salted(user, password, salt, ScramKeys.MIN_ITERATIONS)) + "]";
+        return new UserScramCredentialSet(user, ofPassword(user, password, random().bytes(), ScramKeys.MIN_ITERATIONS));
     }
 
     private static ScramFormatter formatter(ScramUser user) throws GeneralSecurityException {

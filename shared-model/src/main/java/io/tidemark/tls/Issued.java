@@ -2,7 +2,6 @@ package io.tidemark.tls;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -10,13 +9,11 @@ import java.security.PrivateKey;
 import java.security.cert.CertificateEncodingException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
-import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 
 /** A certificate with its private key, as PEM files hold them. */
 public record Issued(PrivateKey key, X509Certificate certificate) {
-    private static final int LINE = 64;
 
     /** Reads a file that {@link #writePem} has written. Throws IOException if it cannot be used. */
     public static Issued read(Path file) throws IOException {
@@ -48,21 +45,15 @@ public record Issued(PrivateKey key, X509Certificate certificate) {
 
     /** Returns the key in PKCS#8, not encrypted. */
     public String keyPem() {
-        return pem("PRIVATE KEY", key.getEncoded());
+        return PemText.of("PRIVATE KEY", key.getEncoded());
     }
 
     public static String pem(X509Certificate certificate) {
         try {
-            return pem("CERTIFICATE", certificate.getEncoded());
+            return PemText.of("CERTIFICATE", certificate.getEncoded());
         } catch (CertificateEncodingException e) {
             throw new IllegalArgumentException(e);
         }
-    }
-
-    private static String pem(String kind, byte[] bytes) {
-        String text = Base64.getMimeEncoder(LINE, "\n".getBytes(StandardCharsets.US_ASCII))
-                .encodeToString(bytes);
-        return "-----BEGIN " + kind + "-----\n" + text + "\n-----END " + kind + "-----\n";
     }
 
     @Override

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.internals.BrokerSecurityConfigs;
 import org.apache.kafka.common.config.types.Password;
@@ -60,11 +61,17 @@ public record KeyMaterial(
         SslEngineFactory factory = foreign ? (SslEngineFactory) Utils.newInstance(type) : new DefaultSslEngineFactory();
         Map<String, Object> values = config.originals();
         values.putAll(config.values());
-        Optional<KeyStore.PrivateKeyEntry> pem = foreign ? Optional.empty() : PemKey.read(config);
-        if (pem.isPresent()) {
+        Optional<KeyStore.PrivateKeyEntry> pem = Optional.empty();
+        try {
+            factory.configure(values);
+        } catch (KafkaException unreadable) {
+            pem = foreign ? Optional.empty() : PemKey.read(config);
+            if (pem.isEmpty()) {
+                throw unreadable;
+            }
             values.keySet().removeAll(PemKey.KEYS);
+            factory.configure(values);
         }
-        factory.configure(values);
 
         TrustManagerFactory trust = TrustManagerFactory.getInstance(config.getString("ssl.trustmanager.algorithm"));
         trust.init(factory.truststore());

@@ -35,7 +35,7 @@ final class MountedSecret {
         if (files.size() < 2) {
             return keys;
         }
-        String key = SavedText.read(files.get(0));
+        String key = SavedText.ascii(files.get(0));
         if (key.contains("RSA PRIVATE KEY") || key.contains("EC PRIVATE KEY")) {
             throw new IllegalArgumentException(
                     files.get(0) + " is not in PKCS#8; convert it with 'openssl pkey', or set"
@@ -44,7 +44,7 @@ final class MountedSecret {
         Map<String, String> inlined = new HashMap<>(keys);
         inlined.remove(KeyMaterial.KEY_STORE);
         inlined.put(PemKey.KEY, key);
-        inlined.put(PemKey.CHAIN, SavedText.read(files.get(1)));
+        inlined.put(PemKey.CHAIN, SavedText.ascii(files.get(1)));
         return inlined;
     }
 }

@@ -3,7 +3,6 @@ package io.tidemark.tls;
 import io.tidemark.config.SavedText;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
@@ -14,10 +13,8 @@ import java.security.cert.CertificateFactory;
 import java.security.spec.InvalidKeySpecException;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import javax.crypto.Cipher;
 import javax.crypto.EncryptedPrivateKeyInfo;
 import javax.crypto.SecretKeyFactory;
@@ -50,10 +47,8 @@ final class PemKey {
             return Optional.empty();
         }
         try {
-            String text = file == null
-                    ? key.value() + chain.value()
-                    : new String(SavedText.bytes(Path.of(file)), StandardCharsets.ISO_8859_1);
-            List<byte[]> keys = blocks(text, "(?:ENCRYPTED )?PRIVATE KEY");
+            String text = file == null ? key.value() + chain.value() : SavedText.ascii(Path.of(file));
+            List<byte[]> keys = PemText.blocks(text, "PRIVATE KEY");
             return keys.size() == 1
                     ? Optional.of(new KeyStore.PrivateKeyEntry(
                             decode(decrypt(keys.get(0), config.getPassword(PASSWORD))), certificates(text)))
@@ -63,18 +58,9 @@ final class PemKey {
         }
     }
 
-    /** A value in a properties file has spaces in place of line breaks. */
-    private static List<byte[]> blocks(String text, String label) {
-        return Pattern.compile("-----BEGIN " + label + "-----([^-]*)-----END")
-                .matcher(text)
-                .results()
-                .map(block -> Base64.getMimeDecoder().decode(block.group(1)))
-                .toList();
-    }
-
     private static Certificate[] certificates(String text) throws GeneralSecurityException {
         List<Certificate> chain = new ArrayList<>();
-        for (byte[] block : blocks(text, "CERTIFICATE")) {
+        for (byte[] block : PemText.blocks(text, "CERTIFICATE")) {
             chain.add(CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(block)));
         }
         return chain.toArray(Certificate[]::new);

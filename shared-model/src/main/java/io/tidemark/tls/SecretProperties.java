@@ -61,7 +61,7 @@ public final class SecretProperties {
         if (jaas != null) {
             addFinding(
                     warnings,
-                    () -> JAAS_SECRET.matcher(SavedText.read(Path.of(jaas))).find()
+                    () -> JAAS_SECRET.matcher(SavedText.ascii(Path.of(jaas))).find()
                             ? SecretFile.problem(Path.of(jaas))
                             : Optional.empty());
         }

@@ -56,6 +56,18 @@ class NodeConfigTest {
     }
 
     @Test
+    void passwordFileGivesTheSamePasswordOrSaysWhyNot() throws IOException {
+        Path file = folder.resolve("password");
+
+        assertThat(SavedText.read(Files.writeString(file, "\uFEFFsüß\r\n")).strip())
+                .isEqualTo("süß");
+        for (Charset other : List.of(StandardCharsets.ISO_8859_1, StandardCharsets.UTF_16, StandardCharsets.UTF_16LE)) {
+            assertThatThrownBy(() -> SavedText.read(Files.writeString(file, "süß", other)))
+                    .hasMessage("password is not text in UTF-8; save it as UTF-8");
+        }
+    }
+
+    @Test
     void writtenLineIsReadAsItWas() throws IOException {
         Path file = Files.writeString(folder.resolve("f"), SavedText.line("a =:b", "C:\\x\nä #"));
         assertThat(SavedText.properties(file)).isEqualTo(Map.of("a =:b", "C:\\x\nä #"));

@@ -8,6 +8,7 @@ import io.tidemark.broker.storage.directory.DiskRoom;
 import io.tidemark.broker.storage.directory.LogDirectory;
 import io.tidemark.broker.storage.log.LogSettings;
 import io.tidemark.model.PartitionId;
+import io.tidemark.model.Quantities;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.Deletion;
 import io.tidemark.model.metadata.HiddenName;
@@ -21,7 +22,6 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -42,7 +42,7 @@ public final class DiskPressure implements MetricSource {
         }
 
         String words() {
-            String words = size(bytes) + " (";
+            String words = Quantities.bytes(bytes) + " (";
             if (keeps.ms() >= 0) {
                 words += "retention.ms=" + keeps.ms();
             }
@@ -79,10 +79,12 @@ public final class DiskPressure implements MetricSource {
                         + "-" + first.getKey().partition()
                         + (waiting.size() == 1 ? " waits" : " and " + (waiting.size() - 1) + " more replicas wait")
                         + " for room to copy "
-                        + size(waiting.stream().mapToLong(Map.Entry::getValue).sum()) + ": "
-                        + directory.path() + " has " + size(directory.room().freeBytes())
+                        + Quantities.bytes(
+                                waiting.stream().mapToLong(Map.Entry::getValue).sum()) + ": "
+                        + directory.path() + " has "
+                        + Quantities.bytes(directory.room().freeBytes())
                         + " free, and a copy leaves its reserve of "
-                        + size(directory.room().reserveBytes())
+                        + Quantities.bytes(directory.room().reserveBytes())
                         + " alone. Make room there, lower the topic's retention, or reassign the partition");
     }
 
@@ -108,10 +110,11 @@ public final class DiskPressure implements MetricSource {
         if (!room.low()) {
             return Optional.empty();
         }
-        return Optional.of("only " + size(room.freeBytes()) + " of the data disk"
+        return Optional.of("only " + Quantities.bytes(room.freeBytes()) + " of the data disk"
                 + (partitions.directories().only() == null ? " " + directory : "")
                 + " are free, less than its reserve of "
-                + size(room.reserveBytes()) + " (log.dir.reserve.bytes): this broker refuses records from clients"
+                + Quantities.bytes(room.reserveBytes())
+                + " (log.dir.reserve.bytes): this broker refuses records from clients"
                 + " until there is more room. " + largest(directory)
                 + "Lower the retention of a topic or delete topics: that frees space within seconds");
     }
@@ -156,13 +159,6 @@ public final class DiskPressure implements MetricSource {
             }
         }
         return topics;
-    }
-
-    /** {@code 512.0 MiB}, {@code 61.3 GiB}. */
-    static String size(long bytes) {
-        return bytes < 1L << 30
-                ? String.format(Locale.ROOT, "%.1f MiB", bytes / (double) (1 << 20))
-                : String.format(Locale.ROOT, "%.1f GiB", bytes / (double) (1 << 30));
     }
 
     @Override

@@ -1,7 +1,5 @@
 package io.tidemark.drill.run;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.tidemark.config.SavedText;
 import io.tidemark.drill.DrillException;
 import io.tidemark.drill.plan.Drill;
@@ -21,8 +19,6 @@ import io.tidemark.node.ProcessStart;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.net.InetAddress;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -139,10 +135,8 @@ public final class DrillMain implements Callable<Integer> {
 
     private static String read(Path file) {
         try {
-            return UTF_8.newDecoder()
-                    .decode(ByteBuffer.wrap(SavedText.bytes(file)))
-                    .toString();
-        } catch (CharacterCodingException e) {
+            return SavedText.read(file);
+        } catch (SavedText.EncodingException e) {
             throw new PlanException(file.toString(), 1, "the file is not text in UTF-8");
         } catch (FileSystemException e) {
             throw new DrillException(file + " cannot be read: " + e, e);

@@ -17,6 +17,7 @@ import io.tidemark.tool.cli.common.Terminal;
 import io.tidemark.tool.cli.disk.DiskCommands;
 import io.tidemark.tool.cli.group.GroupCommands;
 import io.tidemark.tool.cli.hold.HoldCluster;
+import io.tidemark.tool.cli.hold.RollCluster;
 import io.tidemark.tool.cli.latency.ShowLatency;
 import io.tidemark.tool.cli.loss.LossCommands;
 import io.tidemark.tool.cli.mirror.MirrorCommands;
@@ -58,22 +59,21 @@ public final class CliMain implements Terminal.Owner {
         this.terminal = terminal;
     }
 
-    /** The launcher knows which streams are terminals, and lists their numbers in a system property. */
     public static void main(String[] arguments) throws InterruptedException {
         ProcessStart.begin();
         if (arguments.length > 0) {
             ScriptCommands.run(arguments).ifPresent(System::exit);
         }
-        String terminals = System.getProperty("tidemark.terminals", "");
+
         Terminal terminal = new Terminal(
                 System.in,
                 TerminalStream.of(
                         new BufferedOutputStream(new FileOutputStream(FileDescriptor.out), 1 << 16),
-                        terminals.contains("1")),
-                TerminalStream.of(new FileOutputStream(FileDescriptor.err), terminals.contains("2")),
+                        ScriptCommands.isTerminal(1)),
+                TerminalStream.of(new FileOutputStream(FileDescriptor.err), ScriptCommands.isTerminal(2)),
                 System.getenv(),
-                terminals.contains("0") && terminals.contains("2"),
-                terminals.contains("2"));
+                ScriptCommands.isTerminal(0) && ScriptCommands.isTerminal(2),
+                ScriptCommands.isTerminal(2));
         System.exit(run(terminal, arguments));
     }
 
@@ -93,8 +93,9 @@ public final class CliMain implements Terminal.Owner {
         CommandLine parser = new CommandLine(new CliMain(terminal));
         Map<String, Class<?>> commands = commands();
         new TreeMap<>(commands).forEach((name, type) -> {
-            // Only a script calls hold, so it is neither listed nor completed.
-            if (name.equals(first) || (!commands.containsKey(first) && type != HoldCluster.class)) {
+            // Only a script calls hold and roll, so they are neither listed nor completed.
+            if (name.equals(first)
+                    || (!commands.containsKey(first) && type != HoldCluster.class && type != RollCluster.class)) {
                 parser.addSubcommand(name, type);
             }
         });
@@ -148,6 +149,7 @@ public final class CliMain implements Terminal.Owner {
                 Map.entry("store", StoreCommands.class),
                 Map.entry("cluster", ClusterCommands.class),
                 Map.entry("hold", HoldCluster.class),
+                Map.entry("roll", RollCluster.class),
                 Map.entry("mirror", MirrorCommands.class));
     }
 

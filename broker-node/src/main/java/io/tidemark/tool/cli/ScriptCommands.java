@@ -1,5 +1,7 @@
 package io.tidemark.tool.cli;
 
+import io.tidemark.config.Typos;
+import io.tidemark.node.ResolvedCluster;
 import io.tidemark.node.TerminalStream;
 import io.tidemark.quorum.app.QuorumTool;
 import io.tidemark.quorum.inspect.MetadataTool;
@@ -15,8 +17,10 @@ import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.PrintStream;
 import java.util.Arrays;
+import java.util.List;
 import java.util.OptionalInt;
 import java.util.function.ToIntFunction;
+import java.util.stream.Stream;
 
 /**
  * The subcommands that a script calls after it has found the cluster. Each has a parser and exit statuses of its own, and its
@@ -29,27 +33,44 @@ final class ScriptCommands {
     static OptionalInt run(String... words) throws InterruptedException {
         String[] rest = Arrays.copyOfRange(words, 1, words.length);
         return switch (words[0]) {
-            case "status" -> OptionalInt.of(StatusTool.run(TerminalStream.standardOut(), rest));
-            case "why" -> OptionalInt.of(WhyTool.run(TerminalStream.standardOut(), rest));
-            case "quorum" -> OptionalInt.of(QuorumTool.run(System.out, System.err, rest));
+            case "status" -> OptionalInt.of(StatusTool.run(asked(), TerminalStream.standardOut(), rest));
+            case "why" -> OptionalInt.of(WhyTool.run(asked().healthOfBrokers(), TerminalStream.standardOut(), rest));
+            case "quorum" ->
+                OptionalInt.of(QuorumTool.run(ResolvedCluster.ofProcess().orElseThrow(), System.out, System.err, rest));
             case "secure" -> OptionalInt.of(SecureTool.run(System.out, System.err, rest));
-            case "console" -> OptionalInt.of(ConsoleAddress.run(rest[0]));
+            case "console" -> OptionalInt.of(ConsoleAddress.run(asked(), List.of(rest)));
             case "stand-in" -> OptionalInt.of(StandIn.run(rest));
             case "node-file" -> OptionalInt.of(NodeFileTool.run(rest));
-            case "log" -> buffered(System.console() != null, out -> LogTool.run(out, System.err, rest));
-            case "metadata" -> {
-                // The script knows which streams are terminals.
-                boolean outTerminal = Boolean.getBoolean("tidemark.terminal.out");
-                boolean errTerminal = Boolean.getBoolean("tidemark.terminal.err");
-                yield buffered(outTerminal, out -> MetadataTool.run(out, System.err, outTerminal, errTerminal, rest));
-            }
+            case "log" -> buffered(out -> LogTool.run(ResolvedCluster.ofProcess(), out, System.err, rest));
+            case "metadata" ->
+                buffered(out -> MetadataTool.run(
+                        ResolvedCluster.ofProcess(), out, System.err, isTerminal(1), isTerminal(2), rest));
+            case "nearest" ->
+                buffered(out -> {
+                    out.print(Typos.hint(
+                            rest[0],
+                            Stream.of(rest).skip(1).flatMap(String::lines).toList()));
+                    return 0;
+                });
             default -> OptionalInt.empty();
         };
     }
 
-    private static OptionalInt buffered(boolean terminal, ToIntFunction<PrintStream> command) {
+    /** Returns the cluster for a command that asks its health ports. */
+    private static ResolvedCluster asked() {
+        ResolvedCluster cluster = ResolvedCluster.ofProcess().orElseThrow();
+        cluster.noteUnasked(System.err);
+        return cluster;
+    }
+
+    /** The launcher knows which streams are terminals, and lists their numbers in a system property. */
+    static boolean isTerminal(int stream) {
+        return System.getProperty("tidemark.terminals", "").contains(String.valueOf(stream));
+    }
+
+    private static OptionalInt buffered(ToIntFunction<PrintStream> command) {
         PrintStream out = TerminalStream.of(
-                new BufferedOutputStream(new FileOutputStream(FileDescriptor.out), 1 << 16), terminal);
+                new BufferedOutputStream(new FileOutputStream(FileDescriptor.out), 1 << 16), isTerminal(1));
         int status = command.applyAsInt(out);
         out.flush();
         return OptionalInt.of(status);

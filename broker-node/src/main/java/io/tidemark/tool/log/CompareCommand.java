@@ -21,6 +21,7 @@ import picocli.CommandLine.Option;
 /** Compares the replicas of partitions by the digests of their batches, or by their records if they are compacted (G3.11). */
 @Command(
         name = "compare",
+        header = "whether the replicas of a partition agree",
         mixinStandardHelpOptions = true,
         description = {
             "Compares the replicas of each partition without reading their records: by the offsets, leader epoch,",

@@ -21,6 +21,7 @@ import picocli.CommandLine.Option;
 /** Shows the segments of logs, and their batches. */
 @Command(
         name = "inspect",
+        header = "the segments of each log: offsets, records, size, times, leader epochs",
         mixinStandardHelpOptions = true,
         description =
                 "Shows the segments of each log. Reads the headers of the batches; verify reads the records, too.",

@@ -12,6 +12,8 @@ import io.tidemark.model.metadata.RepairOrder;
 import io.tidemark.node.ClientSettings;
 import io.tidemark.node.ClusterCommand;
 import io.tidemark.node.HttpProbe;
+import io.tidemark.node.InventoryFacts;
+import io.tidemark.node.ResolvedCluster;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.time.Duration;
@@ -29,8 +31,11 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** The options that name one partition of a running cluster, and the way to give its replicas a {@link RepairOrder}. */
 final class LivePartition {
@@ -85,12 +90,8 @@ final class LivePartition {
         }
     }
 
-    // The script passes these two.
-    @Option(names = "--bootstrap", hidden = true, required = true)
-    private String bootstrap;
-
-    @Option(names = "--brokers", hidden = true, required = true)
-    private String brokers;
+    @Spec(Spec.Target.MIXEE)
+    private CommandSpec command;
 
     @Option(
             names = "--timeout",
@@ -117,15 +118,20 @@ final class LivePartition {
      */
     List<Answer> order(OffsetRange skip, String reason) throws IOException, InterruptedException {
         RepairOrder order = new RepairOrder(System.currentTimeMillis(), skip, reason);
-        try (Admin admin = Admin.create(ClientSettings.withLogin(Map.of(
-                "bootstrap.servers",
-                bootstrap,
+        ResolvedCluster cluster = cluster();
+        Map<String, Object> settings = new HashMap<>(cluster.inventory()
+                .flatMap(InventoryFacts::login)
+                .map(ClientSettings::read)
+                .orElse(Map.of()));
+        settings.putIfAbsent("bootstrap.servers", cluster.bootstrap());
+        settings.putAll(Map.of(
                 "client.id",
                 "log.sh-" + System.getProperty("user.name"),
                 "request.timeout.ms",
                 10_000,
                 "default.api.timeout.ms",
-                20_000)))) {
+                20_000));
+        try (Admin admin = Admin.create(settings)) {
             TopicDescription described =
                     admin.describeTopics(List.of(topic)).allTopicNames().get().get(topic);
             if (partition < 0 || partition >= described.partitions().size()) {
@@ -151,10 +157,19 @@ final class LivePartition {
             throw new IOException(
                     e.getCause() instanceof UnknownTopicOrPartitionException
                             ? "topic " + topic + " does not exist"
-                            : "the cluster at " + bootstrap + " did not take the request: "
+                            : "the cluster at " + settings.get("bootstrap.servers") + " did not take the request: "
                                     + e.getCause().getMessage(),
                     e);
         }
+    }
+
+    private ResolvedCluster cluster() {
+        LogTool tool = (LogTool) command.root().userObject();
+        return tool.cluster
+                .filter(_ -> !tool.sources.selectsReplicas())
+                .orElseThrow(() -> new ParameterException(
+                        command.commandLine(),
+                        command.name() + " acts on all replicas, and takes neither --node nor --dir"));
     }
 
     private static void alter(Admin admin, ConfigEntry entry, AlterConfigOp.OpType type)
@@ -183,7 +198,7 @@ final class LivePartition {
 
     private List<Answer> ask(List<Integer> replicas) throws IOException, InterruptedException {
         Map<Integer, JsonNode> pages = new HashMap<>();
-        List<QuorumVoter> nodes = QuorumVoter.parseList(brokers).stream()
+        List<QuorumVoter> nodes = cluster().healthOfBrokers().stream()
                 .filter(node -> replicas.contains(node.id()))
                 .toList();
         for (HttpProbe.Reply reply :

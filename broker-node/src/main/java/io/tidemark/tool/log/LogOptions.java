@@ -23,20 +23,10 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /**
- * The picocli mixin with the options that the commands of {@link LogTool} share: directories, partitions and output
+ * The picocli mixin with the options that the commands of {@link LogTool} share: partitions and output
  * format. It also finds the selected replicas, and remembers for the exit status if something could not be read.
  */
 final class LogOptions {
-    @Option(
-            names = "--dir",
-            paramLabel = "DIR",
-            required = true,
-            description = "data directory of a broker, or a copy of it, or the folder of one partition; repeatable")
-    private List<Path> directories = new ArrayList<>();
-
-    /** Only scripts/log.sh knows the inventory, and passes this for the brokers of this machine. */
-    @Option(names = "--disk-of", arity = "2", hidden = true)
-    private List<String> brokersAndPaths = new ArrayList<>();
 
     @Option(names = "--json", description = "print one JSON object per line")
     private boolean json;
@@ -62,6 +52,9 @@ final class LogOptions {
 
     /** Returns the selected partition directories: those that were named, and then those of each data directory. */
     List<ReplicaFiles> selected() throws IOException {
+        LogSources.Found sources =
+                main().sources.find(main().cluster, !command.name().equals("inspect"), this::note);
+        List<Path> directories = sources.directories();
         List<ReplicaFiles> found = new ArrayList<>();
         LogFolders folders = new LogFolders(disk, this::isSelected, this::unread);
         for (Path directory : directories) {
@@ -78,7 +71,7 @@ final class LogOptions {
                 unread(LogTool.words(e));
             }
         }
-        for (String wrong : WrongDisks.among(brokersAndPaths)) {
+        for (String wrong : WrongDisks.among(sources.expected())) {
             diskMissing = true;
             note("not read: " + wrong);
         }

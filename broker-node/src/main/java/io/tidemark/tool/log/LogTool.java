@@ -1,6 +1,7 @@
 package io.tidemark.tool.log;
 
 import io.tidemark.node.Durations;
+import io.tidemark.node.ResolvedCluster;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.PrintWriter;
@@ -9,17 +10,35 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.time.Duration;
+import java.util.Optional;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /**
- * The command line behind {@code scripts/log.sh}. Its subcommands inspect, verify and compare partition logs directly
+ * The command {@code tidemark log}. Its subcommands inspect, verify and compare partition logs directly
  * in the data directories of brokers, which may be running, and have damage repaired or skipped.
  */
 @Command(
         name = "tidemark log",
-        mixinStandardHelpOptions = true,
-        description = "Reads the logs of partitions from the data directories of brokers.",
+        customSynopsis =
+                "tidemark log [--inventory FILE] [--data DIR] [--node N]... [--dir DIR]... COMMAND [TOPIC [PARTITION]] [OPTIONS]",
+        description = {
+            "Reads the logs of partitions from the data directories of brokers: what they contain, and whether they are damaged.",
+            "By default it reads all brokers of the inventory that are on this machine. They may be running."
+        },
+        footer = {
+            "",
+            "COMMAND --help shows the options. TIDEMARK_TOOL_HEAP_OPTS sets the heap (-Xmx256m).",
+            "",
+            "Examples:",
+            "  tidemark log verify",
+            "  tidemark log compare orders",
+            "  tidemark log --node 2 inspect orders 0 --batches --from 1200 --to 1300"
+        },
         subcommands = {
             InspectCommand.class,
             VerifyCommand.class,
@@ -34,17 +53,31 @@ import picocli.CommandLine.Command;
             "2:usage"
         })
 public final class LogTool implements Runnable {
+    @Mixin
+    final LogSources sources = new LogSources();
+
+    @Option(
+            names = {"-h", "--help"},
+            usageHelp = true,
+            description = "prints this help")
+    private boolean help;
+
+    @Spec
+    private CommandSpec spec;
+
+    final Optional<ResolvedCluster> cluster;
     private final PrintStream out;
     private final PrintStream err;
 
-    private LogTool(PrintStream out, PrintStream err) {
+    private LogTool(Optional<ResolvedCluster> cluster, PrintStream out, PrintStream err) {
+        this.cluster = cluster;
         this.out = out;
         this.err = err;
     }
 
-    /** Returns the exit status. */
-    public static int run(PrintStream out, PrintStream err, String... arguments) {
-        CommandLine command = new CommandLine(new LogTool(out, err))
+    /** Returns the exit status. Without a cluster, the arguments must name directories. */
+    public static int run(Optional<ResolvedCluster> cluster, PrintStream out, PrintStream err, String... arguments) {
+        CommandLine command = new CommandLine(new LogTool(cluster, out, err))
                 .registerConverter(
                         Duration.class,
                         text -> Durations.timeout(text, why -> new CommandLine.TypeConversionException(why)));
@@ -54,7 +87,7 @@ public final class LogTool implements Runnable {
             err.println("tidemark log: " + words(problem));
             return 1;
         });
-        command.setUsageHelpLongOptionsMaxWidth(30);
+        command.setUsageHelpLongOptionsMaxWidth(30).setUsageHelpWidth(120);
         return command.execute(arguments);
     }
 
@@ -81,6 +114,6 @@ public final class LogTool implements Runnable {
     @Override
     public void run() {
         throw new CommandLine.ParameterException(
-                new CommandLine(this), "expected a command: inspect, verify, compare, repair or skip");
+                spec.commandLine(), "expected a command: inspect, verify, compare, repair or skip");
     }
 }

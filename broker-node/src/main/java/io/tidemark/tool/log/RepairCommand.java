@@ -10,6 +10,7 @@ import picocli.CommandLine.ParentCommand;
 /** Has the running replicas of a partition do now what the scrubber would do within its interval. */
 @Command(
         name = "repair",
+        header = "has the running brokers search a partition for damage, and repair it",
         mixinStandardHelpOptions = true,
         description = {
             "Has every replica of a partition read its whole log, and copy damaged ranges from another replica.",

@@ -16,6 +16,7 @@ import picocli.CommandLine.Spec;
 /** Gives up records that are damaged on every replica, so that consumers and followers get past them (G3.9). */
 @Command(
         name = "skip",
+        header = "gives up records that no replica can read",
         mixinStandardHelpOptions = true,
         description = {
             "Gives up records that no replica can read: empty batches take their place, for good. Tries a repair first,"

@@ -13,6 +13,7 @@ import picocli.CommandLine.Mixin;
 /** Reads logs completely and reports all damage. */
 @Command(
         name = "verify",
+        header = "reads everything, and checks checksums, offsets and leader epochs",
         mixinStandardHelpOptions = true,
         description = {
             "Reads every byte of the logs. Checks the checksum of each batch, that each batch begins where the one",

@@ -1,6 +1,5 @@
 package io.tidemark.tool.log;
 
-import com.google.common.collect.Lists;
 import io.tidemark.node.DirectoryException;
 import io.tidemark.node.DirectoryIdentity;
 import java.nio.file.Path;
@@ -20,26 +19,25 @@ final class WrongDisks {
     /**
      * Returns a line for each such path.
      *
-     * @param brokersAndPaths the id of a broker and one of its data directories, in turn
+     * @param disks the data directories of each broker
      */
-    static List<String> among(List<String> brokersAndPaths) {
+    static List<String> among(Map<Integer, List<Path>> disks) {
         List<String> lines = new ArrayList<>();
-        Map<String, Map<Path, DirectoryIdentity>> accepted = new LinkedHashMap<>();
-        for (List<String> pair : Lists.partition(brokersAndPaths, 2)) {
-            String broker = pair.get(0);
-            Path path = Path.of(pair.get(1));
-            Map<Path, DirectoryIdentity> others = accepted.computeIfAbsent(broker, first -> new LinkedHashMap<>());
-            identity(path)
-                    .ifPresent(found -> problem(broker, path, found, others)
-                            .ifPresentOrElse(
-                                    why -> lines.add("a disk of broker " + broker + ", because " + why
-                                            + "; mount the broker's own disk"),
-                                    () -> others.put(path, found)));
-        }
+        disks.forEach((broker, paths) -> {
+            Map<Path, DirectoryIdentity> others = new LinkedHashMap<>();
+            for (Path path : paths) {
+                identity(path)
+                        .ifPresent(found -> problem(broker, path, found, others)
+                                .ifPresentOrElse(
+                                        why -> lines.add("a disk of broker " + broker + ", because " + why
+                                                + "; mount the broker's own disk"),
+                                        () -> others.put(path, found)));
+            }
+        });
         return lines;
     }
 
-    private static Optional<DirectoryIdentity> identity(Path path) {
+    static Optional<DirectoryIdentity> identity(Path path) {
         try {
             return DirectoryIdentity.read(path);
         } catch (DirectoryException e) {
@@ -49,8 +47,8 @@ final class WrongDisks {
     }
 
     private static Optional<String> problem(
-            String broker, Path path, DirectoryIdentity found, Map<Path, DirectoryIdentity> others) {
-        if (!broker.equals(Integer.toString(found.nodeId()))) {
+            int broker, Path path, DirectoryIdentity found, Map<Path, DirectoryIdentity> others) {
+        if (broker != found.nodeId()) {
             return Optional.of(path + " holds a disk of broker " + found.nodeId());
         }
         for (Map.Entry<Path, DirectoryIdentity> other : others.entrySet()) {

@@ -1,2 +1,2 @@
-/** The tool behind {@code scripts/log.sh}: reads the logs of partitions from the files of brokers. */
+/** The command {@code tidemark log}: reads the logs of partitions from the files of brokers. */
 package io.tidemark.tool.log;

@@ -3,6 +3,7 @@ package io.tidemark.tool.status;
 import io.tidemark.config.QuorumVoter;
 import io.tidemark.node.HealthServer;
 import io.tidemark.node.HttpProbe;
+import io.tidemark.node.ResolvedCluster;
 import java.util.List;
 import java.util.Optional;
 
@@ -13,11 +14,18 @@ public final class ConsoleAddress {
 
     /**
      * Prints the id and the address of the first broker that has a console, and returns the exit status.
-     *
-     * @param ports as ID@HOST:PORT,...
+     * @param wanted the ids of the brokers to ask; none for all
      */
-    public static int run(String ports) throws InterruptedException {
-        Optional<HttpProbe.Reply> found = find(QuorumVoter.parseList(ports));
+    public static int run(ResolvedCluster cluster, List<String> wanted) throws InterruptedException {
+        List<QuorumVoter> ports = cluster.healthOfBrokers().stream()
+                .filter(port -> wanted.isEmpty() || wanted.contains(String.valueOf(port.id())))
+                .toList();
+        if (ports.isEmpty()) {
+            System.err.println(
+                    "tidemark: console needs a broker's port for health and metrics; the broker's log names its console too");
+            return 1;
+        }
+        Optional<HttpProbe.Reply> found = find(ports);
         found.ifPresent(reply -> System.out.print(reply.node().id() + " " + reply.body()));
         return found.isPresent() ? 0 : 1;
     }

@@ -145,9 +145,8 @@ public final class NodeFileTool {
             throw new IOException("no health port of a broker is known; run the command with the file of a broker");
         }
         return WhyTool.run(
+                List.copyOf(brokers),
                 TerminalStream.standardOut(),
-                "--brokers",
-                list(brokers),
                 "--json=" + json,
                 "--",
                 partition.group(1),
@@ -206,17 +205,8 @@ public final class NodeFileTool {
 
     private int report(NodeFileCluster cluster, String... more) {
         List<String> words = new ArrayList<>(List.of(more));
-        words.addAll(List.of(
-                "--controllers",
-                list(cluster.controllers()),
-                "--cluster-id=" + cluster.clusterId(),
-                "--rpc",
-                node.rpc().name(),
-                "--json=" + json));
-        if (!cluster.healthOfAll().isEmpty()) {
-            words.addAll(List.of("--nodes", list(cluster.healthOfAll().values())));
-        }
-        return StatusTool.run(TerminalStream.standardOut(), words.toArray(String[]::new));
+        words.add("--json=" + json);
+        return StatusTool.run(cluster.resolved(), TerminalStream.standardOut(), words.toArray(String[]::new));
     }
 
     private static String list(Collection<?> items) {

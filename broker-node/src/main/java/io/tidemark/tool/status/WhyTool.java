@@ -13,11 +13,8 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Asks the brokers of a running cluster why a partition is in its state (B11). Needs no controller. */
 @Command(
@@ -33,13 +30,6 @@ public final class WhyTool implements Callable<Integer> {
     private static final List<String> ORDER =
             List.of("leader", "failed", "offline", "follower", "idle", "opening", "none", "unknown");
 
-    @Option(
-            names = "--brokers",
-            required = true,
-            paramLabel = "ID@HOST:PORT,...",
-            description = "the brokers' ports for health and metrics")
-    private String brokers;
-
     @Option(names = "--json", description = "print JSON")
     private boolean json;
 
@@ -49,25 +39,28 @@ public final class WhyTool implements Callable<Integer> {
     @Parameters(index = "1", paramLabel = "PARTITION")
     private int partition;
 
-    @Spec
-    private CommandSpec spec;
-
+    private final List<QuorumVoter> brokers;
     private final PrintStream out;
 
-    WhyTool(PrintStream out) {
+    private WhyTool(List<QuorumVoter> brokers, PrintStream out) {
+        this.brokers = brokers;
         this.out = out;
     }
 
-    /** Returns the exit status. */
-    public static int run(PrintStream out, String... arguments) {
-        return new CommandLine(new WhyTool(out)).execute(arguments);
+    /** Asks these health ports, and returns the exit status. */
+    public static int run(List<QuorumVoter> brokers, PrintStream out, String... arguments) {
+        if (brokers.isEmpty()) {
+            System.err.println("tidemark: why needs the brokers' ports for health and metrics, and no broker has one");
+            return 1;
+        }
+        return new CommandLine(new WhyTool(brokers, out)).execute(arguments);
     }
 
     @Override
     public Integer call() throws InterruptedException {
         String path = WhyPage.PATH + "?topic=" + URLEncoder.encode(topic, StandardCharsets.UTF_8) + "&partition="
                 + partition + (json ? "&format=json" : "");
-        List<HttpProbe.Reply> replies = new ArrayList<>(HttpProbe.ask(addresses(), path));
+        List<HttpProbe.Reply> replies = new ArrayList<>(HttpProbe.ask(brokers, path));
         replies.sort(Comparator.comparingInt(WhyTool::place));
         boolean led = replies.stream().anyMatch(reply -> role(reply).equals("leader"));
         if (json) {
@@ -76,14 +69,6 @@ public final class WhyTool implements Callable<Integer> {
             printText(replies, led);
         }
         return led ? 0 : 1;
-    }
-
-    private List<QuorumVoter> addresses() {
-        try {
-            return QuorumVoter.parseList(brokers);
-        } catch (IllegalArgumentException e) {
-            throw new ParameterException(spec.commandLine(), "--brokers: " + e.getMessage());
-        }
     }
 
     private static String role(HttpProbe.Reply reply) {
@@ -109,21 +94,18 @@ public final class WhyTool implements Callable<Integer> {
     }
 
     private void printJson(List<HttpProbe.Reply> replies, boolean led) {
-        StringBuilder rows = new StringBuilder();
-        for (HttpProbe.Reply reply : replies) {
-            rows.append(rows.length() == 0 ? "" : ",")
-                    .append("{\"id\":")
-                    .append(reply.node().id())
-                    .append(",\"answered\":")
-                    .append(reply.answered())
-                    // A broker's answer is JSON already.
-                    .append(
-                            reply.answered()
-                                    ? ",\"why\":" + reply.body().strip()
-                                    : ",\"problem\":" + Json.of(reply.problem()))
-                    .append('}');
-        }
-        out.println("{\"topic\":" + Json.of(topic) + ",\"partition\":" + partition + ",\"leaderAnswered\":" + led
-                + ",\"brokers\":[" + rows + "]}");
+        record Answered(int id, boolean answered, Json.Raw why) implements Json.Output {}
+        record Silent(int id, boolean answered, String problem) implements Json.Output {}
+        record All(String topic, int partition, boolean leaderAnswered, List<Json.Output> brokers)
+                implements Json.Output {}
+        List<Json.Output> rows = replies.stream()
+                .<Json.Output>map(reply -> reply.answered()
+                        ? new Answered(
+                                reply.node().id(),
+                                true,
+                                new Json.Raw(reply.body().strip()))
+                        : new Silent(reply.node().id(), false, reply.problem()))
+                .toList();
+        out.println(Json.of(new All(topic, partition, led, rows)));
     }
 }

@@ -114,9 +114,11 @@ class CompletionTest {
             add(command, help(command + ".sh", usage));
         }
         addCommands("tidemark log", LogTool.class);
-        add("log", help("log.sh", "# usage:.*"));
+        add("log", "--inventory FILE --data DIR --node N --dir DIR");
         addCommands("tidemark metadata", MetadataTool.class);
-        add("metadata", help("metadata-log.sh", "# usage:.*|# {3}--.*"));
+        add(
+                "metadata",
+                "--inventory FILE --data DIR --node N --dir DIR --bundle FILE --controllers LIST --cluster-id ID");
         add("cache", help("class-archives.sh", usage));
         add("standalone", help("tidemark.sh", ".*tidemark.sh standalone.*"));
         add("start", help("tidemark.sh", ".*tidemark.sh start.*"));

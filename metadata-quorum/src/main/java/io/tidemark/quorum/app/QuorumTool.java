@@ -1,6 +1,5 @@
 package io.tidemark.quorum.app;
 
-import io.tidemark.config.QuorumRpc;
 import io.tidemark.config.QuorumVoter;
 import io.tidemark.model.codec.Json;
 import io.tidemark.model.metadata.QuorumQuery.Member;
@@ -8,6 +7,7 @@ import io.tidemark.model.metadata.QuorumQuery.MembersAnswer;
 import io.tidemark.node.ClusterCommand;
 import io.tidemark.node.DirectoryException;
 import io.tidemark.node.Durations;
+import io.tidemark.node.ResolvedCluster;
 import io.tidemark.node.Uuids;
 import io.tidemark.quorum.ratis.MigrationOrder;
 import io.tidemark.quorum.ratis.NewQuorum;
@@ -20,7 +20,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import picocli.CommandLine;
@@ -42,17 +41,19 @@ public final class QuorumTool {
     /** A question waits this long for an active controller. */
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 
+    private final ResolvedCluster cluster;
     private final PrintStream out;
     private final PrintStream err;
 
-    private QuorumTool(PrintStream out, PrintStream err) {
+    private QuorumTool(ResolvedCluster cluster, PrintStream out, PrintStream err) {
+        this.cluster = cluster;
         this.out = out;
         this.err = err;
     }
 
     /** Returns the exit status. */
-    public static int run(PrintStream out, PrintStream err, String... arguments) {
-        CommandLine line = new CommandLine(new QuorumTool(out, err));
+    public static int run(ResolvedCluster cluster, PrintStream out, PrintStream err, String... arguments) {
+        CommandLine line = new CommandLine(new QuorumTool(cluster, out, err));
         line.registerConverter(
                 Duration.class, text -> Durations.timeout(text, CommandLine.TypeConversionException::new));
         // The usage would list options that the script sets, and that its users do not know.
@@ -72,29 +73,13 @@ public final class QuorumTool {
         return line.execute(arguments);
     }
 
-    /** The options that tell how to reach the quorum. */
-    static final class Where {
-        @Option(names = "--controllers", required = true, description = "controllers, as ID@HOST:PORT,...")
-        private String controllers;
-
-        @Option(names = "--cluster-id", required = true)
-        private String clusterId;
-
-        @Option(names = "--rpc", defaultValue = "grpc", description = "transport of the quorum, grpc or netty")
-        private String rpc;
-
-        QuorumAdmin open(Duration patience) throws IOException {
-            return new QuorumAdmin(
-                    voters(), clusterId, transport(), Operator.current().identity(), patience.toMillis());
-        }
-
-        List<QuorumVoter> voters() {
-            return QuorumVoter.parseList(controllers);
-        }
-
-        QuorumRpc transport() {
-            return QuorumRpc.valueOf(rpc.toUpperCase(Locale.ROOT));
-        }
+    private QuorumAdmin open(Duration patience) throws IOException {
+        return new QuorumAdmin(
+                cluster.controllers(),
+                cluster.id(),
+                cluster.rpc(),
+                Operator.current().identity(),
+                patience.toMillis());
     }
 
     /** The option of the commands that retry. */
@@ -110,8 +95,8 @@ public final class QuorumTool {
     }
 
     /** Returns a client that retries until the timeout, and says meanwhile what it waits for. */
-    private QuorumAdmin retrying(Where where, Timeout timeout) throws IOException {
-        QuorumAdmin quorum = where.open(timeout.orDefault());
+    private QuorumAdmin retrying(Timeout timeout) throws IOException {
+        QuorumAdmin quorum = open(timeout.orDefault());
         quorum.reportWaitsTo(this::reportWait);
         return quorum;
     }
@@ -124,8 +109,8 @@ public final class QuorumTool {
             name = "members",
             mixinStandardHelpOptions = true,
             description = "shows the members and how much of the log each has")
-    int members(@Mixin Where where, @Option(names = "--json") boolean json) throws IOException {
-        try (QuorumAdmin quorum = where.open(PATIENCE)) {
+    int members(@Option(names = "--json") boolean json) throws IOException {
+        try (QuorumAdmin quorum = open(PATIENCE)) {
             MembersAnswer members = quorum.members();
             if (json) {
                 out.println(Json.of(row(members)));
@@ -196,12 +181,11 @@ public final class QuorumTool {
             mixinStandardHelpOptions = true,
             description = "removes a member; if it is the active controller, another one takes over first")
     int remove(
-            @Mixin Where where,
             @Mixin Timeout timeout,
             @Parameters(paramLabel = "ID") int id,
             @Option(names = "--force", description = "remove it even if too few of the others are live") boolean force)
             throws IOException {
-        try (QuorumAdmin quorum = retrying(where, timeout)) {
+        try (QuorumAdmin quorum = retrying(timeout)) {
             if (quorum.remove(id, force)) {
                 out.println("controller " + id + " is no longer a member");
                 out.println(tolerance(quorum.membersHeardFrom()));
@@ -216,12 +200,9 @@ public final class QuorumTool {
             name = "transfer",
             mixinStandardHelpOptions = true,
             description = "makes another member the active controller, by default the one with the longest log")
-    int transfer(
-            @Mixin Where where,
-            @Mixin Timeout timeout,
-            @Parameters(paramLabel = "ID", arity = "0..1", defaultValue = "-1") int to)
+    int transfer(@Mixin Timeout timeout, @Parameters(paramLabel = "ID", arity = "0..1", defaultValue = "-1") int to)
             throws IOException {
-        try (QuorumAdmin quorum = retrying(where, timeout)) {
+        try (QuorumAdmin quorum = retrying(timeout)) {
             out.println("controller " + quorum.transfer(to).leaderId() + " is the active controller");
             return 0;
         }
@@ -234,8 +215,8 @@ public final class QuorumTool {
                 "Tells whether a controller with an empty directory may join: prints 'member' or 'new'.",
                 "Refuses a member while another one is down or does not have the whole log."
             })
-    int mayJoin(@Mixin Where where, @Parameters(paramLabel = "ID") int id) throws IOException {
-        try (QuorumAdmin quorum = where.open(PATIENCE)) {
+    int mayJoin(@Parameters(paramLabel = "ID") int id) throws IOException {
+        try (QuorumAdmin quorum = open(PATIENCE)) {
             MembersAnswer members = quorum.membersHeardFrom();
             MemberPlan.requireMayJoin(id, members);
             out.println(QuorumAdmin.has(members, id) ? "member" : "new");
@@ -252,7 +233,6 @@ public final class QuorumTool {
                 "After an interrupted change only the remaining steps."
             })
     int plan(
-            @Mixin Where where,
             @Mixin Timeout timeout,
             @Parameters(paramLabel = "ID") int id,
             @Option(names = "--replaces", paramLabel = "ID", description = "the member to replace; may be the same ID")
@@ -264,7 +244,7 @@ public final class QuorumTool {
             @Option(names = "--directory", required = true, description = "the node's data directory") String directory)
             throws IOException {
         MemberPlan.Node node = new MemberPlan.Node(id, state, pid, Set.of(marks.split(",")), directory);
-        try (QuorumAdmin quorum = retrying(where, timeout)) {
+        try (QuorumAdmin quorum = retrying(timeout)) {
             List<String> steps = quorum.decide(
                     members -> old == null ? MemberPlan.add(node, members) : MemberPlan.replace(old, node, members));
             if (timeout.given != null) {
@@ -280,8 +260,8 @@ public final class QuorumTool {
             name = "await",
             mixinStandardHelpOptions = true,
             description = "waits until a controller is a member; exit status 1 if it is none in time")
-    int await(@Mixin Where where, @Mixin Timeout timeout, @Parameters(paramLabel = "ID") int id) throws IOException {
-        try (QuorumAdmin quorum = retrying(where, timeout)) {
+    int await(@Mixin Timeout timeout, @Parameters(paramLabel = "ID") int id) throws IOException {
+        try (QuorumAdmin quorum = retrying(timeout)) {
             return quorum.decide(members -> {
                 if (!QuorumAdmin.has(members, id)) {
                     throw new IOException("controller " + id + " is not a member yet");
@@ -295,11 +275,11 @@ public final class QuorumTool {
             name = "migrate",
             mixinStandardHelpOptions = true,
             description = "brings the metadata of a release before 0.5 to the lowest level at which this version runs")
-    int migrate(@Mixin Where where, @Mixin Timeout timeout) throws IOException {
+    int migrate(@Mixin Timeout timeout) throws IOException {
         new MigrationOrder(
-                        where.voters(),
-                        where.clusterId,
-                        where.transport(),
+                        cluster.controllers(),
+                        cluster.id(),
+                        cluster.rpc(),
                         Operator.current().identity())
                 .give(timeout.orDefault(), this::reportWait)
                 .forEach(out::println);

@@ -17,6 +17,7 @@ import picocli.CommandLine.Parameters;
 /** Shows the differences between two points of one log, or between the logs of two controllers. */
 @Command(
         name = "diff",
+        header = "the differences between two points, or between two controllers' directories",
         description = {
             "Shows the differences between two points, or between two controllers' directories.",
             "Between points the exit status is 0; between directories it is 1 if they contradict each other."

@@ -14,6 +14,7 @@ import picocli.CommandLine.Option;
 /** Shows all entries, or the selected ones. */
 @Command(
         name = "dump",
+        header = "every entry: index, term, time, cause and records",
         description = "Shows the entries of the log: index, term, time, cause, records, and whether they took effect.",
         footer = {
             "",

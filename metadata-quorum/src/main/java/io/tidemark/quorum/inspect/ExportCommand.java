@@ -27,6 +27,7 @@ import picocli.CommandLine.Parameters;
  */
 @Command(
         name = "export",
+        header = "the state as a snapshot file, or as JSON",
         description = {
             "Writes the state at a point as a snapshot, with its digest beside it.",
             "If FILE is a folder, the snapshot in it is named snapshot.TERM_INDEX. Existing files are not overwritten.",

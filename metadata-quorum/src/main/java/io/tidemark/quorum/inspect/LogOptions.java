@@ -1,8 +1,7 @@
 package io.tidemark.quorum.inspect;
 
-import io.tidemark.config.KnownKeys;
-import io.tidemark.config.QuorumRpc;
-import io.tidemark.config.QuorumVoter;
+import io.tidemark.config.Typos;
+import io.tidemark.node.ResolvedCluster;
 import io.tidemark.quorum.files.BundleSource;
 import io.tidemark.quorum.files.DirectorySource;
 import io.tidemark.quorum.files.MetadataSource;
@@ -16,10 +15,10 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -30,24 +29,6 @@ import picocli.CommandLine.UnmatchedArgumentException;
 
 /** The options that all commands of the tool share: the source of the log and the output format. */
 final class LogOptions {
-    @Option(names = "--dir", hidden = true)
-    private List<Path> directories = new ArrayList<>();
-
-    @Option(names = "--bundle", hidden = true)
-    private Path bundle;
-
-    // The script passes these; its own options --inventory and --node stand for them.
-    @Option(names = "--controllers", hidden = true)
-    private String controllers;
-
-    @Option(names = "--cluster-id", hidden = true)
-    private String clusterId;
-
-    @Option(names = "--controller", hidden = true)
-    private Integer controller;
-
-    @Option(names = "--rpc", defaultValue = "grpc", hidden = true)
-    private String rpc;
 
     @Option(
             names = {"-h", "--help"},
@@ -61,51 +42,88 @@ final class LogOptions {
     @Spec(Spec.Target.MIXEE)
     private CommandSpec command;
 
+    /** The running cluster, once it is chosen. A watch returns to it when its controller stops. */
+    private Optional<ResolvedCluster> running = Optional.empty();
+
+    private MetadataTool main() {
+        return (MetadataTool) command.root().userObject();
+    }
+
     Output output() {
-        MetadataTool main = (MetadataTool) command.root().userObject();
+        MetadataTool main = main();
         return new Output(main.out(), main.err(), json, main.outTerminal(), main.errTerminal());
     }
 
     /** Opens the selected source. */
     MetadataSource open(Output output) throws IOException {
-        if (directories.size() > 1) {
+        SourceOptions source = main().source;
+        if (source.directories.size() > 1) {
             throw usage("this command takes one --dir");
         }
-        if (bundle != null) {
-            if (!directories.isEmpty()) {
+        if (source.bundle != null) {
+            if (!source.directories.isEmpty()) {
                 throw usage("--bundle excludes --dir");
             }
-            return new BundleSource(bundle);
+            return new BundleSource(source.bundle);
         }
-        return directories.isEmpty() ? live(output) : new DirectorySource(directories.get(0), output::finding);
+        return source.directories.isEmpty() && running().isPresent()
+                ? live(output)
+                : new DirectorySource(directories(false).getFirst(), output::finding);
     }
 
     /** Opens all selected sources. For a running cluster these are all controllers that answer, or the selected one. */
     List<MetadataSource> openAll(Output output) throws IOException {
-        if (bundle != null) {
+        if (main().source.bundle != null) {
             throw usage("this command needs the controllers themselves, or their directories; a bundle has one copy");
         }
         List<MetadataSource> sources = new ArrayList<>();
-        for (Path directory : directories) {
+        for (Path directory : running().isPresent() ? main().source.directories : directories(true)) {
             sources.add(new DirectorySource(directory, output::finding));
         }
-        if (controllers != null && controller != null) {
+        if (running.isPresent() && main().source.node != null) {
             sources.add(live(output));
-        } else if (controllers != null) {
-            sources.addAll(
-                    LiveSource.connectAll(voters(), requiredClusterId(), transport(), output::finding, output::remark));
-        }
-        if (sources.isEmpty()) {
-            throw usage("name a controller's directory with --dir");
+        } else if (running.isPresent()) {
+            ResolvedCluster cluster = running.get();
+            sources.addAll(LiveSource.connectAll(
+                    cluster.controllers(), cluster.id(), cluster.rpc(), output::finding, output::remark));
         }
         return sources;
     }
 
     LiveSource live(Output output) throws IOException {
-        if (controllers == null) {
-            throw usage("name a controller's directory with --dir");
+        if (running().isEmpty()
+                && (main().cluster.isEmpty() || !main().source.directories.isEmpty())) {
+            throw usage("this command needs a running cluster");
         }
-        return LiveSource.connect(voters(), requiredClusterId(), transport(), controller, output::finding);
+        ResolvedCluster cluster =
+                running.orElseThrow(() -> new IOException("no controller is running: nothing to watch"));
+        return LiveSource.connect(
+                cluster.controllers(), cluster.id(), cluster.rpc(), main().source.node, output::finding);
+    }
+
+    private Optional<ResolvedCluster> running() throws IOException {
+        SourceOptions source = main().source;
+        try {
+            running = running.or(source::named);
+            if (running.isEmpty()
+                    && source.directories.isEmpty()
+                    && main().cluster.isPresent()) {
+                running = source.ifRunning(main().cluster.get());
+            }
+            return running;
+        } catch (IllegalArgumentException e) {
+            throw usage(e.getMessage());
+        }
+    }
+
+    private List<Path> directories(boolean all) throws IOException {
+        SourceOptions source = main().source;
+        return source.directories.isEmpty()
+                ? source.directoriesOf(
+                        main().cluster.orElseThrow(() -> usage("name a controller's directory with --dir")),
+                        all,
+                        main().err()::println)
+                : source.directories;
     }
 
     ParameterException usage(String what) {
@@ -130,29 +148,6 @@ final class LogOptions {
         return point;
     }
 
-    private String requiredClusterId() {
-        if (clusterId == null) {
-            throw usage("--controllers needs --cluster-id");
-        }
-        return clusterId;
-    }
-
-    private List<QuorumVoter> voters() {
-        try {
-            return QuorumVoter.parseList(controllers);
-        } catch (IllegalArgumentException e) {
-            throw usage("--controllers: " + e.getMessage());
-        }
-    }
-
-    private QuorumRpc transport() {
-        try {
-            return QuorumRpc.valueOf(rpc.toUpperCase(Locale.ROOT));
-        } catch (IllegalArgumentException e) {
-            throw usage("--rpc: expected grpc or netty");
-        }
-    }
-
     /** Prints the error of a failed command in one line; returns the exit status. */
     static int failed(Exception problem, CommandLine command, CommandLine.ParseResult parsed) {
         PrintStream err = ((MetadataTool) command.getCommandSpec().root().userObject()).err();
@@ -164,13 +159,20 @@ final class LogOptions {
     static int misused(ParameterException problem, String... arguments) {
         CommandLine command = problem.getCommandLine();
         PrintWriter err = command.getErr();
-        err.println(MetadataTool.NAME + ": " + problem.getMessage() + meant(problem));
+        String what = problem instanceof UnmatchedArgumentException unmatched
+                        && command.getParent() == null
+                        && !unmatched.isUnknownOption()
+                ? "unknown command " + unmatched.getUnmatched().getFirst()
+                : problem.getMessage();
+        err.println(MetadataTool.NAME + ": " + what + meant(problem));
         for (String line : command.getCommandSpec().usageMessage().footer()) {
             if (!line.isEmpty()) {
                 err.println(String.format(line));
             }
         }
-        err.println("All options: " + MetadataTool.called() + " " + command.getCommandName() + " --help");
+        String called = ((MetadataTool) command.getCommandSpec().root().userObject()).called;
+        err.println("All options: " + called + (command.getParent() == null ? "" : " " + command.getCommandName())
+                + " --help");
         return command.getCommandSpec().exitCodeOnInvalidInput();
     }
 
@@ -178,14 +180,15 @@ final class LogOptions {
         if (!(problem instanceof UnmatchedArgumentException unmatched)) {
             return "";
         }
-        String wrong = unmatched.getUnmatched().get(0);
-        return problem.getCommandLine().getCommandSpec().options().stream()
-                .filter(option -> !option.hidden())
-                .map(OptionSpec::longestName)
-                .filter(name -> KnownKeys.distance(wrong, name) <= Math.max(1, wrong.length() / 3))
-                .min(Comparator.comparingInt(name -> KnownKeys.distance(wrong, name)))
-                .map(name -> "; did you mean " + name + "?")
-                .orElse("");
+        CommandSpec spec = problem.getCommandLine().getCommandSpec();
+        return Typos.hint(
+                unmatched.getUnmatched().getFirst(),
+                Stream.concat(
+                                spec.options().stream()
+                                        .filter(option -> !option.hidden())
+                                        .map(OptionSpec::longestName),
+                                spec.subcommands().keySet().stream())
+                        .toList());
     }
 
     /** Completes the messages of file errors, which are often only the name of the file. */

@@ -1,16 +1,13 @@
 package io.tidemark.quorum.inspect;
 
-import io.tidemark.config.KnownKeys;
+import io.tidemark.config.Typos;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.MetadataEntry;
 import io.tidemark.quorum.files.MetadataSource;
 import io.tidemark.quorum.files.RawEntry;
 import java.io.IOException;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
-import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -121,27 +118,13 @@ record Named(String topic, int partition) {
     }
 
     private static UnknownTopicException unknown(String text, Collection<String> names) {
-        String hint = "";
-        Optional<String> meant = closest(text, names);
-        if (meant.isPresent()) {
-            hint = "; did you mean " + meant.get() + "?";
-        } else if (!names.isEmpty()) {
+        Matcher parts = PARTITION.matcher(text);
+        String hint = Typos.hint(parts.matches() ? parts.group(1) : text, names);
+        if (hint.isEmpty() && !names.isEmpty()) {
             hint = "; the topics are "
                     + String.join(", ", names.stream().limit(LISTED).toList())
                     + (names.size() > LISTED ? " and " + (names.size() - LISTED) + " more" : "");
         }
         return new UnknownTopicException("there is no topic " + text + hint);
-    }
-
-    private static Optional<String> closest(String text, Collection<String> names) {
-        Matcher parts = PARTITION.matcher(text);
-        String topic = parts.matches() ? parts.group(1) : text;
-        return names.stream()
-                .filter(name -> distance(topic, name) <= Math.max(1, topic.length() / 3))
-                .min(Comparator.comparingInt(name -> distance(topic, name)));
-    }
-
-    private static int distance(String left, String right) {
-        return KnownKeys.distance(left.toLowerCase(Locale.ROOT), right.toLowerCase(Locale.ROOT));
     }
 }

@@ -1,6 +1,7 @@
 package io.tidemark.quorum.inspect;
 
 import io.tidemark.model.PartitionId;
+import io.tidemark.model.Quantities;
 import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.MetadataEntry;
@@ -169,22 +170,22 @@ final class PartitionStory implements Story {
         long missing = incomplete.turn(
                 state.isr().size() < state.replicas().size() - state.adding().size(), nowMs);
         if (offline >= 0) {
-            ended.add("it had no leader for " + Moments.duration(offline));
+            ended.add("it had no leader for " + Quantities.exactTime(offline));
         }
         if (under >= 0) {
-            ended.add("its ISR was below the min ISR for " + Moments.duration(under));
+            ended.add("its ISR was below the min ISR for " + Quantities.exactTime(under));
         }
         if (lacking >= 0) {
-            ended.add("its ISR was in too few racks for " + Moments.duration(lacking));
+            ended.add("its ISR was in too few racks for " + Quantities.exactTime(lacking));
         }
         if (waiver >= 0) {
-            ended.add("the waiver lasted " + Moments.duration(waiver));
+            ended.add("the waiver lasted " + Quantities.exactTime(waiver));
         }
         if (missing >= 0) {
-            ended.add("all replicas are in sync again, after " + Moments.duration(missing));
+            ended.add("all replicas are in sync again, after " + Quantities.exactTime(missing));
         }
         if (moved >= 0) {
-            ended.add("the reassignment is complete, after " + Moments.duration(moved));
+            ended.add("the reassignment is complete, after " + Quantities.exactTime(moved));
         }
         return ended.isEmpty() ? "" : " (" + String.join("; ", ended) + ")";
     }

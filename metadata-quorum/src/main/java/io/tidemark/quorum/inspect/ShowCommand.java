@@ -11,6 +11,7 @@ import picocli.CommandLine.Parameters;
 /** Shows the state at a point. */
 @Command(
         name = "show",
+        header = "the state of the cluster, a topic, a partition or a broker, now or earlier",
         description = "Shows the state of the cluster, or of a part of it, at a point of the log.",
         footer = {
             "",

@@ -15,6 +15,7 @@ import picocli.CommandLine.Mixin;
 /** Checks the whole log of one or more controllers. */
 @Command(
         name = "verify",
+        header = "checks checksums, order, invariants and snapshots, and whether the controllers agree",
         description = {
             "Checks checksums, the order of indices and terms, the chain rule, the invariants I5, I6, I7 and I11",
             "along the whole history, every snapshot against the entries before it, and the controllers against",

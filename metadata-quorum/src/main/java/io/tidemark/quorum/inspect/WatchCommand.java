@@ -16,6 +16,7 @@ import picocli.CommandLine.Option;
 /** Shows the entries of a running cluster as they are committed. */
 @Command(
         name = "watch",
+        header = "the entries of a running cluster as they are committed",
         description = "Shows the entries of a running cluster as they are committed, until you interrupt it. If its"
                 + " controller stops, it reads from another one.",
         footer = {"", "Examples:", "  tidemark metadata watch", "  tidemark metadata watch --topic orders --json"})

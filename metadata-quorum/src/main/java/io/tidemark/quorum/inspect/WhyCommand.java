@@ -17,6 +17,7 @@ import picocli.CommandLine.Parameters;
 /** Shows the history of the cluster, a topic or a partition. */
 @Command(
         name = "why",
+        header = "what happened and why, in the whole cluster, to a topic or to a partition",
         description = "Shows what happened and why, one line for each event, and the present state: of the whole"
                 + " cluster with its controllers, of a topic, or of one partition.",
         footer = {

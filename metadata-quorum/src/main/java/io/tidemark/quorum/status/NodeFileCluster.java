@@ -6,6 +6,7 @@ import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.Endpoint;
 import io.tidemark.node.AnyDirectory;
+import io.tidemark.node.ResolvedCluster;
 import io.tidemark.quorum.ratis.QuorumAdmin;
 import io.tidemark.tls.Operator;
 import java.io.IOException;
@@ -68,6 +69,11 @@ public final class NodeFileCluster {
 
     public List<QuorumVoter> controllers() {
         return controllers;
+    }
+
+    public ResolvedCluster resolved() {
+        return ResolvedCluster.of(
+                clusterId, node.rpc(), controllers, List.copyOf(healthOfAll().values()));
     }
 
     public List<Integer> brokerIds() {

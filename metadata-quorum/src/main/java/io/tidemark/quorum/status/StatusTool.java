@@ -1,6 +1,5 @@
 package io.tidemark.quorum.status;
 
-import io.tidemark.config.QuorumRpc;
 import io.tidemark.config.QuorumVoter;
 import io.tidemark.model.Quantities;
 import io.tidemark.model.codec.Json;
@@ -13,6 +12,7 @@ import io.tidemark.node.ClusterCommand;
 import io.tidemark.node.Durations;
 import io.tidemark.node.FindingKind;
 import io.tidemark.node.NodeFacts;
+import io.tidemark.node.ResolvedCluster;
 import io.tidemark.quorum.ratis.ControllerClient;
 import io.tidemark.quorum.ratis.QuorumAdmin;
 import io.tidemark.tls.Operator;
@@ -22,7 +22,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -33,10 +32,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** Shows the status of a cluster, as its controllers report it. */
 @Command(
@@ -63,26 +59,11 @@ public final class StatusTool implements Callable<Integer> {
 
     private static final Duration LAUNCHES = Duration.ofMinutes(1);
 
-    @Option(names = "--controllers", required = true, description = "all controllers, as ID@HOST:PORT,...")
-    private String controllers;
-
-    @Option(names = "--cluster-id", required = true)
-    private String clusterId;
-
-    @Option(names = "--rpc", defaultValue = "grpc", description = "transport of the quorum, grpc or netty")
-    private String rpc;
-
     @Option(names = "--json", description = "print JSON")
     private boolean json;
 
     @Option(names = "--health", description = "only show whether the cluster is healthy, and what is wrong")
     private boolean health;
-
-    @Option(
-            names = "--nodes",
-            paramLabel = "ID@HOST:PORT,...",
-            description = "the nodes' ports for health and metrics; each is asked")
-    private String nodes;
 
     @Option(
             names = "--lost",
@@ -145,18 +126,17 @@ public final class StatusTool implements Callable<Integer> {
     @Option(names = "--partitions", paramLabel = "TOPIC", description = "show the partitions of this topic instead")
     private String topic;
 
-    @Spec
-    private CommandSpec spec;
-
+    private final ResolvedCluster cluster;
     private final PrintStream out;
 
-    StatusTool(PrintStream out) {
+    private StatusTool(ResolvedCluster cluster, PrintStream out) {
+        this.cluster = cluster;
         this.out = out;
     }
 
     /** Returns the exit status. */
-    public static int run(PrintStream out, String... arguments) {
-        return new CommandLine(new StatusTool(out))
+    public static int run(ResolvedCluster cluster, PrintStream out, String... arguments) {
+        return new CommandLine(new StatusTool(cluster, out))
                 .registerConverter(
                         Duration.class,
                         text -> Durations.timeout(text, why -> new CommandLine.TypeConversionException(why)))
@@ -189,7 +169,7 @@ public final class StatusTool implements Callable<Integer> {
             return rollOrder(askTwiceIfLate());
         }
         if (topic != null) {
-            return partitions(ClusterStatus.of(StatusProbe.ask(voters(), clusterId, transport())));
+            return partitions(ClusterStatus.of(StatusProbe.ask(cluster.controllers(), cluster.id(), cluster.rpc())));
         }
         ClusterStatus status = status();
         if (json) {
@@ -201,9 +181,9 @@ public final class StatusTool implements Callable<Integer> {
     }
 
     private ClusterStatus status() throws InterruptedException {
-        List<QuorumVoter> asked = nodes();
+        List<QuorumVoter> asked = cluster.healthPorts();
         CompletableFuture<Map<Integer, NodeFacts>> facts = CompletableFuture.supplyAsync(() -> NodeAnswer.facts(asked));
-        List<StatusProbe.Result> answers = StatusProbe.ask(voters(), clusterId, transport());
+        List<StatusProbe.Result> answers = StatusProbe.ask(cluster.controllers(), cluster.id(), cluster.rpc());
         ClusterStatus status = withDepartures(ClusterStatus.of(answers));
         return status.with(facts.join());
     }
@@ -213,14 +193,14 @@ public final class StatusTool implements Callable<Integer> {
         if (status.brokers().stream().allMatch(BrokerState::active)) {
             return status;
         }
-        List<QuorumVoter> controllers = voters();
+        List<QuorumVoter> controllers = cluster.controllers();
         int best = status.source();
         QuorumVoter asked = controllers.stream()
                 .filter(controller -> controller.id() == best)
                 .findFirst()
                 .orElseThrow();
         try (ControllerClient client =
-                new ControllerClient(asked, controllers, clusterId, transport(), SEARCH_TIMEOUT_MS)) {
+                new ControllerClient(asked, controllers, cluster.id(), cluster.rpc(), SEARCH_TIMEOUT_MS)) {
             return status.with(DepartureSearch.search(client, status.image(), SEARCH_TIMEOUT_MS));
         } catch (IOException | QueryCodec.QueryFailedException | UnreadableException e) {
             // The brokers are listed as fenced, without the time.
@@ -261,7 +241,11 @@ public final class StatusTool implements Callable<Integer> {
 
     private QuorumAdmin quorum() throws IOException {
         return new QuorumAdmin(
-                voters(), clusterId, transport(), Operator.current().identity(), StatusProbe.TIMEOUT_MS);
+                cluster.controllers(),
+                cluster.id(),
+                cluster.rpc(),
+                Operator.current().identity(),
+                StatusProbe.TIMEOUT_MS);
     }
 
     private int mayRestart() throws InterruptedException {
@@ -320,15 +304,18 @@ public final class StatusTool implements Callable<Integer> {
      * partitions that it takes over while their caches have the old one.
      */
     private boolean othersHaveSettled() {
-        List<QuorumVoter> others =
-                nodes().stream().filter(node -> !toStop.contains(node.id())).toList();
+        List<QuorumVoter> others = cluster.healthPorts().stream()
+                .filter(node -> !toStop.contains(node.id()))
+                .toList();
         return settle.isZero()
                 || NodeAnswer.facts(others).values().stream().allMatch(facts -> facts.uptimeMs() >= settle.toMillis());
     }
 
     private SafeToStop askAboutStop() throws InterruptedException {
-        List<Integer> voters =
-                voters().stream().map(QuorumVoter::id).filter(toStop::contains).toList();
+        List<Integer> voters = cluster.controllers().stream()
+                .map(QuorumVoter::id)
+                .filter(toStop::contains)
+                .toList();
         List<Integer> brokers = toStop.stream()
                 .filter(id -> !voters.contains(id) || knownBrokers.contains(id))
                 .toList();
@@ -351,7 +338,7 @@ public final class StatusTool implements Callable<Integer> {
     }
 
     private ClusterStatus look(long timeoutMs) throws InterruptedException {
-        List<QuorumVoter> asked = nodes();
+        List<QuorumVoter> asked = cluster.healthPorts();
         CompletableFuture<List<NodeAnswer>> told = CompletableFuture.supplyAsync(() -> NodeAnswer.ask(asked));
         List<StatusProbe.Result> answers = ask(timeoutMs);
         ClusterStatus status = ClusterStatus.of(answers, told.join());
@@ -368,7 +355,7 @@ public final class StatusTool implements Callable<Integer> {
 
     /** For a controller that cannot run because its directory is missing, the answer is the remedy. */
     private List<StatusProbe.Result> ask(long timeoutMs) throws InterruptedException {
-        return StatusProbe.ask(voters(), clusterId, transport(), timeoutMs).stream()
+        return StatusProbe.ask(cluster.controllers(), cluster.id(), cluster.rpc(), timeoutMs).stream()
                 .map(result -> result.answer() == null
                                 && lost.contains(result.controller().id())
                         ? new StatusProbe.Result(
@@ -386,8 +373,9 @@ public final class StatusTool implements Callable<Integer> {
         warnings.forEach(warning -> out.println("warning: " + warning));
         status.backups().lines().forEach(out::println);
         if (status.image() == null) {
-            if (nodes != null) {
-                out.println(BrokerTotals.line(nodes(), voters(), (int) StatusProbe.TIMEOUT_MS));
+            if (!cluster.healthPorts().isEmpty()) {
+                out.println(
+                        BrokerTotals.line(cluster.healthPorts(), cluster.controllers(), (int) StatusProbe.TIMEOUT_MS));
             }
             return;
         }
@@ -427,7 +415,8 @@ public final class StatusTool implements Callable<Integer> {
         if (status.image() == null) {
             return 1;
         }
-        Set<Integer> controllerIds = voters().stream().map(QuorumVoter::id).collect(Collectors.toSet());
+        Set<Integer> controllerIds =
+                cluster.controllers().stream().map(QuorumVoter::id).collect(Collectors.toSet());
         RollOrder.of(toRoll, controllerIds, status.leaderId()).forEach(out::println);
         return 0;
     }
@@ -444,29 +433,5 @@ public final class StatusTool implements Callable<Integer> {
             new StatusText(out).printPartitions(rows);
         }
         return rows.isEmpty() ? 1 : 0;
-    }
-
-    private List<QuorumVoter> nodes() {
-        return nodes == null ? List.of() : addresses("--nodes", nodes);
-    }
-
-    private List<QuorumVoter> voters() {
-        return addresses("--controllers", controllers);
-    }
-
-    private List<QuorumVoter> addresses(String option, String list) {
-        try {
-            return QuorumVoter.parseList(list);
-        } catch (IllegalArgumentException e) {
-            throw new ParameterException(spec.commandLine(), option + ": " + e.getMessage());
-        }
-    }
-
-    private QuorumRpc transport() {
-        try {
-            return QuorumRpc.valueOf(rpc.toUpperCase(Locale.ROOT));
-        } catch (IllegalArgumentException e) {
-            throw new ParameterException(spec.commandLine(), "--rpc: expected grpc or netty");
-        }
     }
 }

@@ -10,7 +10,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -25,16 +24,12 @@ class QuorumToolTest {
     private record Run(int status, String out, String err) {}
 
     private static Run run(QuorumHarness quorum, String command, String... more) {
-        List<String> words = new ArrayList<>(List.of(
-                command,
-                "--controllers",
-                quorum.voters().stream().map(Object::toString).collect(Collectors.joining(",")),
-                "--cluster-id",
-                quorum.clusterId()));
+        List<String> words = new ArrayList<>(List.of(command));
         words.addAll(List.of(more));
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         int status = QuorumTool.run(
+                quorum.resolved(),
                 new PrintStream(out, true, StandardCharsets.UTF_8),
                 new PrintStream(err, true, StandardCharsets.UTF_8),
                 words.toArray(String[]::new));

@@ -11,6 +11,7 @@ import io.tidemark.config.QuorumRpc;
 import io.tidemark.config.QuorumVoter;
 import io.tidemark.node.HttpProbe;
 import io.tidemark.node.NodeDirectory;
+import io.tidemark.node.ResolvedCluster;
 import io.tidemark.node.Uuids;
 import io.tidemark.quorum.FreePorts;
 import io.tidemark.quorum.TestNodes;
@@ -123,7 +124,8 @@ class SecuredToolsTest {
         assertThat(status(voter).answer().leaderId()).isEqualTo(101);
         ByteArrayOutputStream text = new ByteArrayOutputStream();
         PrintStream out = new PrintStream(text, true, StandardCharsets.UTF_8);
-        assertThat(QuorumTool.run(out, out, "members", "--controllers", voter.toString(), "--cluster-id", CLUSTER))
+        assertThat(QuorumTool.run(
+                        ResolvedCluster.of(CLUSTER, QuorumRpc.GRPC, List.of(voter), List.of()), out, out, "members"))
                 .isZero();
         assertThat(text.toString(StandardCharsets.UTF_8)).contains("controller 101 is active");
         assertThat(page("/warnings").body()).containsOnlyOnce("the certificate of CONTROLLER expires within 7 days");

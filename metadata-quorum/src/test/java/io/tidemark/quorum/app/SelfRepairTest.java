@@ -28,6 +28,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -154,7 +155,14 @@ class SelfRepairTest {
         ByteArrayOutputStream text = new ByteArrayOutputStream();
         PrintStream out = new PrintStream(text, true, UTF_8);
         int status = MetadataTool.run(
-                out, out, false, false, command, "--dir", folder(id).toString());
+                Optional.empty(),
+                out,
+                out,
+                false,
+                false,
+                command,
+                "--dir",
+                folder(id).toString());
         assertThat(status).as(text.toString(UTF_8)).isZero();
         return text.toString(UTF_8);
     }

@@ -6,17 +6,20 @@ import io.tidemark.model.codec.SnapshotCodec;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ConfigResource;
 import io.tidemark.model.metadata.Endpoint;
+import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumCommand.ConfigChange;
 import io.tidemark.model.metadata.QuorumCommand.ConfigEdit;
+import io.tidemark.node.ResolvedCluster;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.TimeZone;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -262,8 +265,8 @@ class InspectTest {
                 -1,
                 "another boot",
                 true,
-                1,
-                2,
+                MetadataLevel.LOWEST,
+                MetadataLevel.LATEST,
                 List.of());
         long before = log.last();
         long changed = log.run(as);
@@ -273,15 +276,15 @@ class InspectTest {
                 .contains("rack none -> cellar")
                 .contains("directories [directory-1] -> [directory-1, directory-of-another-disk]")
                 .contains("boot evidence boot -> another boot")
-                .contains("highest level 1 -> 2")
+                .contains("highest level 6 -> 7")
                 .doesNotContain("endpoints");
         assertThat(tool("diff", "--json", before, changed).out())
                 .containsPattern("\"after\":\"epoch=\\d+ \\w+ incarnation=1-1 \\[PLAINTEXT[^ ]+ rack=cellar ")
-                .contains(" boot-evidence=another boot levels=1..2\"", "\"change\":\"");
+                .contains(" boot-evidence=another boot levels=6..7\"", "\"change\":\"");
         assertThat(tool("diff", "--json", 0, changed).out())
-                .contains(" rack= directories=[directory-2] boot-evidence=boot levels=1..", " shutdown-index=-1\"");
+                .contains(" rack= directories=[directory-2] boot-evidence=boot levels=6..", " shutdown-index=-1\"");
         assertThat(tool("show", "--at", changed, "--json").out())
-                .contains("\"bootEvidence\":\"another boot\"", "\"maxLevel\":2", "\"shutdownIndex\":-1");
+                .contains("\"bootEvidence\":\"another boot\"", "\"maxLevel\":7", "\"shutdownIndex\":-1");
     }
 
     @Test
@@ -320,57 +323,56 @@ class InspectTest {
     }
 
     @Test
-    void scriptRunsTheToolAndReturnsItsStatus() throws Exception {
-        assertThat(script("--dir", folder.toString(), "why", "orders", "1"))
+    void sourceMayStandBeforeTheCommand() throws Exception {
+        assertThat(launched("--dir", folder.toString(), "why", "orders", "1"))
                 .contains("broker 2 lost: process gone; fenced by controller 101; leader 2 -> 1");
-        assertThat(script("--dir", folder.toString(), "verify"))
+        assertThat(launched("--dir", folder.toString(), "verify"))
                 .contains("sound")
                 .endsWith("status 0");
         Files.writeString(log.current().resolve("foreign"), "x");
-        assertThat(script("--dir", folder.toString(), "verify")).endsWith("status 1");
+        assertThat(launched("--dir", folder.toString(), "verify")).endsWith("status 1");
         // Output to a pipe has no colors.
-        assertThat(script("--dir", folder.toString(), "dump")).doesNotContain("\u001b");
-        assertThat(script("--dir", folder.toString(), "shwo"))
+        assertThat(launched("--dir", folder.toString(), "dump")).doesNotContain("\u001b");
+        assertThat(launched("--dir", folder.toString(), "shwo"))
                 .contains("unknown command shwo")
                 .endsWith("status 2");
     }
 
     /** Nothing listens at these addresses. */
     @Test
-    void scriptReadsTheDirectoryOfAStoppedController() throws Exception {
-        Path inventory = Files.writeString(
-                folder.resolve("three.conf"),
-                "101 controller 127.0.0.1 1 no-such-folder\n102 controller 127.0.0.1 2 " + folder
-                        + "\n1 broker 127.0.0.1 3 broker-1\n");
-        String cluster = "--inventory=" + inventory;
-        assertThat(script("show", "orders-1", "--node", "102", cluster))
+    void directoryOfAStoppedControllerIsRead() {
+        String cluster = "--inventory=three.conf";
+        assertThat(launched("show", "orders-1", "--node", "102", cluster))
                 .contains("controller 102 does not run: reading " + folder, "orders-1: leader 1")
                 .endsWith("status 0");
-        assertThat(script(cluster, "--node", "1", "show"))
+        assertThat(launched(cluster, "--node", "1", "show"))
                 .contains("node 1 is no controller")
                 .endsWith("status 2");
-        assertThat(script(cluster, "show"))
+        assertThat(launched(cluster, "show"))
                 .contains("no-such-folder is not on this machine")
                 .endsWith("status 1");
-        // Examples repeat the options that were given, and no option is one of the program behind the script.
-        assertThat(script("why", "--help", "--node", "102"))
-                .contains("tidemark metadata --node 102 why --from -5m", "--inventory FILE")
-                .doesNotContain("--rpc", "--controller=")
+        // Examples repeat the options that were given.
+        assertThat(launched("why", "--help", "--node", "102"))
+                .contains("tidemark metadata --node 102 why --from -5m", "--inventory=FILE")
+                .doesNotContain("--rpc")
                 .endsWith("status 0");
-        assertThat(script("why", "--dir", folder.toString(), "--form", "-5m"))
+        assertThat(launched("why", "--dir", folder.toString(), "--form", "-5m"))
                 .contains("did you mean --from?", "tidemark metadata --dir " + folder + " why --from -5m")
                 .endsWith("status 2");
     }
 
-    private static String script(String... arguments) throws Exception {
-        List<String> words = new ArrayList<>(List.of("bash", "../scripts/metadata-log.sh"));
-        words.addAll(List.of(arguments));
-        ProcessBuilder builder = new ProcessBuilder(words).redirectErrorStream(true);
-        builder.environment().put("TIDEMARK_CLASSPATH", System.getProperty("java.class.path"));
-        builder.environment().put("JAVA_TOOL_OPTIONS", "-Duser.timezone=UTC");
-        Process process = builder.start();
-        String out = new String(process.getInputStream().readAllBytes(), java.nio.charset.StandardCharsets.UTF_8);
-        assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
-        return out + "status " + process.exitValue();
+    private String launched(String... arguments) {
+        ResolvedCluster cluster = ResolvedCluster.parse(String.join(
+                "\n",
+                "id ",
+                "rpc grpc",
+                "inventory three.conf",
+                "controller 101@127.0.0.1:1",
+                "directory 101 no-such-folder",
+                "controller 102@127.0.0.1:2",
+                "directory 102 " + folder,
+                "broker 1@127.0.0.1:3"));
+        Tool result = Tool.in(Optional.of(cluster), new ByteArrayOutputStream(), (Object[]) arguments);
+        return result.err() + result.out() + "status " + result.status();
     }
 }

@@ -296,7 +296,7 @@ class RealQuorumLogTest {
                         String.format("%016x", digests.lastEntry().getValue()));
         assertThat(image).exists();
         assertThat(live("export", image).err()).contains("exists already");
-        assertThat(live("show", "--controller", "999").err()).contains("unknown controller 999");
+        assertThat(live("show", "--node", "999").err()).contains("unknown controller 999");
         assertThat(live("verify").out()).contains("the 3 controllers agree");
     }
 
@@ -361,7 +361,7 @@ class RealQuorumLogTest {
         int leader = quorum.leader().nodeId();
         quorum.cutAnswers(1_000, 700);
         // The image at the snapshot, with what came after it folded in by the tool.
-        assertThat(live("show", "--controller", leader).out()).contains(digest, "many-199: ");
+        assertThat(live("show", "--node", leader).out()).contains(digest, "many-199: ");
         assertThat(live("verify").out()).contains("the 3 controllers agree");
         for (StatusProbe.Result result : StatusProbe.ask(quorum.voters(), quorum.clusterId(), rpc, 30_000)) {
             assertThat(result.answer()).as("%s", result).isNotNull();

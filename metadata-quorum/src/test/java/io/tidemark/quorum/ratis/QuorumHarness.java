@@ -15,6 +15,7 @@ import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumReply;
 import io.tidemark.node.NodeDirectory;
+import io.tidemark.node.ResolvedCluster;
 import io.tidemark.node.TestWaits;
 import io.tidemark.node.Uuids;
 import io.tidemark.quorum.FreePorts;
@@ -600,5 +601,9 @@ public final class QuorumHarness implements AutoCloseable {
         return IntStream.range(firstId, firstId + count)
                 .mapToObj(id -> new QuorumVoter(id, "127.0.0.1", FreePorts.next()))
                 .toList();
+    }
+
+    public ResolvedCluster resolved() {
+        return ResolvedCluster.of(clusterId(), rpc(), voters(), List.of());
     }
 }

@@ -2,7 +2,10 @@ package io.tidemark.quorum.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.config.QuorumRpc;
+import io.tidemark.config.QuorumVoter;
 import io.tidemark.node.ProcessStart;
+import io.tidemark.node.ResolvedCluster;
 import io.tidemark.quorum.TestNodes;
 import io.tidemark.quorum.app.QuorumTool;
 import io.tidemark.tls.Operator;
@@ -98,9 +101,7 @@ class SerialisedAnswersTest {
                 "-cp",
                 System.getProperty("java.class.path"),
                 Tool.class.getName(),
-                "members",
-                "--controllers=101@" + TestNodes.HOST + ":" + controller.getPort(),
-                "--cluster-id=AAAAAAAAAAAAAAAAAAAAAA");
+                "101@" + TestNodes.HOST + ":" + controller.getPort());
         builder.command().addAll(1, options);
         Process tool = builder.redirectErrorStream(true)
                 .redirectOutput(output.toFile())
@@ -117,7 +118,9 @@ class SerialisedAnswersTest {
     static final class Tool {
         public static void main(String[] arguments) {
             ProcessStart.begin();
-            System.exit(QuorumTool.run(System.out, System.err, arguments));
+            ResolvedCluster cluster = ResolvedCluster.of(
+                    "AAAAAAAAAAAAAAAAAAAAAA", QuorumRpc.GRPC, QuorumVoter.parseList(arguments[0]), List.of());
+            System.exit(QuorumTool.run(cluster, System.out, System.err, "members"));
         }
     }
 }

@@ -10,6 +10,7 @@ import io.tidemark.node.MetricName;
 import io.tidemark.node.MetricSource;
 import io.tidemark.node.Page;
 import io.tidemark.node.Readiness;
+import io.tidemark.node.ResolvedCluster;
 import io.tidemark.node.TestWaits;
 import io.tidemark.node.Uuids;
 import io.tidemark.quorum.FreePorts;
@@ -70,14 +71,14 @@ class HealthWithoutQuorumTest {
             two.add(partition(2, 1, 0));
             ByteArrayOutputStream bytes = new ByteArrayOutputStream();
             int status = StatusTool.run(
+                    ResolvedCluster.of(
+                            Uuids.random(),
+                            QuorumRpc.GRPC,
+                            QuorumVoter.parseList("101@127.0.0.1:" + nobody),
+                            QuorumVoter.parseList("101@127.0.0.1:" + nobody + ",1@127.0.0.1:" + one.port()
+                                    + ",2@127.0.0.1:" + two.port())),
                     new PrintStream(bytes, true, StandardCharsets.UTF_8),
-                    "--health",
-                    "--controllers",
-                    "101@127.0.0.1:" + nobody,
-                    "--cluster-id",
-                    Uuids.random(),
-                    "--nodes",
-                    "101@127.0.0.1:" + nobody + ",1@127.0.0.1:" + one.port() + ",2@127.0.0.1:" + two.port());
+                    "--health");
             assertThat(status).isEqualTo(1);
             assertThat(bytes.toString(StandardCharsets.UTF_8))
                     .contains("controller 101 (")

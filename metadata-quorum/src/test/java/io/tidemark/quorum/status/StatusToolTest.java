@@ -3,7 +3,6 @@ package io.tidemark.quorum.status;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.config.HealthConfig;
-import io.tidemark.config.QuorumVoter;
 import io.tidemark.model.metadata.BackupOrder;
 import io.tidemark.model.metadata.Endpoint;
 import io.tidemark.model.metadata.MetadataLevel;
@@ -26,7 +25,6 @@ import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -179,23 +177,9 @@ class StatusToolTest {
         }
     }
 
-    @Test
-    void missingArgumentsAreAUsageError() {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        assertThat(StatusTool.run(new PrintStream(bytes, true, StandardCharsets.UTF_8), "--controllers", "x"))
-                .isEqualTo(2);
-    }
-
     private static Run run(QuorumHarness quorum, String... options) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        String controllers = quorum.voters().stream().map(QuorumVoter::toString).collect(Collectors.joining(","));
-        String[] arguments = new String[options.length + 4];
-        arguments[0] = "--controllers";
-        arguments[1] = controllers;
-        arguments[2] = "--cluster-id";
-        arguments[3] = quorum.clusterId();
-        System.arraycopy(options, 0, arguments, 4, options.length);
-        int exit = StatusTool.run(new PrintStream(bytes, true, StandardCharsets.UTF_8), arguments);
+        int exit = StatusTool.run(quorum.resolved(), new PrintStream(bytes, true, StandardCharsets.UTF_8), options);
         return new Run(exit, bytes.toString(StandardCharsets.UTF_8));
     }
 

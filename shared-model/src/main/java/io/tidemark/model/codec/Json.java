@@ -1,12 +1,16 @@
 package io.tidemark.model.codec;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import java.io.IOException;
+import java.io.StringWriter;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
-import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 
 /** Formats {@link Output} records, maps, lists, strings, numbers and booleans as JSON. */
 public final class Json {
@@ -19,32 +23,65 @@ public final class Json {
      */
     public interface Output {}
 
+    private static final JsonFactory FACTORY = new JsonFactory();
+
     private Json() {}
 
     /** @throws IllegalArgumentException if the value is or contains another type, such as a set, an enum or an id */
     public static String of(Object value) {
-        if (value instanceof Map<?, ?> map) {
-            return map.entrySet().stream()
-                    .map(entry -> quoted(String.valueOf(entry.getKey())) + ":" + of(entry.getValue()))
-                    .collect(Collectors.joining(",", "{", "}"));
+        StringWriter text = new StringWriter();
+        try (JsonGenerator json = FACTORY.createGenerator(text)) {
+            write(value, json);
+        } catch (IOException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
         }
-        if (value instanceof List<?> list) {
-            return list.stream().map(Json::of).collect(Collectors.joining(",", "[", "]"));
+        return text.toString();
+    }
+
+    private static void write(Object value, JsonGenerator json) throws IOException {
+        switch (value) {
+            case null -> json.writeNull();
+            case String text -> json.writeString(text);
+            case Number number -> json.writeNumber(number.toString());
+            case Boolean flag -> json.writeBoolean(flag);
+            case Raw raw -> json.writeRawValue(raw.json());
+            case Record record when record instanceof Output -> write(fields(record), json);
+            case Map<?, ?> map -> {
+                json.writeStartObject();
+                for (Map.Entry<?, ?> field : map.entrySet()) {
+                    json.writeFieldName(String.valueOf(field.getKey()));
+                    write(field.getValue(), json);
+                }
+                json.writeEndObject();
+            }
+            case List<?> list -> {
+                json.writeStartArray();
+                for (Object item : list) {
+                    write(item, json);
+                }
+                json.writeEndArray();
+            }
+            default ->
+                throw new IllegalArgumentException("JSON has no form for "
+                        + value.getClass().getName() + "; convert it to a string, a list or a map");
         }
-        if (value instanceof Raw raw) {
-            return raw.json();
+    }
+
+    /** Returns the whole numbers among the fields of a JSON object; none if the text is no such object. */
+    public static Map<String, Long> numbersIn(byte[] text) {
+        Map<String, Long> numbers = new LinkedHashMap<>();
+        try (JsonParser json = FACTORY.createParser(text)) {
+            json.nextToken();
+            while (json.nextToken() == JsonToken.FIELD_NAME) {
+                if (json.nextToken() == JsonToken.VALUE_NUMBER_INT) {
+                    numbers.put(json.currentName(), json.getLongValue());
+                }
+                json.skipChildren();
+            }
+            return numbers;
+        } catch (IOException noJson) {
+            return Map.of();
         }
-        if (value instanceof String text) {
-            return quoted(text);
-        }
-        if (value == null || value instanceof Number || value instanceof Boolean) {
-            return String.valueOf(value);
-        }
-        if (value instanceof Output && value instanceof Record record) {
-            return of(fields(record));
-        }
-        throw new IllegalArgumentException(
-                "JSON has no form for " + value.getClass().getName() + "; convert it to a string, a list or a map");
     }
 
     private static Map<String, Object> fields(Record record) {
@@ -60,19 +97,5 @@ public final class Json {
             }
         }
         return fields;
-    }
-
-    private static String quoted(String text) {
-        StringBuilder quoted = new StringBuilder("\"");
-        for (char c : text.toCharArray()) {
-            if (c == '"' || c == '\\') {
-                quoted.append('\\').append(c);
-            } else if (c < ' ') {
-                quoted.append("\\u").append(HexFormat.of().toHexDigits(c));
-            } else {
-                quoted.append(c);
-            }
-        }
-        return quoted.append('"').toString();
     }
 }

@@ -1,5 +1,6 @@
 package io.tidemark.model.codec;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
@@ -30,6 +31,15 @@ class JsonTest {
     void everyTypeOfJsonIsFormatted() {
         assertThat(Json.of(Map.of(7, Arrays.asList("a\"", 1L, new BigDecimal("0.5"), true, null))))
                 .isEqualTo("{\"7\":[\"a\\\"\",1,0.5,true,null]}");
+    }
+
+    @Test
+    void onlyAWholeObjectHasNumbers() {
+        assertThat(Json.numbersIn("{\"a\": 0, \"b\": {\"c\": 1}, \"d\": 7}".getBytes(UTF_8)))
+                .isEqualTo(Map.of("a", 0L, "d", 7L));
+        for (String other : List.of("", "[1]", "{\"a\":1", "\0\0\0\0\0", "{\"a\":99999999999999999999}")) {
+            assertThat(Json.numbersIn(other.getBytes(UTF_8))).as(other).isEmpty();
+        }
     }
 
     @Test

@@ -1,13 +1,13 @@
 package io.tidemark.broker.storage.directory;
 
 import io.tidemark.broker.storage.io.Disk;
+import io.tidemark.model.codec.Json;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.OptionalLong;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * The file {@code .kafka_cleanshutdown}: says that the broker with this epoch closed all logs of the directory (R7.4,
@@ -15,18 +15,18 @@ import java.util.regex.Pattern;
  */
 final class CleanShutdownFile {
     static final String NAME = ".kafka_cleanshutdown";
-    private static final Pattern VERSION = Pattern.compile("\"version\"\\s*:\\s*0\\b");
-    private static final Pattern EPOCH = Pattern.compile("\"brokerEpoch\"\\s*:\\s*(\\d{1,18})\\b");
+
+    private record Content(int version, long brokerEpoch) implements Json.Output {}
 
     private CleanShutdownFile() {}
 
     /** Empty if the file is missing or unreadable. */
     static OptionalLong read(Disk disk, Path directory) throws IOException {
         try {
-            String text = new String(disk.read(directory.resolve(NAME)), StandardCharsets.UTF_8);
-            Matcher epoch = EPOCH.matcher(text);
-            return VERSION.matcher(text).find() && epoch.find()
-                    ? OptionalLong.of(Long.parseLong(epoch.group(1)))
+            Map<String, Long> fields = Json.numbersIn(disk.read(directory.resolve(NAME)));
+            long epoch = fields.getOrDefault("brokerEpoch", -1L);
+            return fields.getOrDefault("version", -1L) == 0 && epoch >= 0
+                    ? OptionalLong.of(epoch)
                     : OptionalLong.empty();
         } catch (NoSuchFileException e) {
             return OptionalLong.empty();
@@ -35,7 +35,7 @@ final class CleanShutdownFile {
 
     /** Durable on return. */
     static void write(Disk disk, Path directory, long brokerEpoch) throws IOException {
-        String text = "{\"version\":0,\"brokerEpoch\":" + brokerEpoch + "}";
+        String text = Json.of(new Content(0, brokerEpoch));
         disk.replace(directory.resolve(NAME), text.getBytes(StandardCharsets.UTF_8));
     }
 

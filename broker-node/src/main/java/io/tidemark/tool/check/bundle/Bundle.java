@@ -8,6 +8,7 @@ import io.tidemark.common.json.Mappers;
 import io.tidemark.model.LatencySummary;
 import io.tidemark.model.codec.Json;
 import io.tidemark.node.NodeFacts;
+import io.tidemark.node.ResolvedCluster;
 import io.tidemark.node.Threads;
 import io.tidemark.node.Versions;
 import io.tidemark.node.check.CheckPages;
@@ -233,21 +234,14 @@ public final class Bundle {
         if (target.clusterId().isEmpty()) {
             throw new IOException("the cluster is not formatted");
         }
-        List<String> words = new ArrayList<>(List.of(options));
-        words.addAll(List.of(
-                "--controllers=" + joined(target.controllers()),
-                "--cluster-id=" + target.clusterId(),
-                "--rpc=" + target.rpc().name()));
-        if (!target.healthPorts().isEmpty()) {
-            words.add("--nodes=" + joined(target.healthPorts().values()));
-        }
+        ResolvedCluster cluster = ResolvedCluster.of(
+                target.clusterId(),
+                target.rpc(),
+                target.controllers(),
+                List.copyOf(target.healthPorts().values()));
         ByteArrayOutputStream text = new ByteArrayOutputStream();
-        StatusTool.run(new PrintStream(text, true, UTF_8), words.toArray(String[]::new));
+        StatusTool.run(cluster, new PrintStream(text, true, UTF_8), options);
         return text.toString(UTF_8);
-    }
-
-    private static String joined(Collection<?> items) {
-        return items.stream().map(String::valueOf).collect(Collectors.joining(","));
     }
 
     private void addChecks(Archive archive) throws IOException, InterruptedException {

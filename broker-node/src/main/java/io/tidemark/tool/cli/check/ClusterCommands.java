@@ -3,8 +3,9 @@ package io.tidemark.tool.cli.check;
 import io.tidemark.config.ConfigReader;
 import io.tidemark.config.HealthConfig;
 import io.tidemark.config.NodeConfig;
-import io.tidemark.config.QuorumRpc;
 import io.tidemark.config.QuorumVoter;
+import io.tidemark.node.InventoryFacts;
+import io.tidemark.node.ResolvedCluster;
 import io.tidemark.quorum.status.NodeFileCluster;
 import io.tidemark.tls.Operator;
 import io.tidemark.tool.check.survey.StandIns;
@@ -14,7 +15,6 @@ import io.tidemark.tool.cli.common.Inventory;
 import io.tidemark.tool.cli.common.Terminal;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -25,7 +25,7 @@ import picocli.CommandLine.ScopeType;
 
 /**
  * Groups the subcommands of {@code tidemark cluster} that are written in Java, and finds their cluster. The script of the
- * inventory passes the hidden options, and has the help for its users.
+ * inventory has the help for its users.
  */
 @Command(
         name = "cluster",
@@ -39,43 +39,21 @@ public final class ClusterCommands {
             description = "the file of a running node on this machine")
     private Path file;
 
-    @Option(names = "--script", hidden = true, scope = ScopeType.INHERIT)
-    private List<String> script = new ArrayList<>();
-
-    @Option(names = "--controllers", hidden = true, scope = ScopeType.INHERIT)
-    private String controllers;
-
-    @Option(names = "--cluster-id", hidden = true, scope = ScopeType.INHERIT)
-    private String clusterId;
-
-    @Option(names = "--rpc", hidden = true, scope = ScopeType.INHERIT)
-    private String rpc;
-
-    @Option(names = "--health-ports", hidden = true, scope = ScopeType.INHERIT)
-    private String healthPorts;
-
     Target target(Terminal terminal) throws IOException, InterruptedException {
-        if (file == null && script.isEmpty()) {
-            throw Failure.ofUsage("name the file of a node with --node-file");
+        if (file != null) {
+            return ofNodeFile(terminal);
         }
-        return file == null ? ofInventory() : ofNodeFile(terminal);
-    }
-
-    private Target ofInventory() throws IOException {
+        ResolvedCluster cluster = ResolvedCluster.ofProcess()
+                .orElseThrow(() -> Failure.ofUsage("name the file of a node with --node-file"));
+        cluster.noteUnasked(terminal.err());
+        InventoryFacts inventory = cluster.inventory().orElseThrow();
         Map<Integer, Target.State> states = new TreeMap<>();
-        Inventory.states(script)
+        Inventory.states(inventory)
                 .forEach((id, state) -> states.put(id, Target.State.valueOf(state.toUpperCase(Locale.ROOT))));
         Map<Integer, QuorumVoter> ports = new TreeMap<>();
-        if (!healthPorts.isEmpty()) {
-            QuorumVoter.parseList(healthPorts).forEach(port -> ports.put(port.id(), port));
-        }
+        cluster.healthPorts().forEach(port -> ports.put(port.id(), port));
         return new Target(
-                QuorumVoter.parseList(controllers),
-                clusterId,
-                QuorumRpc.valueOf(rpc.toUpperCase(Locale.ROOT)),
-                states,
-                ports,
-                new StandIns(script));
+                cluster.controllers(), cluster.id(), cluster.rpc(), states, ports, new StandIns(inventory.script()));
     }
 
     /** Controllers register no health port. They are taken to choose theirs as the node of the file does. */

@@ -1,12 +1,12 @@
 package io.tidemark.tool.cli.common;
 
-import com.google.common.base.Strings;
 import com.google.common.base.Throwables;
 import io.tidemark.config.HostPort;
 import io.tidemark.config.SavedText;
+import io.tidemark.node.InventoryFacts;
+import io.tidemark.node.ResolvedCluster;
 import io.tidemark.node.UserNames;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -51,7 +51,7 @@ public abstract class ClientCommand implements Callable<Integer> {
             description = "one such property")
     private List<String> properties = new ArrayList<>();
 
-    // The launcher reads these two, and passes what it finds in the variables TIDEMARK_FOUND_*.
+    // The launcher reads these two, and passes what it finds as a ResolvedCluster.
     @Option(
             names = "--inventory",
             paramLabel = "FILE",
@@ -81,6 +81,9 @@ public abstract class ClientCommand implements Callable<Integer> {
     /** The bootstrap servers that were chosen, with commas. */
     private String servers;
 
+    /** Null if the launcher has found no inventory. */
+    private ResolvedCluster listed;
+
     /** Throws {@link Failure#ofUsage} if the arguments cannot work on any cluster. */
     protected void checkUsage() {}
 
@@ -98,13 +101,17 @@ public abstract class ClientCommand implements Callable<Integer> {
             throw Failure.ofUsage("--timeout needs 1 to 86400 seconds");
         }
         checkUsage();
+        String resolved = terminal.variable(ResolvedCluster.VARIABLE);
+        listed = resolved == null ? null : ResolvedCluster.parse(resolved);
         try (Cluster cluster = Cluster.connect(settings(), "with -b HOST:PORT", timeout, terminal)) {
             run(cluster);
         } catch (RuntimeException e) {
             boolean ofAdmin = file == null
                     && terminal.variable("TIDEMARK_COMMAND_CONFIG") == null
-                    && Strings.nullToEmpty(terminal.variable("TIDEMARK_FOUND_LOGIN"))
-                            .endsWith("/admin.properties");
+                    && listed != null
+                    && facts().login()
+                            .filter(login -> login.endsWith("admin.properties"))
+                            .isPresent();
             if (ofAdmin
                     && Throwables.getCausalChain(e).stream().anyMatch(SaslAuthenticationException.class::isInstance)) {
                 throw new Failure("the brokers refuse the login. " + UserNames.adminRemedy());
@@ -129,12 +136,15 @@ public abstract class ClientCommand implements Callable<Integer> {
         } else if (inventory == null && data == null && settings.containsKey(Cluster.SERVERS)) {
             servers = settings.get(Cluster.SERVERS);
             source = Cluster.SERVERS;
-        } else if (terminal.variable("TIDEMARK_FOUND_BOOTSTRAP") != null) {
-            servers = terminal.variable("TIDEMARK_FOUND_BOOTSTRAP");
-            source = "inventory " + terminal.variable("TIDEMARK_FOUND_INVENTORY");
+        } else if (listed != null) {
+            if (listed.brokers().isEmpty()) {
+                throw new Failure("the inventory " + facts().file() + " lists no broker");
+            }
+            servers = listed.bootstrap();
+            source = "inventory " + facts().file();
             // The administrator's password goes to no other cluster than its own.
-            Map<String, String> found =
-                    new HashMap<>(read(login == null ? terminal.variable("TIDEMARK_FOUND_LOGIN") : null));
+            Map<String, String> found = new HashMap<>(
+                    read(login == null ? facts().login().map(Path::toString).orElse(null) : null));
             if (found.containsKey("ssl.keystore.location")) {
                 if (settings.keySet().stream().anyMatch(key -> key.matches("sasl\\..*|security\\.protocol"))) {
                     // The user names a login of its own, which the operator's certificate must not replace.
@@ -158,19 +168,14 @@ public abstract class ClientCommand implements Callable<Integer> {
      * Returns the inventory that the launcher has found, if it describes this cluster. The client's properties can name
      * another cluster, and a command for that one must not stop this inventory's nodes.
      */
-    protected Optional<Inventory> inventory(Cluster cluster) throws IOException {
-        String listed = terminal.variable("TIDEMARK_FOUND_BOOTSTRAP");
-        if (listed == null || !isListed(cluster, Reachability.parse(listed))) {
-            return Optional.empty();
-        }
-        List<String> script = new ArrayList<>(List.of(terminal.variable("TIDEMARK_FOUND_SCRIPT")));
-        if (inventory != null) {
-            script.addAll(List.of("--inventory", inventory));
-        }
-        if (data != null) {
-            script.addAll(List.of("--data", data));
-        }
-        return Optional.of(new Inventory(Path.of(terminal.variable("TIDEMARK_FOUND_INVENTORY")), script, terminal));
+    protected Optional<Inventory> inventory(Cluster cluster) {
+        return listed != null && isListed(cluster, Reachability.parse(listed.bootstrap()))
+                ? Optional.of(new Inventory(facts(), terminal))
+                : Optional.empty();
+    }
+
+    private InventoryFacts facts() {
+        return listed.inventory().orElseThrow();
     }
 
     /**
@@ -178,15 +183,14 @@ public abstract class ClientCommand implements Callable<Integer> {
      * listener; then the cluster id and a host must match, because a copy of the cluster elsewhere can have the same
      * id.
      */
-    private boolean isListed(Cluster cluster, List<HostPort> brokers) throws IOException {
+    private boolean isListed(Cluster cluster, List<HostPort> brokers) {
         if (!Collections.disjoint(brokers, Reachability.parse(servers))) {
             return true;
         }
-        Path id = Path.of(terminal.variable("TIDEMARK_FOUND_DATA"), "cluster.id");
+
         List<String> hosts = brokers.stream().map(HostPort::host).toList();
         DescribeClusterResult reached = cluster.admin.describeCluster();
-        return Files.isReadable(id)
-                && Files.readString(id).strip().equals(cluster.await(reached.clusterId()))
+        return listed.id().equals(cluster.await(reached.clusterId()))
                 && cluster.await(reached.nodes()).stream().anyMatch(node -> hosts.contains(node.host()));
     }
 

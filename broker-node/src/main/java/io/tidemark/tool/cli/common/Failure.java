@@ -1,6 +1,6 @@
 package io.tidemark.tool.cli.common;
 
-import io.tidemark.config.KnownKeys;
+import io.tidemark.config.Typos;
 import java.nio.file.FileSystemException;
 import java.util.Collection;
 import java.util.Comparator;
@@ -44,8 +44,8 @@ public final class Failure extends RuntimeException {
     public static Failure unknown(String kind, String name, Collection<String> existing) {
         Optional<String> similar = existing.stream()
                 .filter(other -> Math.abs(other.length() - name.length()) <= 2
-                        && KnownKeys.distance(name, other) <= Math.min(2, name.length() / 2))
-                .min(Comparator.comparingInt(other -> KnownKeys.distance(name, other)));
+                        && Typos.distance(name, other) <= Math.min(2, name.length() / 2))
+                .min(Comparator.comparingInt(other -> Typos.distance(name, other)));
         return new Failure("the " + kind + " " + name + " does not exist; "
                 + similar.map(other -> "did you mean " + other + "?")
                         .orElse("'tidemark " + kind + " list' shows those that do"));

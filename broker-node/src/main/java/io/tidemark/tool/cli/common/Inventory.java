@@ -1,18 +1,12 @@
 package io.tidemark.tool.cli.common;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.io.ByteArrayOutputStream;
+import io.tidemark.node.InventoryFacts;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -20,42 +14,44 @@ import java.util.stream.Stream;
 
 /**
  * The file that lists the nodes of a cluster, for commands that act on a node's process. A command gets it from
- * {@link ClientCommand#inventory}. Only the script behind {@code tidemark cluster} parses inventories and knows about
- * processes, ssh and systemd, so this class runs that script. All calls block.
- *
- * @param script the path of the script, followed by the options that name the cluster
+ * {@link ClientCommand#inventory}. All calls block.
  */
-public record Inventory(Path file, List<String> script, Terminal terminal) {
+public record Inventory(InventoryFacts facts, Terminal terminal) {
+    public Path file() {
+        return facts.file();
+    }
     /** A broker of the inventory. It does not count as running if its machine is unreachable. */
     public record Broker(int id, boolean running) {}
 
     /** Returns the broker with this id, if the inventory lists it. */
     public Optional<Broker> broker(int id) throws IOException {
-        return nodes(script)
+        return nodes(facts)
                 .filter(node -> node[0].equals(String.valueOf(id)) && node[1].equals("broker"))
                 .map(node -> new Broker(id, !node[3].equals("stopped") && !node[3].equals("unreachable")))
                 .findFirst();
     }
 
     /** Returns the state of each node's process: running, paused, stopped or unreachable. */
-    public static Map<Integer, String> states(List<String> script) throws IOException {
-        return nodes(script).collect(Collectors.toMap(node -> Integer.valueOf(node[0]), node -> node[3]));
+    public static Map<Integer, String> states(InventoryFacts facts) throws IOException {
+        return nodes(facts).collect(Collectors.toMap(node -> Integer.valueOf(node[0]), node -> node[3]));
     }
 
     /** Returns the id, role, host, state and rack of each node. */
-    private static Stream<String[]> nodes(List<String> script) throws IOException {
-        ByteArrayOutputStream nodes = new ByteArrayOutputStream();
-        run(script, nodes, "nodes");
-        return nodes.toString(UTF_8).lines().map(line -> line.split(" ", -1));
+    private static Stream<String[]> nodes(InventoryFacts facts) throws IOException {
+        return facts.ask("nodes").stream().map(line -> line.split(" ", -1));
     }
 
     /** Stops the broker, and fails if that is not safe. The script reports on the standard error stream. */
     public void stop(Broker broker) throws IOException {
-        run(script, terminal.err(), "stop", String.valueOf(broker.id()));
+        int status = facts.run(terminal.err(), "stop", String.valueOf(broker.id()));
+        if (status != 0) {
+            throw Failure.ofScript(status);
+        }
     }
 
     /** Turns the broker's line into a comment, and keeps all other bytes of the file. */
     public void markRetired(Broker broker) throws IOException {
+        Path file = file();
         if (!Files.isWritable(file)) {
             throw new Failure(file + " is read-only; delete the line of broker " + broker.id() + " from it");
         }
@@ -64,21 +60,5 @@ public record Inventory(Path file, List<String> script, Terminal terminal) {
         String marked = Files.readString(file, ISO_8859_1).replaceAll(beforeId, "$0# retired: ");
         // Writing in place keeps links and permissions. The text only grows, so the file is not truncated first.
         Files.writeString(file, marked, ISO_8859_1, StandardOpenOption.WRITE);
-    }
-
-    private static void run(List<String> script, OutputStream output, String... arguments) throws IOException {
-        List<String> words = new ArrayList<>(script);
-        words.addAll(List.of(arguments));
-        ProcessBuilder builder = new ProcessBuilder(words).inheritIO().redirectOutput(Redirect.PIPE);
-        // The command has already printed the line that names the cluster.
-        builder.environment().put("TIDEMARK_NAMED", "yes");
-        Process process = builder.start();
-        try (InputStream printed = process.getInputStream()) {
-            printed.transferTo(output);
-        }
-        int status = process.onExit().join().exitValue();
-        if (status != 0) {
-            throw Failure.ofScript(status);
-        }
     }
 }

@@ -6,10 +6,9 @@ import io.tidemark.tool.cli.common.Terminal;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -20,17 +19,8 @@ import picocli.CommandLine.Spec;
  */
 @Command(name = "hold", hidden = true)
 public final class HoldCluster implements Callable<Integer> {
-    @Option(names = "--machine", required = true)
-    private Map<String, String> machines;
-
-    @Option(names = "--from", required = true)
-    private String machine;
-
-    @Option(names = "--process", required = true)
-    private String process;
-
-    @Option(names = "--command", required = true)
-    private String command;
+    @Mixin
+    private HoldOptions options;
 
     @Option(names = "--any-machines", description = "needs no majority of the machines")
     private boolean anyMachines;
@@ -41,10 +31,9 @@ public final class HoldCluster implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         Terminal terminal = Terminal.of(spec);
-        Holder holder =
-                new Holder(System.currentTimeMillis(), System.getProperty("user.name"), machine, process, command);
+
         BufferedReader questions = new BufferedReader(new InputStreamReader(terminal.in(), UTF_8));
-        try (ClusterHold hold = new ClusterHold(new TreeMap<>(machines), holder, ClusterHold.LEASE)) {
+        try (ClusterHold hold = options.open()) {
             hold.take();
             if (!anyMachines) {
                 hold.requireMajority();

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -46,7 +47,8 @@ class CompactedReplicasTest {
         }
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         PrintStream out = new PrintStream(bytes, true, StandardCharsets.UTF_8);
-        return LogTool.run(out, out, words.toArray(String[]::new)) + " " + bytes.toString(StandardCharsets.UTF_8);
+        return LogTool.run(Optional.empty(), out, out, words.toArray(String[]::new)) + " "
+                + bytes.toString(StandardCharsets.UTF_8);
     }
 
     @Test

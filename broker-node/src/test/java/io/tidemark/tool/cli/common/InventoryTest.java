@@ -2,10 +2,13 @@ package io.tidemark.tool.cli.common;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.ImmutableListMultimap;
+import io.tidemark.node.InventoryFacts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,7 +30,10 @@ class InventoryTest {
         Path file = Files.writeString(folder.resolve("real.conf"), text.replace("@", ""));
         Path link = Files.createSymbolicLink(folder.resolve("link.conf"), file);
 
-        new Inventory(link, List.of(), null).markRetired(new Inventory.Broker(1, false));
+        new Inventory(
+                        new InventoryFacts(link, List.of(), Optional.empty(), List.of(), ImmutableListMultimap.of()),
+                        null)
+                .markRetired(new Inventory.Broker(1, false));
 
         assertThat(Files.readString(file)).isEqualTo(text.replace("@", "# retired: "));
     }

@@ -389,7 +389,8 @@ class MirrorCommandsTest {
                         .err())
                 .contains("these names exist here");
         Path windows = Files.writeString(root.resolve("windows"), "a=b", StandardCharsets.UTF_16);
-        assertThat(west.run(1, "mirror start none --from", windows).err()).contains(windows + ": it is in UTF-16");
+        assertThat(west.run(1, "mirror start none --from", windows).err())
+                .contains(windows.toString(), "save it as UTF-8");
         Files.writeString(windows, "ssl.truststore.location=C:\\users");
         assertThat(west.run(1, "mirror start none --from", windows).err()).contains(windows + ": a backslash");
         assertThat(west.run(0, "mirror start none --topics inp.* --dry-run --from", eastFile)
