@@ -235,7 +235,7 @@ groups:
         annotations:
           summary: >-
             The last backup of {{ $labels.job }} is incomplete.
-            See docs/operating/troubleshooting.md#a-backup-has-failed
+            See docs/operating/troubleshooting-copies.md#a-backup-has-failed
           description: "Mend the cause that tidemark backup create printed, and back up again."
 
       - alert: TidemarkMirrorBehind
@@ -247,7 +247,7 @@ groups:
         annotations:
           summary: >-
             The mirror {{ $labels.mirror }} of {{ $labels.job }} does not keep up with its source.
-            See docs/operating/troubleshooting.md#a-mirror-has-stopped
+            See docs/operating/troubleshooting-copies.md#a-mirror-has-stopped
           description: "tidemark mirror status names the cause."
 
       - alert: TidemarkTierStuck

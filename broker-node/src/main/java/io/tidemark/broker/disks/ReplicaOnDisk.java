@@ -7,7 +7,7 @@ import io.tidemark.broker.partition.PartitionHost;
 import io.tidemark.broker.partition.loop.PartitionLoop;
 import io.tidemark.broker.partition.loop.Partitions;
 import io.tidemark.model.PartitionId;
-import io.tidemark.model.metadata.SeatReport;
+import io.tidemark.model.metadata.ReplicaReport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +26,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * @param inSync the offsets and leader epochs of its log if it is movable and in the ISR; else null
  */
 record ReplicaOnDisk(
-        String directory, String target, boolean renaming, boolean movable, long bytes, SeatReport inSync) {
+        String directory, String target, boolean renaming, boolean movable, long bytes, ReplicaReport inSync) {
     static ReplicaOnDisk of(int broker, PartitionHost host) {
         LogMove move = host.move();
         Replica replica = host.replica();
@@ -38,7 +38,7 @@ record ReplicaOnDisk(
                 sound,
                 host.sizeInBytes(),
                 sound && host.state().isr().contains(broker)
-                        ? new SeatReport(broker, host.id(), replica.logStart(), replica.logEnd(), replica.epochs())
+                        ? new ReplicaReport(broker, host.id(), replica.logStart(), replica.logEnd(), replica.epochs())
                         : null);
     }
 

@@ -48,8 +48,8 @@ record Acknowledged(Set<EpochAndOffset> records) {
     void checkInTime(Brokers.Face follower, Brokers.Cut cut) {
         for (EpochAndOffset record : cut.truncated()) {
             if (records.contains(record)) {
-                throw new Breach("B26: broker " + follower.id() + " has a proven seat and truncates " + words(record)
-                        + ", which was acknowledged");
+                throw new Breach("B26: broker " + follower.id() + " is a proven member of the ELR and truncates "
+                        + words(record) + ", which was acknowledged");
             }
         }
     }

@@ -26,7 +26,7 @@ import java.util.Map;
  *   W     times that a leader finds any replica slow, itself included
  *   U     outages: all running brokers crash at the same moment
  *   walks number of random paths to follow ({@link Walks}); 0 for every order of events
- *   fsync 1 if only synced records count: a power loss then takes only the others, and the broker keeps its seat
+ *   fsync 1 if only synced records count: a power loss then takes only the others, and the broker stays eligible
  *   copy  1 if a tool fills the topic from {@link Source}; 2 if it may also make it writable, at any moment
  *   mirror 1 if that copy is a mirror, and a forced switch makes it writable
  *   E     offset up to which the tool copies, at most 4

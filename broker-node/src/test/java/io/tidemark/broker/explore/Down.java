@@ -4,7 +4,7 @@ import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.QuorumCommand.DirectoryState;
 import io.tidemark.model.metadata.QuorumCommand.RegisterBroker;
-import io.tidemark.model.metadata.SeatReport;
+import io.tidemark.model.metadata.ReplicaReport;
 import java.util.List;
 
 /**
@@ -41,7 +41,7 @@ record Down(int id, long epoch, RecordLog log, long mark, Evidence evidence, boo
                 "after-" + registered.epoch(),
                 evidence == Evidence.STOPPED ? epoch : -1,
                 evidence == Evidence.NONE ? "boot-after-" + epoch : registered.bootEvidence(),
-                List.of(new SeatReport(id, partition, 0, log.end(), log.epochs())),
+                List.of(new ReplicaReport(id, partition, 0, log.end(), log.epochs())),
                 new DirectoryState(epoch, doubted ? List.of(Images.LOG) : List.of()));
     }
 }

@@ -21,7 +21,7 @@ import io.tidemark.model.metadata.QuorumCommand.BrokerRef;
 import io.tidemark.model.metadata.QuorumCommand.ConfigEdit;
 import io.tidemark.model.metadata.QuorumCommand.DirectoryState;
 import io.tidemark.model.metadata.QuorumReply;
-import io.tidemark.model.metadata.SeatReport;
+import io.tidemark.model.metadata.ReplicaReport;
 import io.tidemark.model.metadata.TopicState;
 import io.tidemark.quorum.core.Controller;
 import io.tidemark.quorum.core.ControllerSettings;
@@ -156,7 +156,7 @@ final class Images {
             String incarnation,
             long previousEpoch,
             String bootEvidence,
-            List<SeatReport> reports,
+            List<ReplicaReport> reports,
             DirectoryState directory) {
         return new QuorumCommand.RegisterBroker(
                 CLUSTER,

@@ -41,7 +41,7 @@ final class Invariants {
                 if (partition.isr().contains(id)) {
                     require(missing, "I4: broker " + id + " is in the ISR");
                 } else if (partition.elr().contains(id) && !partition.waitsForFloor(id)) {
-                    require(missing, "I4: broker " + id + " has a proven seat in the ELR");
+                    require(missing, "I4: broker " + id + " is a proven member of the ELR");
                 }
             }
         }

@@ -32,7 +32,7 @@ import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.Floor;
 import io.tidemark.model.metadata.MoveReason;
 import io.tidemark.model.metadata.PartitionState;
-import io.tidemark.model.metadata.Placing;
+import io.tidemark.model.metadata.PlacementChoice;
 import io.tidemark.model.metadata.ThrottledReplicas;
 import io.tidemark.model.metadata.UnsetTimes;
 import java.io.IOException;
@@ -268,7 +268,7 @@ class LogMoveTest {
                         Floor.NONE,
                         List.of(),
                         minIsr)
-                .withPlacing(Placing.GROWING);
+                .withPlacing(PlacementChoice.GROWING);
         host.metadata(
                 new ReplicaEvent.MetadataChanged(
                         growing, Map.of(1, new BrokerView(1, 1, true), 2, new BrokerView(2, 2, true)), 2),

@@ -19,7 +19,7 @@ import io.tidemark.model.metadata.LocalChanges;
 import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.QuorumCommand;
-import io.tidemark.model.metadata.SeatReport;
+import io.tidemark.model.metadata.ReplicaReport;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -40,7 +40,7 @@ final class BrokerProcess {
     private final long previousEpoch;
     private final boolean nothingLost;
     private final List<QuorumCommand.LogRef> doubted;
-    private final List<SeatReport> reports = new ArrayList<>();
+    private final List<ReplicaReport> reports = new ArrayList<>();
     private final Map<Integer, Copy> copies = new TreeMap<>();
     private final LeaderLease lease;
     private final ReplicaSettings settings;

@@ -12,7 +12,7 @@ import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumReply;
-import io.tidemark.model.metadata.SeatReport;
+import io.tidemark.model.metadata.ReplicaReport;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -214,7 +214,7 @@ final class QuorumVerbs {
     void report(Command command) {
         BrokerProcess process = cluster.process(command.broker(0));
         Copy copy = process.copy(command.integer("p", 0));
-        SeatReport log = OpenedLog.report(copy.log(), process.id(), partition(command))
+        ReplicaReport log = OpenedLog.report(copy.log(), process.id(), partition(command))
                 .asOutsider(copy.replica().knownCommitted());
         decide(new QuorumCommand.ReportLogs(
                 process.id(),

@@ -10,7 +10,7 @@ import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.MetadataEntry;
 import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.PartitionState;
-import io.tidemark.model.metadata.Placing;
+import io.tidemark.model.metadata.PlacementChoice;
 import java.util.Optional;
 import org.apache.kafka.common.requests.FetchResponse;
 
@@ -56,7 +56,7 @@ final class CareChecks {
     }
 
     private void changed(PartitionState old, PartitionState state, String kind) {
-        Placing placing = state.placing();
+        PlacementChoice placing = state.placing();
         boolean byBalancer = kind.equals("MoveReplicas");
         boolean ends = old.placing().moving() && !state.reassigning() && !kind.equals("AlterReassignments");
         require(
@@ -80,13 +80,14 @@ final class CareChecks {
                 !(ends && chosen) || state.replicas().containsAll(old.isr()) || !state.underMinIsr(),
                 "the min ISR holds",
                 state);
-        // Only the balancer, an unregistration or a doubt about its log takes the seat of the leaving replica.
+        // Only the balancer, an unregistration or a doubt about its log takes the ELR membership of the leaving
+        // replica.
         require(
                 !(ends && kind.equals("FenceBrokers"))
                         || !state.underMinIsr()
                         || state.replicas().containsAll(old.isr())
                                 && state.replicas().containsAll(old.elr()),
-                "a fenced source keeps its seat",
+                "a fenced source stays eligible",
                 state);
         if (ends) {
             seen.add(

@@ -356,6 +356,6 @@ final class Checks implements Controllers.Observer {
                 .filter(member -> member != state.leader() && !replicas.lossy(member))
                 .forEach(history::joined);
         restores.committed(state, replicas::lossy);
-        replicas.seats(state);
+        replicas.eligible(state);
     }
 }

@@ -50,12 +50,15 @@ final class FaultAtlas {
                 if (!state.replicas().contains(broker) || topic.name().equals(TransactionalWork.SINGLE)) {
                     continue;
                 }
-                Set<Integer> seats = new HashSet<>(state.isr());
-                state.elr().stream().filter(seat -> !state.waitsForFloor(seat)).forEach(seats::add);
-                seats.remove(broker);
-                seats.removeAll(suspects.keySet());
-                seats.removeIf(seat -> sim.hasDisks() && DiskFaults.unrest(sim.machine(seat), image, false) != null);
-                if (seats.isEmpty()) {
+                Set<Integer> eligible = new HashSet<>(state.isr());
+                state.elr().stream()
+                        .filter(member -> !state.waitsForFloor(member))
+                        .forEach(eligible::add);
+                eligible.remove(broker);
+                eligible.removeAll(suspects.keySet());
+                eligible.removeIf(
+                        member -> sim.hasDisks() && DiskFaults.unrest(sim.machine(member), image, false) != null);
+                if (eligible.isEmpty()) {
                     return false;
                 }
             }

@@ -307,9 +307,9 @@ final class PartitionHistory {
 
     /** Returns the offset up to which the broker's current log is known to record deletions. */
     long deletedAt(int broker) {
-        boolean seated =
+        boolean wasMember =
                 state != null && (state.isr().contains(broker) || state.elr().contains(broker));
-        return seated ? Math.min(deletedTo, olderCopies.getOrDefault(broker, Long.MAX_VALUE)) : 0;
+        return wasMember ? Math.min(deletedTo, olderCopies.getOrDefault(broker, Long.MAX_VALUE)) : 0;
     }
 
     /**

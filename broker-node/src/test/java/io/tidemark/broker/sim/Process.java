@@ -44,7 +44,7 @@ import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumQuery;
 import io.tidemark.model.metadata.QuorumReply;
-import io.tidemark.model.metadata.SeatReport;
+import io.tidemark.model.metadata.ReplicaReport;
 import io.tidemark.model.metadata.UnsetTimes;
 import io.tidemark.node.ClusterClock;
 import java.io.IOException;
@@ -116,7 +116,7 @@ public final class Process {
     private List<OpenedLog> recovered;
     private long previousEpoch;
     private boolean nothingLost;
-    private List<SeatReport> reports = List.of();
+    private List<ReplicaReport> reports = List.of();
 
     private boolean alive = true;
     private final List<Runnable> atExit = new ArrayList<>();

@@ -617,7 +617,7 @@ final class ReplicaChecks {
             }
         }
         if (history.state() != null) {
-            seats(history.state());
+            eligible(history.state());
         }
     }
 
@@ -625,7 +625,7 @@ final class ReplicaChecks {
      * I4, I10: members of the ISR and ELR have everything that was exposed, unless they have lost data since they
      * joined.
      */
-    void seats(PartitionState state) {
+    void eligible(PartitionState state) {
         PartitionHistory history = checks.history(state.id());
         PartitionHistory.Batch last = history.lastExposed();
         if (last == null
@@ -636,9 +636,9 @@ final class ReplicaChecks {
             return;
         }
         for (int member : state.replicas()) {
-            boolean seated = state.isr().contains(member) || state.elr().contains(member);
+            boolean wasMember = state.isr().contains(member) || state.elr().contains(member);
             // An ELR member that waits for the floor is not known to have all records (B1).
-            if (!seated
+            if (!wasMember
                     || state.waitsForFloor(member)
                     || lossy(member)
                     || checks.restores().mayLack(member, state.id())) {

@@ -55,7 +55,7 @@ final class SiteChecks {
         if (required != state.racks().required()) {
             throw new Violation("RK6", state + " requires " + state.racks().required() + " racks, not " + required);
         }
-        // Only the victim's rack can have lost data, and with it its seats.
+        // Only the victim's rack can have lost data, and with it its ELR memberships.
         Set<String> holding = racksOf(state.isr());
         holding.addAll(racksOf(state.eligible()));
         holding.add(sim.sites().rackOfVictim());
@@ -63,13 +63,13 @@ final class SiteChecks {
             throw new Violation("RK1", "the members of " + state + " are in too few racks: " + state.racks());
         }
         if (spanned < required && state.hasLeader() && !state.elr().isEmpty()) {
-            sim.checks().care.seen.add("only seats are in the other site");
+            sim.checks().care.seen.add("only members of the ELR are in the other site");
         }
         belowFloor(state.id());
         return spanned < required;
     }
 
-    /** B1: seats are judged by the floor, so nothing above it may be exposed. */
+    /** B1: ELR memberships are judged by the floor, so nothing above it may be exposed. */
     void belowFloor(PartitionId id) {
         PartitionState state = sim.sites().areWanted() ? sim.checks().newest().partition(id) : null;
         PartitionHistory.Batch last = sim.checks().history(id).lastExposed();

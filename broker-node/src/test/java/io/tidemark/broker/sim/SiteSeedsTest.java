@@ -26,6 +26,10 @@ class SiteSeedsTest {
             }
         }
         assertThat(seen)
-                .contains("a waiver", "a waiver ends", "only seats are in the other site", "progress without one site");
+                .contains(
+                        "a waiver",
+                        "a waiver ends",
+                        "only members of the ELR are in the other site",
+                        "progress without one site");
     }
 }

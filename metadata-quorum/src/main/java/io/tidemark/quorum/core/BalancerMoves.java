@@ -6,7 +6,7 @@ import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.MoveReason;
 import io.tidemark.model.metadata.PartitionState;
-import io.tidemark.model.metadata.Placing;
+import io.tidemark.model.metadata.PlacementChoice;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumCommand.ReplicaMove;
 import io.tidemark.model.metadata.QuorumReply;
@@ -113,7 +113,7 @@ final class BalancerMoves {
                         new PartitionChange.Assignment(replicas, List.of(move.to()), List.of(move.from())),
                         state.minIsr(),
                         image)
-                .placing(new Placing(
+                .placing(new PlacementChoice(
                         state.placing().pinned(), move.reason(), state.placing().grows()));
     }
 }

@@ -6,7 +6,7 @@ import io.tidemark.model.metadata.MetadataEntry.Cause;
 import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.MetadataRecord.PartitionChanged;
 import io.tidemark.model.metadata.PartitionState;
-import io.tidemark.model.metadata.Placing;
+import io.tidemark.model.metadata.PlacementChoice;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumReply;
 import io.tidemark.model.metadata.TopicState;
@@ -75,7 +75,7 @@ final class BalancerOrders {
                 }
                 if (state.placing().pinned()) {
                     new PartitionChange(state, PartitionMoves.acceptable(image, outOfService, state))
-                            .placing(new Placing(false, state.placing().move()))
+                            .placing(new PlacementChoice(false, state.placing().move()))
                             .build()
                             .ifPresent(all::add);
                 }

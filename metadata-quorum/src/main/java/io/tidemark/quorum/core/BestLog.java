@@ -1,7 +1,7 @@
 package io.tidemark.quorum.core;
 
 import io.tidemark.model.EpochAndOffset;
-import io.tidemark.model.metadata.SeatReport;
+import io.tidemark.model.metadata.ReplicaReport;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
@@ -24,8 +24,8 @@ import java.util.stream.Stream;
  * disk was set back can be wrong in that.
  */
 final class BestLog {
-    private static final Comparator<SeatReport> LATER_THEN_LONGER =
-            Comparator.comparingInt(SeatReport::lastEpoch).thenComparingLong(SeatReport::logEnd);
+    private static final Comparator<ReplicaReport> LATER_THEN_LONGER =
+            Comparator.comparingInt(ReplicaReport::lastEpoch).thenComparingLong(ReplicaReport::logEnd);
 
     /** The {@link #fork} of two logs that are not known to diverge. */
     static final long NOWHERE = Long.MAX_VALUE;
@@ -33,15 +33,15 @@ final class BestLog {
     private BestLog() {}
 
     /** Returns the best of the reports, or null if there are none. Of equal ones a member wins, and then the first. */
-    static SeatReport of(List<SeatReport> reports) {
-        SeatReport member = null;
-        for (SeatReport report : reports) {
+    static ReplicaReport of(List<ReplicaReport> reports) {
+        ReplicaReport member = null;
+        for (ReplicaReport report : reports) {
             if (!report.isOfOutsider() && (member == null || LATER_THEN_LONGER.compare(report, member) > 0)) {
                 member = report;
             }
         }
-        SeatReport best = member;
-        for (SeatReport report : reports) {
+        ReplicaReport best = member;
+        for (ReplicaReport report : reports) {
             if (report.isOfOutsider() && beats(report, member) && beats(report, best)) {
                 best = report;
             }
@@ -49,7 +49,7 @@ final class BestLog {
         return best;
     }
 
-    private static boolean beats(SeatReport outsider, SeatReport other) {
+    private static boolean beats(ReplicaReport outsider, ReplicaReport other) {
         if (other == null) {
             return true;
         }
@@ -62,12 +62,12 @@ final class BestLog {
     }
 
     /** True if the record of that log at this offset counts as committed. */
-    static boolean isCommitted(SeatReport log, long offset) {
+    static boolean isCommitted(ReplicaReport log, long offset) {
         return !log.isOfOutsider() || offset < log.highWatermark();
     }
 
     /** Returns the first offset at which the two logs are known to have records of different epochs. */
-    static long fork(SeatReport one, SeatReport other) {
+    static long fork(ReplicaReport one, ReplicaReport other) {
         long end = Math.min(one.logEnd(), other.logEnd());
         return Stream.concat(one.epochs().entries().stream(), other.epochs().entries().stream())
                 .mapToLong(EpochAndOffset::offset)

@@ -3,7 +3,7 @@ package io.tidemark.quorum.core;
 import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.MetadataRecord.ConfigSet;
 import io.tidemark.model.metadata.MetadataRecord.PartitionChanged;
-import io.tidemark.model.metadata.SeatReport;
+import io.tidemark.model.metadata.ReplicaReport;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -95,7 +95,7 @@ record EntryBound(int changes, int bytes) {
                 + count(change.removing());
         int size = 64 + 3 * ids;
         if (change.unproven() != null) {
-            for (SeatReport report : change.unproven()) {
+            for (ReplicaReport report : change.unproven()) {
                 size += 48 + 12 * report.epochs().entries().size();
             }
         }

@@ -7,8 +7,7 @@ import java.util.function.IntPredicate;
 /**
  * Elects the leader of a partition from the replicas that may lead.
  *
- * <p>A replica is <em>valid</em> if it is acceptable and in the target ISR or, when the target ISR is empty, has a
- * proven seat in the target ELR (R7.31, {@link Seats}). So the ELR is used only when the ISR is empty. Any proven
+ * <p>A replica is <em>valid</em> if it is acceptable and in the target ISR or, when the target ISR is empty, is a proven member of the target ELR (R7.31, {@link ElrRules}). So the ELR is used only when the ISR is empty. Any proven
  * member will do: the records that one of them lacks cannot have been exposed. The last-known leader has no advantage
  * from having led last (B1).
  *
@@ -42,7 +41,7 @@ final class LeaderElection {
 
     /**
      * @param replicas in order of preference
-     * @param seats the ELR that goes with that ISR
+     * @param eligible the ELR that goes with that ISR
      * @param current the leader before the change, or {@link PartitionState#NO_LEADER}
      * @param acceptable true for active brokers, as the current decision sees them (R7.30)
      */
@@ -50,10 +49,10 @@ final class LeaderElection {
             Mode mode,
             List<Integer> replicas,
             List<Integer> isr,
-            Seats.Beside seats,
+            ElrRules.Beside eligible,
             int current,
             IntPredicate acceptable) {
-        List<Integer> electable = isr.isEmpty() ? seats.proven() : isr;
+        List<Integer> electable = isr.isEmpty() ? eligible.proven() : isr;
         IntPredicate valid = replica -> electable.contains(replica) && acceptable.test(replica);
         if (mode == Mode.PREFERRED && valid.test(replicas.get(0))) {
             return new Outcome(replicas.get(0), false);
@@ -68,11 +67,11 @@ final class LeaderElection {
         }
         int any = PartitionState.NO_LEADER;
         if (mode == Mode.AGGRESSIVE) {
-            any = UncleanRecovery.aggressive(replicas, seats, acceptable);
+            any = UncleanRecovery.aggressive(replicas, eligible, acceptable);
         } else if (isr.isEmpty()
                 && (mode == Mode.BALANCED
-                        || mode == Mode.ALL_HEARD && seats.reports().size() == replicas.size())) {
-            any = UncleanRecovery.balanced(replicas, seats, acceptable);
+                        || mode == Mode.ALL_HEARD && eligible.reports().size() == replicas.size())) {
+            any = UncleanRecovery.balanced(replicas, eligible, acceptable);
         }
         return new Outcome(any, any != PartitionState.NO_LEADER);
     }

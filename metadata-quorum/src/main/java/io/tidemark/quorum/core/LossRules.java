@@ -15,7 +15,7 @@ import io.tidemark.model.metadata.MetadataRecord.PartitionChanged;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.QuorumCommand.DismissLosses;
 import io.tidemark.model.metadata.QuorumReply;
-import io.tidemark.model.metadata.SeatReport;
+import io.tidemark.model.metadata.ReplicaReport;
 import io.tidemark.model.metadata.TopicState;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,7 +63,7 @@ final class LossRules {
 
     private static Optional<LossNoted> notice(ClusterImage image, UncleanElectionFacts election) {
         PartitionState before = election.before();
-        SeatReport winner = election.currentReportOfWinner();
+        ReplicaReport winner = election.currentReportOfWinner();
         Floor floor = before.floor();
         // A restore from a backup checks the log ends before anybody can use the topic (W9).
         boolean restoring = before.copy().copied() && !before.copy().mirrored();
@@ -88,15 +88,15 @@ final class LossRules {
      */
     private static boolean neverWritten(UncleanElectionFacts election) {
         return election.before().unproven().stream().anyMatch(log -> log.unwritten() && !log.isOfOutsider())
-                && election.reports().stream().allMatch(SeatReport::unwritten);
+                && election.reports().stream().allMatch(ReplicaReport::unwritten);
     }
 
     /** Returns the offset below which the winner has every acknowledged record. */
-    private static long keptBy(SeatReport winner, UncleanElectionFacts election) {
+    private static long keptBy(ReplicaReport winner, UncleanElectionFacts election) {
         PartitionState before = election.before();
         long kept = winner.isOfOutsider() ? committed(winner, before, before.leaderEpoch() + 1) : 0;
         long diverges = BestLog.NOWHERE;
-        for (SeatReport other : election.reports()) {
+        for (ReplicaReport other : election.reports()) {
             long fork = BestLog.fork(winner, other);
             if (BestLog.isCommitted(other, fork)) {
                 diverges = Math.min(diverges, fork);
@@ -116,13 +116,13 @@ final class LossRules {
      * Returns the high watermark of an outsider that is elected in that leader epoch. Returns 0 if it has missed an
      * earlier unclean election, because other records may have been acknowledged at its offsets since.
      */
-    private static long committed(SeatReport outsider, PartitionState state, int electedIn) {
+    private static long committed(ReplicaReport outsider, PartitionState state, int electedIn) {
         int lastEpoch = outsider.epochs().epochAt(outsider.highWatermark() - 1);
         return state.history().maybeUncleanBetween(lastEpoch, electedIn) ? 0 : outsider.highWatermark();
     }
 
     /** Completes a provisional notice with the report of the leader, which has the high watermark of its election. */
-    static LossNarrowed narrowed(PartitionState state, SeatReport leader) {
+    static LossNarrowed narrowed(PartitionState state, ReplicaReport leader) {
         return new LossNarrowed(state.id(), committed(leader, state, state.leaderEpoch()));
     }
 

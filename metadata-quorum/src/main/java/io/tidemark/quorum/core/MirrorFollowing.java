@@ -20,7 +20,7 @@ import io.tidemark.model.metadata.MirrorOrder.SourceTopic;
 import io.tidemark.model.metadata.MirrorScope;
 import io.tidemark.model.metadata.MirroredTopic;
 import io.tidemark.model.metadata.PartitionState;
-import io.tidemark.model.metadata.Placing;
+import io.tidemark.model.metadata.PlacementChoice;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumReply;
 import io.tidemark.model.metadata.QuorumReply.Rows.Row;
@@ -152,7 +152,7 @@ final class MirrorFollowing {
                 ? mirror.settings().replicationFactor() == -1 && creation.growsFrom(replicas)
                 : present.get(0).placing().grows();
         for (PartitionState placed : creation.placed(id, present, count, replicas, List.of())) {
-            PartitionState first = grows ? placed.withPlacing(Placing.GROWING) : placed;
+            PartitionState first = grows ? placed.withPlacing(PlacementChoice.GROWING) : placed;
             change.records.add(new MetadataRecord.PartitionCreated(first.withCopy(CopyState.MIRRORED, epoch)));
         }
         MirrorChange.refuse(heapRoom.admit(change.records, from));

@@ -13,7 +13,7 @@ import io.tidemark.model.metadata.QuorumCommand.ElectFromReports;
 import io.tidemark.model.metadata.QuorumCommand.ReportLogs;
 import io.tidemark.model.metadata.QuorumCommand.ReportedLog;
 import io.tidemark.model.metadata.QuorumReply;
-import io.tidemark.model.metadata.SeatReport;
+import io.tidemark.model.metadata.ReplicaReport;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -48,7 +48,7 @@ final class OutsiderReports {
         List<MetadataRecord> narrowed = new ArrayList<>();
         Set<PartitionId> seen = new HashSet<>();
         for (ReportedLog row : command.logs()) {
-            SeatReport log = row.log();
+            ReplicaReport log = row.log();
             PartitionState state = image.partition(log.partition());
             if (state == null
                     || state.leaderEpoch() != row.leaderEpoch()

@@ -4,10 +4,10 @@ import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.Floor;
 import io.tidemark.model.metadata.MetadataRecord.PartitionChanged;
 import io.tidemark.model.metadata.PartitionState;
-import io.tidemark.model.metadata.Placing;
+import io.tidemark.model.metadata.PlacementChoice;
 import io.tidemark.model.metadata.RackRule;
 import io.tidemark.model.metadata.RackSettings;
-import io.tidemark.model.metadata.SeatReport;
+import io.tidemark.model.metadata.ReplicaReport;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -34,14 +34,14 @@ final class PartitionChange {
     private int minIsr;
     private RackRule racks;
     private int waivedTo;
-    private final Seats seats;
+    private final ElrRules eligible;
     private Floor floor;
     private boolean recovering;
     private boolean always;
     private boolean namingLeader;
     private boolean longerLog;
     private boolean rewinding;
-    private Placing placing;
+    private PlacementChoice placing;
     private boolean sourceGone;
 
     /** Replicas in order of preference, and which of them a reassignment is adding and removing. */
@@ -95,7 +95,7 @@ final class PartitionChange {
         this.racks = before.racks();
         this.recovering = before.recovering();
         this.placing = before.placing();
-        this.seats = new Seats(before);
+        this.eligible = new ElrRules(before);
     }
 
     PartitionChange mode(LeaderElection.Mode value) {
@@ -113,22 +113,22 @@ final class PartitionChange {
         return targetIsr(without(before.isr(), brokers));
     }
 
-    /** These brokers will not return: they lose their seats, and no election waits for them (R7.5). */
+    /** These brokers will not return: they lose their eligibility, and no election waits for them (R7.5). */
     PartitionChange forgetting(Set<Integer> brokers) {
-        seats.forget(brokers);
+        eligible.forget(brokers);
         return this;
     }
 
-    /** A new incarnation of the broker has returned: it leaves the ISR, and its seat is judged (R7.45, B1). */
-    PartitionChange returned(SeatReport report, boolean intact) {
-        seats.returned(report, intact);
+    /** A new incarnation of the broker has returned: it leaves the ISR, and its ELR membership is judged (R7.45, B1). */
+    PartitionChange returned(ReplicaReport report, boolean intact) {
+        eligible.returned(report, intact);
         return leavingIsr(Set.of(report.brokerId()));
     }
 
     /** The leader has reported this floor (B1, rule 2). It counts only if the ISR is below min after the change. */
     PartitionChange floor(Floor value) {
         floor = value;
-        seats.floor(value);
+        eligible.floor(value);
         return this;
     }
 
@@ -147,12 +147,12 @@ final class PartitionChange {
         return this;
     }
 
-    PartitionChange placing(Placing value) {
+    PartitionChange placing(PlacementChoice value) {
         placing = value;
         return this;
     }
 
-    /** The balancer has given up on the replica that its move removes, so its seat does not hold the move up. */
+    /** The balancer has given up on the replica that its move removes, so its ELR membership does not hold the move up. */
     PartitionChange sourceGone(boolean value) {
         sourceGone = value;
         return this;
@@ -198,18 +198,18 @@ final class PartitionChange {
                 targetIsr.stream().filter(target.replicas()::contains).toList();
         boolean waits = waitsForMinIsr(isr) || waitsForSecondCopy(isr) || waitsForRacks(isr);
         Assignment after = waits ? target : target.completed(isr);
-        Placing placed = after.adding().isEmpty() ? placing.atRest() : placing;
+        PlacementChoice placed = after.adding().isEmpty() ? placing.atRest() : placing;
         racks = after.adding().isEmpty() ? racks.settled() : racks;
         isr = isr.stream().filter(after.replicas()::contains).toList();
-        Seats.Beside beside = beside(isr, after);
+        ElrRules.Beside beside = beside(isr, after);
         LeaderElection.Outcome elected =
                 LeaderElection.elect(mode, after.replicas(), isr, beside, before.leader(), acceptable);
         boolean unclean = elected.unclean() || rewinding;
-        boolean seatless = elected.leader() != PartitionState.NO_LEADER && !isr.contains(elected.leader());
-        if (seatless) {
+        boolean fromOutside = elected.leader() != PartitionState.NO_LEADER && !isr.contains(elected.leader());
+        if (fromOutside) {
             isr = List.of(elected.leader()); // R7.37 from the ELR, R7.38 unclean
         }
-        beside = unclean ? Seats.Beside.NONE : beside(isr, after);
+        beside = unclean ? ElrRules.Beside.NONE : beside(isr, after);
         boolean replicaLeaves = !after.replicas().containsAll(before.replicas());
         boolean namesLeader = elected.leader() != before.leader() || unclean || replicaLeaves || namingLeader;
         boolean nowRecovering = recovering || unclean;
@@ -232,8 +232,8 @@ final class PartitionChange {
         return always || namesAField(change) ? Optional.of(change) : Optional.empty();
     }
 
-    private Seats.Beside beside(List<Integer> isr, Assignment assignment) {
-        return seats.beside(isr, assignment.replicas(), racks.isEnough(isr, minIsr));
+    private ElrRules.Beside beside(List<Integer> isr, Assignment assignment) {
+        return eligible.beside(isr, assignment.replicas(), racks.isEnough(isr, minIsr));
     }
 
     /**
@@ -276,7 +276,7 @@ final class PartitionChange {
 
     /**
      * Returns the leader that the partition lost, for as long as it has none (R7.44), and behind it the replicas that
-     * have lost their seats (B1). Brokers that are no longer replicas are dropped (B2).
+     * have lost their eligibility (B1). Brokers that are no longer replicas are dropped (B2).
      */
     private List<Integer> lastKnown(int leader, List<Integer> replicas, List<Integer> lost) {
         List<Integer> lastKnown = new ArrayList<>();

@@ -9,7 +9,7 @@ import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.MetadataRecord.PartitionCreated;
 import io.tidemark.model.metadata.PartitionState;
-import io.tidemark.model.metadata.Placing;
+import io.tidemark.model.metadata.PlacementChoice;
 import io.tidemark.model.metadata.QuorumCommand.CreatePartitions;
 import io.tidemark.model.metadata.QuorumCommand.Growth;
 import io.tidemark.model.metadata.QuorumReply;
@@ -123,7 +123,7 @@ final class PartitionGrowth {
                     wishes);
             boolean grows =
                     topic.partition(0).placing().grows() && !first.placing().pinned();
-            records.add(new PartitionCreated(grows ? first.withPlacing(Placing.GROWING) : first));
+            records.add(new PartitionCreated(grows ? first.withPlacing(PlacementChoice.GROWING) : first));
         }
         Problem full = room.admit(records, from);
         if (full != null) {

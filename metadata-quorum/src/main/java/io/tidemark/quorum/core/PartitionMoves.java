@@ -7,7 +7,7 @@ import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.Floor;
 import io.tidemark.model.metadata.MetadataRecord.PartitionChanged;
 import io.tidemark.model.metadata.PartitionState;
-import io.tidemark.model.metadata.SeatReport;
+import io.tidemark.model.metadata.ReplicaReport;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
@@ -87,7 +87,7 @@ final class PartitionMoves {
     }
 
     /**
-     * Removes a new incarnation of a broker from every ISR. Where the broker has or had a seat, the seat is judged by
+     * Removes a new incarnation of a broker from every ISR. Where the broker is or was eligible, the ELR membership is judged by
      * its report of the log (R7.45, B1). If a partition has no report, the broker has no log of it.
      */
     static List<PartitionChanged> returned(
@@ -103,13 +103,13 @@ final class PartitionMoves {
     static Optional<PartitionChanged> returned(
             ClusterImage image,
             OutOfService outOfService,
-            SeatReport log,
+            ReplicaReport log,
             Predicate<Floor> isIntact,
             LeaderElection.Mode mode) {
         int broker = log.brokerId();
         PartitionState state = image.partition(log.partition());
-        boolean seated = state.isr().contains(broker) || state.elr().contains(broker);
-        if (!seated && state.report(broker) == null) {
+        boolean wasMember = state.isr().contains(broker) || state.elr().contains(broker);
+        if (!wasMember && state.report(broker) == null) {
             return Optional.empty();
         }
         boolean intact = isIntact.test(state.floor());

@@ -151,8 +151,8 @@ public final class RackWaivers {
     }
 
     /**
-     * True if no missing rack with a seat has a replica in service, so a site that is live but slow is never given up. A rack
-     * without a seat counts as gone: it may have returned with empty disks, and must stop no writes while it copies.
+     * True if no missing rack with an eligible replica has a replica in service, so a site that is live but slow is never given up. A rack
+     * without an eligible replica counts as gone: it may have returned with empty disks, and must stop no writes while it copies.
      */
     private static boolean areGone(ClusterImage image, OutOfService outOfService, PartitionState state) {
         return awaited(state)

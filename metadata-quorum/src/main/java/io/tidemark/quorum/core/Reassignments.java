@@ -5,7 +5,7 @@ import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.PartitionState;
-import io.tidemark.model.metadata.Placing;
+import io.tidemark.model.metadata.PlacementChoice;
 import io.tidemark.model.metadata.QuorumCommand.AlterReassignments;
 import io.tidemark.model.metadata.QuorumCommand.Reassignment;
 import io.tidemark.model.metadata.QuorumReply;
@@ -157,7 +157,7 @@ final class Reassignments {
 
     private PartitionChange change(PartitionState state, Assignment assignment) {
         return new PartitionChange(state, PartitionMoves.acceptable(image, outOfService, state))
-                .placing(Placing.PINNED)
+                .placing(PlacementChoice.PINNED)
                 .assignment(assignment, assignment.minIsr(image, state), image);
     }
 }

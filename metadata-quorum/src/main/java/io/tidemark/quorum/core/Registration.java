@@ -28,8 +28,8 @@ import java.util.function.IntPredicate;
  * another, sharing none               refused while the old session lives; afterwards its logs count as unclean
  * </pre>
  *
- * A new incarnation leaves every ISR. Its seat in an ELR stays as it was if its log is <em>intact</em> ({@link
- * ReturnedLogs}). Otherwise the seat is judged by the broker's report of the log ({@link Seats}). The registration is
+ * A new incarnation leaves every ISR. Its ELR membership stays as it was if its log is <em>intact</em> ({@link
+ * ReturnedLogs}). Otherwise the ELR membership is judged by the broker's report of the log ({@link ElrRules}). The registration is
  * the last record (R7.3), in the last entry if there are several.
  */
 final class Registration {

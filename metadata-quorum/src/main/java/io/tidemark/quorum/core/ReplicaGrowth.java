@@ -12,7 +12,7 @@ import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.MirroredTopic;
 import io.tidemark.model.metadata.NodeValues;
 import io.tidemark.model.metadata.PartitionState;
-import io.tidemark.model.metadata.Placing;
+import io.tidemark.model.metadata.PlacementChoice;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumReply;
 import io.tidemark.model.metadata.TopicState;
@@ -216,7 +216,7 @@ public final class ReplicaGrowth {
             next.ifPresent(assignment -> {
                 assignment.adding().forEach(broker -> added.merge(broker, 1, Integer::sum));
                 new PartitionChange(state, PartitionMoves.acceptable(image, context.outOfService(), state))
-                        .placing(Placing.GROWING)
+                        .placing(PlacementChoice.GROWING)
                         .assignment(assignment, assignment.minIsr(image, state), image)
                         .build()
                         .ifPresent(records::add);

@@ -4,7 +4,7 @@ import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.PartitionState;
-import io.tidemark.model.metadata.Placing;
+import io.tidemark.model.metadata.PlacementChoice;
 import io.tidemark.model.metadata.RackRule;
 import java.util.HashSet;
 import java.util.List;
@@ -69,8 +69,8 @@ final class ReplicaLists {
                 .filter(replica -> PartitionMoves.active(image, replica))
                 .toList();
         PartitionState first = PartitionState.created(id, replicas, isr, isr.get(0))
-                .withPlacing(byClient ? Placing.PINNED : Placing.FREE);
-        return first.withFirstSeats(
+                .withPlacing(byClient ? PlacementChoice.PINNED : PlacementChoice.FREE);
+        return first.withFirstElr(
                 wishes.minIsr(), image.level(), RackRule.NONE.derived(wishes.racks(), first, image.racks()));
     }
 

@@ -17,7 +17,7 @@ import java.util.function.IntPredicate;
  * leaves the ISR. If it led, the new leader is the replica that has shown that its copy of the damaged records is
  * intact.
  *
- * <p>Refused unless the ISR reaches min without the replica. So the replica has no seat in the ELR either, and nothing
+ * <p>Refused unless the ISR reaches min without the replica. So the replica is not eligible either, and nothing
  * relies on its old log. The leader epoch rises in any case: what a leader knows of this replica's log ends with its
  * epoch, so no leader can mistake the empty log for one that has caught up.
  */

@@ -6,7 +6,7 @@ import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.DiskChoice;
 import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.PartitionState;
-import io.tidemark.model.metadata.SeatReport;
+import io.tidemark.model.metadata.ReplicaReport;
 import io.tidemark.model.metadata.Site;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -18,17 +18,17 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Decides which log of each replica counts when a broker's directories change, and judges the seats by it (D2, D5 to
+ * Decides which log of each replica counts when a broker's directories change, and judges the ELR memberships by it (D2, D5 to
  * D7). Lives for one decision. For a replica whose log the broker has opened anew, the first line that applies decides:
  *
  * <pre>
  * its directory, or the target of its move, has the log   that log counts
- * one of these two is offline                             the replica is offline, and keeps its seat
+ * one of these two is offline                             the replica is offline, and stays eligible
  * another directory has a copy                            the copy counts, and is doubted
  * nobody has it                                           the log is lost; it is placed anew if its directory is gone
  * </pre>
  *
- * <p>A site is the directory of a replica. A seat is its membership of the ISR or ELR.
+ * <p>A site is the directory of a replica.
  */
 final class ReplicaSites {
     private final ClusterImage image;
@@ -124,7 +124,7 @@ final class ReplicaSites {
                 holders,
                 Comparator.comparing(
                         disk -> opened.get(disk).report(id),
-                        Comparator.comparingInt(SeatReport::lastEpoch).thenComparingLong(SeatReport::logEnd)));
+                        Comparator.comparingInt(ReplicaReport::lastEpoch).thenComparingLong(ReplicaReport::logEnd)));
     }
 
     private Optional<Site> judge(PartitionId id, Site site, boolean expected) {

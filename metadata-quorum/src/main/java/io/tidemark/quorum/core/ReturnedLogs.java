@@ -9,7 +9,7 @@ import io.tidemark.model.metadata.Floor;
 import io.tidemark.model.metadata.HiddenName;
 import io.tidemark.model.metadata.QuorumCommand.LogRef;
 import io.tidemark.model.metadata.QuorumCommand.RegisterBroker;
-import io.tidemark.model.metadata.SeatReport;
+import io.tidemark.model.metadata.ReplicaReport;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -37,7 +37,7 @@ final class ReturnedLogs {
     private static final String ONLY_SYNCED = "another boot, so only synced logs are known to be complete";
 
     private final ClusterImage image;
-    private final Map<PartitionId, SeatReport> reports = new HashMap<>();
+    private final Map<PartitionId, ReplicaReport> reports = new HashMap<>();
     private final int brokerId;
     /** Why the directory is trusted, in words; null if it is not. */
     private final String evidence;
@@ -74,12 +74,12 @@ final class ReturnedLogs {
     }
 
     /** Returns the reports of a directory, which say so if it is known to be an older copy (R7.74). */
-    static List<SeatReport> logsOf(ClusterImage image, int brokerId, DiskReport disk) {
+    static List<ReplicaReport> logsOf(ClusterImage image, int brokerId, DiskReport disk) {
         BrokerState registered = image.broker(brokerId);
         boolean olderCopy = registered != null
                 && disk.doubts().lastEpoch() >= 0
                 && !disk.doubts().wasLeftBy(registered);
-        return olderCopy ? disk.logs().stream().map(SeatReport::ofOlderCopy).toList() : disk.logs();
+        return olderCopy ? disk.logs().stream().map(ReplicaReport::ofOlderCopy).toList() : disk.logs();
     }
 
     /** Returns why a directory that was online under that registration is trusted; null if it is not. */
@@ -109,8 +109,8 @@ final class ReturnedLogs {
     }
 
     /** Returns the broker's report of that partition's log. If there is none, the broker has no such log. */
-    SeatReport report(PartitionId id) {
-        return reports.getOrDefault(id, SeatReport.nothing(brokerId, id));
+    ReplicaReport report(PartitionId id) {
+        return reports.getOrDefault(id, ReplicaReport.nothing(brokerId, id));
     }
 
     /** @param floor of the partition before the broker returned */

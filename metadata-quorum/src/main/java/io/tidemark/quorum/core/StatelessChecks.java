@@ -5,7 +5,7 @@ import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.Floor;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumReply;
-import io.tidemark.model.metadata.SeatReport;
+import io.tidemark.model.metadata.ReplicaReport;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -94,7 +94,7 @@ public final class StatelessChecks {
         if (command.minLevel() < 0 || command.minLevel() > command.maxLevel()) {
             return new Problem(ErrorCode.INVALID_REGISTRATION, "the range of metadata levels is invalid");
         }
-        for (SeatReport report : command.reports()) {
+        for (ReplicaReport report : command.reports()) {
             if (report.brokerId() != command.brokerId()
                     || report.logStart() < 0
                     || report.logStart() > report.logEnd()) {

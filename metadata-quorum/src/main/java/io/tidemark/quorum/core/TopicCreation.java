@@ -12,7 +12,7 @@ import io.tidemark.model.metadata.MetadataRecord.ConfigSet;
 import io.tidemark.model.metadata.MetadataRecord.PartitionCreated;
 import io.tidemark.model.metadata.MetadataRecord.TopicCreated;
 import io.tidemark.model.metadata.PartitionState;
-import io.tidemark.model.metadata.Placing;
+import io.tidemark.model.metadata.PlacementChoice;
 import io.tidemark.model.metadata.QuorumCommand.CreateTopics;
 import io.tidemark.model.metadata.QuorumCommand.NewTopic;
 import io.tidemark.model.metadata.QuorumReply;
@@ -126,8 +126,8 @@ final class TopicCreation {
         int replicationFactor = replicationFactor(topic);
         boolean grows = topic.assignment().isEmpty() && topic.replicationFactor() == -1 && growsFrom(replicationFactor);
         placed(id, List.of(), count, replicationFactor, topic.assignment())
-                .forEach(
-                        state -> records.add(new PartitionCreated(grows ? state.withPlacing(Placing.GROWING) : state)));
+                .forEach(state ->
+                        records.add(new PartitionCreated(grows ? state.withPlacing(PlacementChoice.GROWING) : state)));
         // Groups, transactions and queues must be able to begin in a cluster that is full.
         Problem full = PartitionGrowth.INTERNAL.contains(topic.name()) ? null : room.admit(records, first);
         if (full != null) {

@@ -6,7 +6,7 @@ import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.MetadataRecord.PartitionChanged;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.QuorumCommand;
-import io.tidemark.model.metadata.SeatReport;
+import io.tidemark.model.metadata.ReplicaReport;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -19,17 +19,17 @@ import java.util.Map;
  * @param before the partition before the election
  * @param reports the stored reports of its replicas, and the one that the deciding command has brought
  */
-record UncleanElectionFacts(PartitionState before, int leader, List<SeatReport> reports) {
+record UncleanElectionFacts(PartitionState before, int leader, List<ReplicaReport> reports) {
 
     /** Returns the unclean elections of a decision, in the order of its records. */
     static Map<PartitionId, UncleanElectionFacts> in(ClusterImage image, QuorumCommand command, Decision decision) {
         Map<PartitionId, UncleanElectionFacts> elections = new LinkedHashMap<>();
-        Map<PartitionId, SeatReport> brought = null;
+        Map<PartitionId, ReplicaReport> brought = null;
         for (MetadataRecord record : decision.records()) {
             if (record instanceof PartitionChanged change && isUnclean(image, change)) {
                 brought = brought == null ? broughtBy(image, command) : brought;
                 PartitionState before = image.partition(change.id());
-                List<SeatReport> reports = reports(before, command, brought.get(change.id()));
+                List<ReplicaReport> reports = reports(before, command, brought.get(change.id()));
                 elections.put(change.id(), new UncleanElectionFacts(before, change.leader(), reports));
             }
         }
@@ -37,7 +37,7 @@ record UncleanElectionFacts(PartitionState before, int leader, List<SeatReport> 
     }
 
     /** Returns the report of the winner; null if it has made none. */
-    SeatReport winner() {
+    ReplicaReport winner() {
         return reports.stream()
                 .filter(report -> report.brokerId() == leader)
                 .findFirst()
@@ -45,13 +45,13 @@ record UncleanElectionFacts(PartitionState before, int leader, List<SeatReport> 
     }
 
     /** Returns the report of the winner; null also if it may have followed a leader since that report (R7.76). */
-    SeatReport currentReportOfWinner() {
-        SeatReport report = winner();
+    ReplicaReport currentReportOfWinner() {
+        ReplicaReport report = winner();
         boolean stored = report != null && report.equals(before.report(leader));
         return stored && (report.outdated() || !before.isr().isEmpty()) ? null : report;
     }
 
-    /** True if the new leader was outside the ISR and had no seat in the ELR, or one that was not proven. */
+    /** True if the new leader was outside the ISR and was not eligible, or one that was not proven. */
     private static boolean isUnclean(ClusterImage image, PartitionChanged change) {
         if (change.leader() == null || change.leader() == PartitionState.NO_LEADER) {
             return false;
@@ -64,26 +64,26 @@ record UncleanElectionFacts(PartitionState before, int leader, List<SeatReport> 
                 && (change.recovering() == null ? before.recovering() : change.recovering());
     }
 
-    private static Map<PartitionId, SeatReport> broughtBy(ClusterImage image, QuorumCommand command) {
-        List<SeatReport> logs = new ArrayList<>();
+    private static Map<PartitionId, ReplicaReport> broughtBy(ClusterImage image, QuorumCommand command) {
+        List<ReplicaReport> logs = new ArrayList<>();
         if (command instanceof QuorumCommand.RegisterBroker register) {
             register.everyDisk().forEach(disk -> logs.addAll(ReturnedLogs.logsOf(image, register.brokerId(), disk)));
         } else if (command instanceof QuorumCommand.ReportLogs told) {
             told.logs().forEach(row -> logs.add(row.log()));
         }
-        Map<PartitionId, SeatReport> byPartition = new HashMap<>();
+        Map<PartitionId, ReplicaReport> byPartition = new HashMap<>();
         logs.forEach(log -> byPartition.putIfAbsent(log.partition(), log));
         return byPartition;
     }
 
     /** @param brought null if the command has no report of this partition */
-    private static List<SeatReport> reports(PartitionState before, QuorumCommand command, SeatReport brought) {
-        List<SeatReport> reports = new ArrayList<>(before.unproven());
+    private static List<ReplicaReport> reports(PartitionState before, QuorumCommand command, ReplicaReport brought) {
+        List<ReplicaReport> reports = new ArrayList<>(before.unproven());
         if (command instanceof QuorumCommand.RegisterBroker register) {
             reports.removeIf(report -> report.brokerId() == register.brokerId());
         }
         if (brought != null) {
-            SeatReport earlier = before.report(brought.brokerId());
+            ReplicaReport earlier = before.report(brought.brokerId());
             reports.remove(earlier);
             reports.add(earlier == null ? brought : brought.replacing(earlier));
         }

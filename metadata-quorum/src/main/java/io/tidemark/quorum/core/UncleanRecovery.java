@@ -4,7 +4,7 @@ import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.Floor;
 import io.tidemark.model.metadata.MetadataEntry.Cause;
 import io.tidemark.model.metadata.PartitionState;
-import io.tidemark.model.metadata.SeatReport;
+import io.tidemark.model.metadata.ReplicaReport;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -31,20 +31,20 @@ final class UncleanRecovery {
      * first live one of these is elected. Until there is one, the partition waits: a leader with no log would truncate
      * the logs of the others to nothing.
      */
-    static int balanced(List<Integer> replicas, Seats.Beside seats, IntPredicate acceptable) {
-        if (!seats.proven().isEmpty()) {
+    static int balanced(List<Integer> replicas, ElrRules.Beside eligible, IntPredicate acceptable) {
+        if (!eligible.proven().isEmpty()) {
             return PartitionState.NO_LEADER; // a proven member has more than any report can promise
         }
-        if (seats.reports().stream().anyMatch(SeatReport::outdated)) {
+        if (eligible.reports().stream().anyMatch(ReplicaReport::outdated)) {
             return PartitionState.NO_LEADER; // that replica may have copied the records that all others have lost
         }
-        if (seats.reports().stream().allMatch(SeatReport::isOfOutsider)) {
+        if (eligible.reports().stream().allMatch(ReplicaReport::isOfOutsider)) {
             return PartitionState.NO_LEADER; // all members were unregistered, so the operator decides
         }
-        int best = best(seats.reports(), broker -> true);
-        List<Integer> without = seats.reports().stream()
-                .filter(SeatReport::isNothing)
-                .map(SeatReport::brokerId)
+        int best = best(eligible.reports(), broker -> true);
+        List<Integer> without = eligible.reports().stream()
+                .filter(ReplicaReport::isNothing)
+                .map(ReplicaReport::brokerId)
                 .toList();
         if (without.contains(best) && !without.containsAll(replicas)) {
             return replicas.stream()
@@ -59,14 +59,16 @@ final class UncleanRecovery {
      * Returns the best live replica: of those that reported a log with records, else the first one in replica order. A
      * replica that reported an empty log is chosen only if there is no other.
      */
-    static int aggressive(List<Integer> replicas, Seats.Beside seats, IntPredicate acceptable) {
-        List<SeatReport> logs =
-                seats.reports().stream().filter(report -> report.logEnd() > 0).toList();
+    static int aggressive(List<Integer> replicas, ElrRules.Beside eligible, IntPredicate acceptable) {
+        List<ReplicaReport> logs = eligible.reports().stream()
+                .filter(report -> report.logEnd() > 0)
+                .toList();
         int best = best(logs, acceptable);
         if (best != PartitionState.NO_LEADER) {
             return best;
         }
-        Set<Integer> empty = seats.reports().stream().map(SeatReport::brokerId).collect(Collectors.toSet());
+        Set<Integer> empty =
+                eligible.reports().stream().map(ReplicaReport::brokerId).collect(Collectors.toSet());
         List<Integer> there = replicas.stream().filter(acceptable::test).toList();
         return there.stream()
                 .filter(replica -> !empty.contains(replica))
@@ -75,8 +77,8 @@ final class UncleanRecovery {
                 .orElse(PartitionState.NO_LEADER);
     }
 
-    private static int best(List<SeatReport> reports, IntPredicate acceptable) {
-        SeatReport best = BestLog.of(reports.stream()
+    private static int best(List<ReplicaReport> reports, IntPredicate acceptable) {
+        ReplicaReport best = BestLog.of(reports.stream()
                 .filter(report -> acceptable.test(report.brokerId()))
                 .toList());
         return best == null ? PartitionState.NO_LEADER : best.brokerId();
@@ -104,17 +106,17 @@ final class UncleanRecovery {
 
     private static String words(ClusterImage image, UncleanElectionFacts election) {
         PartitionState before = election.before();
-        List<SeatReport> reports = election.reports();
+        List<ReplicaReport> reports = election.reports();
         String name =
                 image.anyTopic(before.id().topicId()).name() + "-" + before.id().partition();
         List<Integer> silent = new ArrayList<>(before.isr());
         silent.addAll(before.elr());
         reports.forEach(report -> silent.remove(Integer.valueOf(report.brokerId())));
-        SeatReport chosen = election.winner();
+        ReplicaReport chosen = election.winner();
         String heard = reports.isEmpty()
                 ? "no reports"
                 : reports.stream()
-                        .sorted(Comparator.comparingInt(SeatReport::brokerId))
+                        .sorted(Comparator.comparingInt(ReplicaReport::brokerId))
                         .map(UncleanRecovery::words)
                         .collect(Collectors.joining(", "));
         String bound = before.floor().kind() == Floor.Kind.KNOWN
@@ -127,7 +129,7 @@ final class UncleanRecovery {
                 + " may be lost (" + bound + ")";
     }
 
-    private static String words(SeatReport report) {
+    private static String words(ReplicaReport report) {
         return "broker " + report.brokerId() + " " + report.logStart() + ".." + report.logEnd() + " epoch "
                 + report.lastEpoch();
     }

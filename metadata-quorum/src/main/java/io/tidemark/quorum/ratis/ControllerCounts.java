@@ -50,8 +50,8 @@ public final class ControllerCounts {
             return;
         }
         // A member of the ELR holds everything that was exposed (B1), unless its log is still waiting to be proven.
-        boolean seat = before.elr().contains(leader) && !before.waitsForFloor(leader);
-        (seat ? elrElections : uncleanElections).incrementAndGet();
+        boolean member = before.elr().contains(leader) && !before.waitsForFloor(leader);
+        (member ? elrElections : uncleanElections).incrementAndGet();
     }
 
     /**

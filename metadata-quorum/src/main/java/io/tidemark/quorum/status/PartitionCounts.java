@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
  * @param underMinIsr there is no leader, or the ISR is below the min ISR: appends with acks=all are refused
  * @param atMinIsr there is a leader, but the partition is under-replicated, and one more loss takes it under min ISR
  * @param offline there is no leader
- * @param elrOnly offline with an empty ISR, so that only members of the ELR can lead; those whose seat is proven have
+ * @param elrOnly offline with an empty ISR, so that only members of the ELR can lead; the proven ones have
  *     every acknowledged record (B1)
  * @param allReplicasDown the broker of every replica is fenced, not registered or does not answer
  * @param leaderSilent the broker that leads does not answer

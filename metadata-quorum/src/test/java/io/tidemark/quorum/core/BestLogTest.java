@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.model.EpochHistory;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
-import io.tidemark.model.metadata.SeatReport;
+import io.tidemark.model.metadata.ReplicaReport;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,8 +26,8 @@ class BestLogTest {
         "it starts where the later epoch does,     20, 20, 1"
     })
     void epochsBehindTheReportedEndDoNotCount(String what, long start, long end, int winner) {
-        SeatReport incomplete = new SeatReport(1, ID, start, end, EpochHistory.of(0, 0, 4, 20));
-        SeatReport complete = new SeatReport(2, ID, 0, 15, EpochHistory.of(0, 0));
+        ReplicaReport incomplete = new ReplicaReport(1, ID, start, end, EpochHistory.of(0, 0, 4, 20));
+        ReplicaReport complete = new ReplicaReport(2, ID, 0, 15, EpochHistory.of(0, 0));
 
         assertThat(BestLog.of(List.of(incomplete, complete)).brokerId())
                 .as(what)

@@ -109,12 +109,12 @@ class DecisionPropertiesTest {
 
     /** I5, I11, B2, B21, and the parts of R7.44, R7.60 and R7.63 that one state shows. */
     private static void holds(PartitionState state) {
-        Set<Integer> seats = new HashSet<>(state.isr());
-        seats.addAll(state.elr());
-        assertThat(seats)
+        Set<Integer> eligible = new HashSet<>(state.isr());
+        eligible.addAll(state.elr());
+        assertThat(eligible)
                 .as("I5: %s", state)
                 .hasSize(state.isr().size() + state.elr().size());
-        assertThat(state.replicas()).as("B2: %s", state).containsAll(seats);
+        assertThat(state.replicas()).as("B2: %s", state).containsAll(eligible);
         if (state.hasLeader()) {
             assertThat(state.isr()).as("I11: %s", state).contains(state.leader());
             assertThat(state.lastKnownElr()).as("R7.44: %s", state).isEmpty();
@@ -123,8 +123,8 @@ class DecisionPropertiesTest {
             assertThat(state.replicas()).as("R7.60: %s", state).containsAll(state.adding());
             assertThat(state.replicas()).as("R7.60: %s", state).containsAll(state.removing());
             boolean keepsSecondCopy = state.minIsr() > 1
-                    && seats.size() > 1
-                    && PartitionChange.without(List.copyOf(seats), state.removing())
+                    && eligible.size() > 1
+                    && PartitionChange.without(List.copyOf(eligible), state.removing())
                                     .size()
                             == 1; // R7.66
             assertThat(state.isr().containsAll(state.adding())

@@ -151,7 +151,7 @@ class DefaultRacksTest {
     }
 
     @Test
-    void partitionThatIsCreatedWithoutOneRackKeepsSeatsForIt() {
+    void partitionThatIsCreatedWithoutOneRackKeepsEligibilityForIt() {
         brokers(MetadataLevel.LATEST, "east;east;west;west");
         c.fence(3, 4);
         c.createTopic("t", List.of(List.of(1, 2, 3, 4)), TWO_IN_SYNC);
@@ -204,7 +204,7 @@ class DefaultRacksTest {
 
     /** The controller derives the ELR before the fold derives the rule, so both must foresee the same one. */
     @Test
-    void seatsFollowTheRuleThroughRandomReassignments() {
+    void eligibleReplicasFollowTheRuleThroughRandomReassignments() {
         Map<String, Integer> seen = new HashMap<>();
         for (long seed = 0; seed < 100; seed++) {
             topic("east;east;east;west;west;west", 1, 2, 4, 5);

@@ -14,7 +14,7 @@ import io.tidemark.model.metadata.LocalChanges;
 import io.tidemark.model.metadata.MetadataEntry;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumReply;
-import io.tidemark.model.metadata.SeatReport;
+import io.tidemark.model.metadata.ReplicaReport;
 import io.tidemark.model.metadata.Site;
 import java.util.Collections;
 import java.util.List;
@@ -63,8 +63,8 @@ class DisksTest {
                         true,
                         QuorumCommand.DirectoryState.UNKNOWN,
                         word.contains("+")
-                                ? List.of(new SeatReport(1, c.partition(), 0, 10, EpochHistory.of(0, 0)))
-                                : List.<SeatReport>of()))
+                                ? List.of(new ReplicaReport(1, c.partition(), 0, 10, EpochHistory.of(0, 0)))
+                                : List.<ReplicaReport>of()))
                 .toList();
     }
 
@@ -180,7 +180,7 @@ class DisksTest {
 
     @ParameterizedTest
     @CsvSource({"true, b, false", "false, a offline, true"})
-    void rebuildNeedsALeaderAndTakesTheSeat(boolean led, String expected, boolean seated) {
+    void rebuildNeedsALeaderAndTakesEligibility(boolean led, String expected, boolean wasMember) {
         report("a- b c", null);
         if (!led) {
             c.fence(2);
@@ -189,7 +189,7 @@ class DisksTest {
         c.run(new QuorumCommand.RebuildReplicas(1, Map.of(c.partition(), Site.in("b"))));
 
         assertThat(where()).isEqualTo(expected);
-        assertThat(c.state().elr().contains(1)).isEqualTo(seated);
+        assertThat(c.state().elr().contains(1)).isEqualTo(wasMember);
         report("b c", null);
         assertThat(where()).isEqualTo(led ? "b" : "b lost");
     }

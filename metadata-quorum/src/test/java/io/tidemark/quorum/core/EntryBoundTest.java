@@ -11,7 +11,7 @@ import io.tidemark.model.metadata.Floor;
 import io.tidemark.model.metadata.MetadataEntry;
 import io.tidemark.model.metadata.MetadataRecord.PartitionChanged;
 import io.tidemark.model.metadata.QuorumReply;
-import io.tidemark.model.metadata.SeatReport;
+import io.tidemark.model.metadata.ReplicaReport;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -36,8 +36,8 @@ class EntryBoundTest {
         for (int i = 0; i < epochs; i++) {
             history.add(new EpochAndOffset(Integer.MAX_VALUE - epochs + i, Long.MAX_VALUE - epochs + i));
         }
-        SeatReport report =
-                new SeatReport(Integer.MAX_VALUE, id, Long.MAX_VALUE, Long.MAX_VALUE, EpochHistory.of(history));
+        ReplicaReport report =
+                new ReplicaReport(Integer.MAX_VALUE, id, Long.MAX_VALUE, Long.MAX_VALUE, EpochHistory.of(history));
         return new PartitionChanged(
                 id,
                 Integer.MAX_VALUE,

@@ -58,7 +58,7 @@ class EvidenceTrapsTest {
     }
 
     /**
-     * Rule 8: a partition with a leader gets a new floor from it. With an empty ISR, the seats are all that is known.
+     * Rule 8: a partition with a leader gets a new floor from it. With an empty ISR, the ELR is all that is known.
      */
     @Test
     void newMinIsrKeepsTheElrOfALeaderlessPartition() {
@@ -97,7 +97,7 @@ class EvidenceTrapsTest {
         assertThat(c.m()).isEqualTo("M{L=-1 LE=1 PE=1 ISR=[] ELR=[1, 2] LKE=[1]}");
         c.comeBack(1, Return.CLEAN);
         assertThat(c.m())
-                .as("1 acknowledges alone from here: 2 has no seat")
+                .as("1 acknowledges alone from here: 2 is not eligible")
                 .isEqualTo("M{L=1 LE=2 PE=2 ISR=[1] ELR=[] LKE=[]}");
         assertThat(c.state().floor()).isEqualTo(Floor.NONE);
         c.fence(1);
@@ -190,7 +190,7 @@ class EvidenceTrapsTest {
     }
 
     @Test
-    void c7CleanShutdownDoesNotProveASeat() {
+    void c7CleanShutdownDoesNotProveEligibility() {
         TestCluster c = ledByOneAlone();
         c.comeBack(2, Return.UNCLEAN, 0);
         c.shutDown(2);

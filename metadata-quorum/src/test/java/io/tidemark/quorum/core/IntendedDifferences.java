@@ -5,7 +5,7 @@ import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.Floor;
 import io.tidemark.model.metadata.PartitionState;
-import io.tidemark.model.metadata.SeatReport;
+import io.tidemark.model.metadata.ReplicaReport;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -29,7 +29,7 @@ final class IntendedDifferences {
 
     static final String SHUTS_DOWN = "R7.82 a broker that shuts down gets replicas like a fenced one";
 
-    static final String FIRST_SEATS = "R7.46 a partition that begins below its min ISR has an ELR";
+    static final String FIRST_ELR = "R7.46 a partition that begins below its min ISR has an ELR";
 
     static final String NO_ELECTION = "R7.63 a balancing of leaders that elects nobody completes no reassignment";
 
@@ -37,7 +37,7 @@ final class IntendedDifferences {
     private static final String NOT_REGISTERED = "R7.11 a broker that is not registered is told so";
     private static final String NO_ENTRY = "R7.80 what can never be is refused before anybody looks at the cluster";
     private static final String OWN_MIN = "B3 S19 the min ISR of a partition is its own";
-    private static final String EVIDENCE = "B1 seats and elections go by what is known of logs";
+    private static final String EVIDENCE = "B1 ELR memberships and elections go by what is known of logs";
     private static final String CANCEL = "R7.62 R7.66 whether a reassignment can be cancelled depends on the ELR too";
 
     private IntendedDifferences() {}
@@ -153,7 +153,7 @@ final class IntendedDifferences {
             new Rule(CANCEL, IntendedDifferences::refusedByOne),
             new Rule(NO_ELECTION, IntendedDifferences::withoutElection),
             new Rule(
-                    "R7.62 a leader that was in no seat is one by an unclean election",
+                    "R7.62 a leader that was not eligible is one by an unclean election",
                     IntendedDifferences::uncleanCancel),
             new Rule("R7.5 who is unregistered leaves the ELR", IntendedDifferences::unregistered),
             new Rule("B3 another min ISR is a change of every partition", IntendedDifferences::minIsrChange));
@@ -171,7 +171,7 @@ final class IntendedDifferences {
     /** Returns the names of all differences. */
     static List<String> names() {
         List<String> names =
-                new ArrayList<>(List.of(TAKEOVER, REPORTED_FENCED, SHUTS_DOWN, FIRST_SEATS, NOT_REGISTERED, NO_ENTRY));
+                new ArrayList<>(List.of(TAKEOVER, REPORTED_FENCED, SHUTS_DOWN, FIRST_ELR, NOT_REGISTERED, NO_ENTRY));
         WHOLE.forEach(rule -> names.add(rule.name()));
         PARTS.forEach(rule -> names.add(rule.name()));
         return names;
@@ -231,7 +231,7 @@ final class IntendedDifferences {
 
     // ---- the rules ----
 
-    /** Kafka fences one broker after the other, so it elects some that are already down, and gives some no seat. */
+    /** Kafka fences one broker after the other, so it elects some that are already down, and leaves some out of the ELR. */
     private static View together(Case c, View kafka) {
         if (!(c.step() instanceof Step.Fence fence)
                 || fence.brokers().stream()
@@ -362,19 +362,19 @@ final class IntendedDifferences {
             IntPredicate acceptable) {
         View before = c.before();
         TreeSet<Integer> elr = new TreeSet<>();
-        List<SeatReport> doubted = new ArrayList<>();
+        List<ReplicaReport> doubted = new ArrayList<>();
         if (isr.size() < c.ourMin()) {
-            seats(c, all, isr, forgotten, elr, doubted);
+            eligible(c, all, isr, forgotten, elr, doubted);
         }
-        List<Integer> seats = new ArrayList<>(isr);
+        List<Integer> eligible = new ArrayList<>(isr);
         if (isr.isEmpty()) {
-            seats.addAll(elr);
-            doubted.forEach(report -> seats.remove(Integer.valueOf(report.brokerId())));
+            eligible.addAll(elr);
+            doubted.forEach(report -> eligible.remove(Integer.valueOf(report.brokerId())));
         }
         boolean asked =
                 c.step() instanceof Step.Elect || c.step() instanceof Step.Balance balance && !balance.unclean();
         boolean forced = c.step() instanceof Step.Elect elect && elect.unclean();
-        IntPredicate valid = id -> seats.contains(id) && acceptable.test(id);
+        IntPredicate valid = id -> eligible.contains(id) && acceptable.test(id);
         int leader = asked && !forced && valid.test(all.get(0))
                 ? all.get(0)
                 : valid.test(before.leader()) ? before.leader() : first(all, valid);
@@ -383,10 +383,10 @@ final class IntendedDifferences {
         if (leader == -1 && !never) {
             boolean anybody = forced || c.uncleanAllowed();
             // Every replica must have reported (R7.73), and after the last leader was lost (R7.76).
-            boolean reported = doubted.size() == all.size() && doubted.stream().noneMatch(SeatReport::outdated);
+            boolean reported = doubted.size() == all.size() && doubted.stream().noneMatch(ReplicaReport::outdated);
             leader = anybody
                     ? best(doubted.stream().filter(report -> report.logEnd() > 0 && acceptable.test(report.brokerId())))
-                    : isr.isEmpty() && seats.isEmpty() && reported ? best(doubted.stream()) : -1;
+                    : isr.isEmpty() && eligible.isEmpty() && reported ? best(doubted.stream()) : -1;
             if (anybody && leader == -1) {
                 // A doubted replica that was not the best one has an empty log.
                 IntPredicate nothing = id -> doubted.stream().anyMatch(report -> report.brokerId() == id);
@@ -400,7 +400,7 @@ final class IntendedDifferences {
                         all,
                         doubted.stream()
                                 .filter(report -> report.logEnd() == 0)
-                                .map(SeatReport::brokerId)
+                                .map(ReplicaReport::brokerId)
                                 .toList());
                 leader = others.isEmpty() ? best : first(others, acceptable);
             }
@@ -415,7 +415,7 @@ final class IntendedDifferences {
         }
         List<Integer> lost = new ArrayList<>();
         doubted.stream()
-                .map(SeatReport::brokerId)
+                .map(ReplicaReport::brokerId)
                 .filter(id -> !elr.contains(id))
                 .forEach(lost::add);
         List<Integer> lastKnown = new ArrayList<>();
@@ -442,32 +442,33 @@ final class IntendedDifferences {
         return with(view, view.isr(), view.elr(), view.lastKnownElr(), changed ? 1 : 0);
     }
 
-    /** Finds the replicas with a seat, and those whose log is doubted (B1). */
-    private static void seats(
+    /** Finds the eligible replicas, and those whose log is doubted (B1). */
+    private static void eligible(
             Case c,
             List<Integer> all,
             List<Integer> isr,
             Collection<Integer> forgotten,
             TreeSet<Integer> elr,
-            List<SeatReport> doubted) {
+            List<ReplicaReport> doubted) {
         Floor floor = said(c) == null ? c.was().floor() : said(c);
         for (int id : without(without(all, isr), forgotten)) {
             boolean returned = c.returned() != null && c.returned().broker() == id;
-            SeatReport report = c.was().report(id);
+            ReplicaReport report = c.was().report(id);
             if (returned && (report != null || doubted(c, c.returned()))) {
                 report = SideBySide.report(c.returned(), c.ours().id());
             } else if (report != null && isr.isEmpty() && !c.before().isr().isEmpty()) {
                 report = report.asOutdated();
             }
-            boolean seated = c.before().isr().contains(id) || c.before().elr().contains(id);
-            if (!seated && c.was().report(id) == null) {
+            boolean wasMember =
+                    c.before().isr().contains(id) || c.before().elr().contains(id);
+            if (!wasMember && c.was().report(id) == null) {
                 continue;
             }
             boolean enough = report == null || floor.kind() == Floor.Kind.KNOWN && report.logEnd() >= floor.offset();
-            if (seated && (enough || floor.kind() != Floor.Kind.KNOWN)) {
+            if (wasMember && (enough || floor.kind() != Floor.Kind.KNOWN)) {
                 elr.add(id);
             }
-            if (!seated || !enough) {
+            if (!wasMember || !enough) {
                 doubted.add(report);
             }
         }
@@ -480,10 +481,10 @@ final class IntendedDifferences {
     }
 
     /** Returns the broker with the longest log; all logs have the same epoch. */
-    private static int best(Stream<SeatReport> reports) {
+    private static int best(Stream<ReplicaReport> reports) {
         int best = -1;
         long most = -1;
-        for (SeatReport report : reports.toList()) {
+        for (ReplicaReport report : reports.toList()) {
             if (report.logEnd() > most) {
                 most = report.logEnd();
                 best = report.brokerId();
@@ -509,7 +510,7 @@ final class IntendedDifferences {
     }
 
     /**
-     * For Kafka, every unclean return loses the seat and every other one proves it; its elections follow the replica
+     * For Kafka, every unclean return loses the ELR membership and every other one proves it; its elections follow the replica
      * order.
      */
     private static View evidence(Case c, View kafka) {
@@ -543,7 +544,7 @@ final class IntendedDifferences {
 
     /**
      * Kafka empties the ELR and the last-known leader, and raises PE if there was anything to empty. Here PE rises if
-     * the effective min ISR changes, and a leaderless partition keeps its seats.
+     * the effective min ISR changes, and a leaderless partition stays eligible.
      */
     private static View minIsrChange(Case c, View kafka) {
         if (!(c.step() instanceof Step.Config config) || !config.key().equals(ClusterImage.MIN_ISR_KEY)) {
@@ -557,8 +558,8 @@ final class IntendedDifferences {
         }
         PartitionState was = c.imageBefore().partition(c.ours().id());
         List<Integer> lastKnown = before.leader() == -1 ? before.lastKnownElr() : List.of();
-        List<Integer> seats = before.isr().isEmpty() ? before.elr() : List.of();
-        return was.minIsr() == c.ourMin() ? before : with(before, before.isr(), seats, lastKnown, 1);
+        List<Integer> eligible = before.isr().isEmpty() ? before.elr() : List.of();
+        return was.minIsr() == c.ourMin() ? before : with(before, before.isr(), eligible, lastKnown, 1);
     }
 
     private static View with(View view, List<Integer> isr, List<Integer> elr, List<Integer> lastKnown, int changes) {
@@ -695,13 +696,13 @@ final class IntendedDifferences {
         return same.equals(c.before()) ? same : with(same, same.isr(), same.elr(), same.lastKnownElr(), 1);
     }
 
-    /** Returns the replicas that had a seat or were in sync, without those in the new ISR; sorted. */
+    /** Returns the replicas that was eligible or were in sync, without those in the new ISR; sorted. */
     private static List<Integer> union(View before, List<Integer> isr, Collection<Integer> lost) {
-        TreeSet<Integer> seats = new TreeSet<>(before.isr());
-        seats.addAll(before.elr());
-        seats.removeAll(isr);
-        seats.removeAll(lost);
-        return List.copyOf(seats);
+        TreeSet<Integer> eligible = new TreeSet<>(before.isr());
+        eligible.addAll(before.elr());
+        eligible.removeAll(isr);
+        eligible.removeAll(lost);
+        return List.copyOf(eligible);
     }
 
     private static List<Integer> without(List<Integer> members, Collection<Integer> leaving) {

@@ -25,7 +25,7 @@ import io.tidemark.model.metadata.QuorumCommand.RegisterBroker;
 import io.tidemark.model.metadata.QuorumCommand.UnfenceBroker;
 import io.tidemark.model.metadata.QuorumCommand.UnregisterBroker;
 import io.tidemark.model.metadata.QuorumReply;
-import io.tidemark.model.metadata.SeatReport;
+import io.tidemark.model.metadata.ReplicaReport;
 import io.tidemark.quorum.core.TestCluster.Return;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -277,9 +277,9 @@ class LargeChangesTest {
             epochs.add(new EpochAndOffset(epoch, epoch * 1_000_000L));
         }
         for (int id = 1; id <= 2; id++) {
-            List<SeatReport> reports = new ArrayList<>();
+            List<ReplicaReport> reports = new ArrayList<>();
             for (PartitionId partition : c.image.partitionsOf(id)) {
-                reports.add(new SeatReport(id, partition, 0, 1_000_000_000, EpochHistory.of(epochs)));
+                reports.add(new ReplicaReport(id, partition, 0, 1_000_000_000, EpochHistory.of(epochs)));
             }
             RegisterBroker command = TestCluster.with(c.returning(id, Return.UNCLEAN), reports);
             long before = c.epoch(id);

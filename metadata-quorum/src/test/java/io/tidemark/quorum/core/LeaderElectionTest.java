@@ -31,7 +31,7 @@ class LeaderElectionTest {
                 LeaderElection.Mode.valueOf(f[0]),
                 Table.ids(f[1]),
                 Table.ids(f[2]),
-                new Seats.Beside(Table.ids(f[3]), List.of()),
+                new ElrRules.Beside(Table.ids(f[3]), List.of()),
                 Integer.parseInt(f[4]),
                 Table.ids(f[5])::contains);
         assertThat(outcome).isEqualTo(new LeaderElection.Outcome(Integer.parseInt(f[6]), f[7].equals("unclean")));

@@ -21,7 +21,7 @@ import io.tidemark.model.metadata.QuorumCommand.DismissLosses;
 import io.tidemark.model.metadata.QuorumCommand.ReportLogs;
 import io.tidemark.model.metadata.QuorumCommand.ReportedLog;
 import io.tidemark.model.metadata.QuorumReply;
-import io.tidemark.model.metadata.SeatReport;
+import io.tidemark.model.metadata.ReplicaReport;
 import io.tidemark.model.metadata.TierPointer;
 import io.tidemark.quorum.core.TestCluster.Return;
 import java.util.Arrays;
@@ -65,28 +65,28 @@ class LossRulesTest {
     }
 
     private void report(int broker, long end, long highWatermark, long... epochs) {
-        report(new SeatReport(broker, c.partition(), 0, end, EpochHistory.of(epochs), highWatermark));
+        report(new ReplicaReport(broker, c.partition(), 0, end, EpochHistory.of(epochs), highWatermark));
     }
 
-    private void report(SeatReport log) {
+    private void report(ReplicaReport log) {
         c.run(new ReportLogs(
                 log.brokerId(),
                 c.epoch(log.brokerId()),
                 List.of(new ReportedLog(c.state().leaderEpoch(), log))));
     }
 
-    private SeatReport empty(int broker, boolean unwritten) {
-        return new SeatReport(broker, c.partition(), 0, 0, EpochHistory.EMPTY, -1, unwritten);
+    private ReplicaReport empty(int broker, boolean unwritten) {
+        return new ReplicaReport(broker, c.partition(), 0, 0, EpochHistory.EMPTY, -1, unwritten);
     }
 
     /** The broker returns after a loss of power, with a directory that this broker epoch has used last. */
-    private void comeBack(SeatReport log, long lastEpoch) {
+    private void comeBack(ReplicaReport log, long lastEpoch) {
         c.run(TestCluster.of(
                 c.returning(log.brokerId(), Return.UNCLEAN), List.of(log), new DirectoryState(lastEpoch, List.of())));
         c.unfence(log.brokerId());
     }
 
-    private void comeBack(SeatReport log) {
+    private void comeBack(ReplicaReport log) {
         comeBack(log, c.epoch(log.brokerId()));
     }
 
@@ -253,12 +253,12 @@ class LossRulesTest {
     void olderCopyIsTrustedOnlyAsFarAsAnotherMemberHasItsRecords(long otherEnd, boolean restarts, String offsets) {
         c = TestCluster.baseline(2, 2, false);
         c.fence(1, 2);
-        SeatReport copy = new SeatReport(1, c.partition(), 0, 80, EpochHistory.of(0, 0));
+        ReplicaReport copy = new ReplicaReport(1, c.partition(), 0, 80, EpochHistory.of(0, 0));
         comeBack(copy, c.epoch(1) - 1);
         if (restarts) {
             comeBack(copy);
         }
-        comeBack(new SeatReport(2, c.partition(), 0, otherEnd, EpochHistory.of(0, 0)));
+        comeBack(new ReplicaReport(2, c.partition(), 0, otherEnd, EpochHistory.of(0, 0)));
         assertThat(c.state().leader()).isEqualTo(1);
         assertThat(offsets()).isEqualTo(offsets);
     }

@@ -80,7 +80,7 @@ class OutOfServiceTest {
         assertThat(Reachable.from(c.context().outOfService())).doesNotContain(c.partition());
     }
 
-    /** Only its seat in the ELR is left, and no kind of election chooses it. */
+    /** Only its ELR membership is left, and no kind of election chooses it. */
     @Test
     void theLastInSyncReplicaIsNotElectedUntilItServesAgain() {
         c.fence(2, 3);

@@ -11,7 +11,7 @@ import io.tidemark.model.metadata.PossibleLoss;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumCommand.ReportLogs;
 import io.tidemark.model.metadata.QuorumCommand.ReportedLog;
-import io.tidemark.model.metadata.SeatReport;
+import io.tidemark.model.metadata.ReplicaReport;
 import io.tidemark.quorum.core.TestCluster.Return;
 import java.util.List;
 import java.util.Map;
@@ -53,7 +53,7 @@ class OutdatedReportsTest {
 
     /** A running broker adds its high watermark to every report. */
     private ReportLogs reportOfTwo(long end) {
-        SeatReport log = new SeatReport(2, c.partition(), 0, end, EpochHistory.of(0, 0), 0);
+        ReplicaReport log = new ReplicaReport(2, c.partition(), 0, end, EpochHistory.of(0, 0), 0);
         return new ReportLogs(2, c.epoch(2), List.of(new ReportedLog(c.state().leaderEpoch(), log)));
     }
 

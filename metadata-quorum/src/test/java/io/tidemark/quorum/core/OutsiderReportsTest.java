@@ -12,7 +12,7 @@ import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumCommand.ReportLogs;
 import io.tidemark.model.metadata.QuorumCommand.ReportedLog;
 import io.tidemark.model.metadata.QuorumReply;
-import io.tidemark.model.metadata.SeatReport;
+import io.tidemark.model.metadata.ReplicaReport;
 import io.tidemark.quorum.core.TestCluster.Return;
 import java.util.Arrays;
 import java.util.List;
@@ -52,7 +52,7 @@ class OutsiderReportsTest {
     }
 
     private ReportLogs reportOf(int broker, long end, long highWatermark, long... epochs) {
-        SeatReport log = new SeatReport(broker, c.partition(), 0, end, EpochHistory.of(epochs), highWatermark);
+        ReplicaReport log = new ReplicaReport(broker, c.partition(), 0, end, EpochHistory.of(epochs), highWatermark);
         return new ReportLogs(
                 broker, c.epoch(broker), List.of(new ReportedLog(c.state().leaderEpoch(), log)));
     }

@@ -64,7 +64,7 @@ class RackRulesTest {
     }
 
     @Test
-    void lastReplicaOfARackKeepsASeatAndLeadsWhenTheOtherRackIsLost() {
+    void lastReplicaOfARackKeepsEligibilityAndLeadsWhenTheOtherRackIsLost() {
         isr(1, 2, 3);
         assertThat(c.state().elr()).isEmpty();
         isr(1, 2);
@@ -77,7 +77,7 @@ class RackRulesTest {
 
     @ParameterizedTest
     @CsvSource({"min.insync.replicas, 3, true", "min.insync.replicas, 1, true", "min.insync.racks, 1, false"})
-    void newMinimumKeepsTheSeatsWhileTheIsrIsStillNotEnough(String key, String value, boolean keeps) {
+    void newMinimumKeepsEligibilityWhileTheIsrIsStillNotEnough(String key, String value, boolean keeps) {
         isr(1, 2);
         int epoch = c.state().partitionEpoch();
         assertThat(c.configure(TOPIC, key, value).error()).isEqualTo(ErrorCode.NONE);
@@ -97,7 +97,7 @@ class RackRulesTest {
     }
 
     @Test
-    void reassignmentKeepsTheOnlySeatOfARack() {
+    void reassignmentKeepsTheOnlyEligibilityOfARack() {
         isr(1, 2, 3);
         isr(1, 2);
         assertThat(c.reassign("t", 0, List.of(1, 2, 5, 4))).isEqualTo(ErrorCode.NONE);

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * R7.1-R7.3, with the takeover of B5 and the evidence of B1 for intact logs. Without evidence, a seat has to wait for
+ * R7.1-R7.3, with the takeover of B5 and the evidence of B1 for intact logs. Without evidence, an ELR membership has to wait for
  * the floor.
  */
 @Tag("core")
@@ -127,8 +127,8 @@ class RegistrationTest {
 
     @Test
     void cleanShutdownOfAnotherDirectoryIsNoEvidence() {
-        seatTwo();
-        seatKept(false, c.epoch(2), c.image.broker(2).bootEvidence(), true, List.of("another"));
+        putTwoIntoElr();
+        staysEligible(false, c.epoch(2), c.image.broker(2).bootEvidence(), true, List.of("another"));
     }
 
     @Test
@@ -149,18 +149,18 @@ class RegistrationTest {
         assertThat(c.lastRecords).isEmpty();
     }
 
-    /** Fences 3, then 2, so that broker 2 has a seat in the ELR. */
-    private void seatTwo() {
+    /** Fences 3, then 2, so that broker 2 is eligible. */
+    private void putTwoIntoElr() {
         c.fence(3);
         c.fence(2);
         assertThat(c.m()).isEqualTo("M{L=1 LE=0 PE=2 ISR=[1] ELR=[2] LKE=[]}");
     }
 
-    private void seatKept(boolean kept, long previousEpoch, String boot, boolean uncut, List<String> dirs) {
-        seatKept(kept, previousEpoch, boot, uncut, dirs, new DirectoryState(c.epoch(2), List.of()));
+    private void staysEligible(boolean kept, long previousEpoch, String boot, boolean uncut, List<String> dirs) {
+        staysEligible(kept, previousEpoch, boot, uncut, dirs, new DirectoryState(c.epoch(2), List.of()));
     }
 
-    private void seatKept(
+    private void staysEligible(
             boolean kept, long previousEpoch, String boot, boolean uncut, List<String> dirs, DirectoryState directory) {
         RegisterBroker command = TestCluster.registration(2, "another", dirs, previousEpoch, boot, uncut);
         assertThat(c.run(TestCluster.of(command, List.of(), directory))).isInstanceOf(QuorumReply.Registered.class);
@@ -172,63 +172,63 @@ class RegistrationTest {
     }
 
     @Test
-    void cleanShutdownKeepsTheSeat() {
-        seatTwo();
-        seatKept(true, c.epoch(2), "", false, List.of("dir-2"));
+    void cleanShutdownKeepsEligibility() {
+        putTwoIntoElr();
+        staysEligible(true, c.epoch(2), "", false, List.of("dir-2"));
     }
 
     @Test
     void cleanShutdownOfAnEarlierIncarnationIsNoEvidence() {
-        seatTwo();
-        seatKept(false, c.epoch(2) - 1, "", true, List.of("dir-2"));
+        putTwoIntoElr();
+        staysEligible(false, c.epoch(2) - 1, "", true, List.of("dir-2"));
     }
 
     @Test
-    void sameBootWithoutTruncationKeepsTheSeat() {
-        seatTwo();
-        seatKept(true, -1, c.image.broker(2).bootEvidence(), true, List.of("dir-2"));
+    void sameBootWithoutTruncationKeepsEligibility() {
+        putTwoIntoElr();
+        staysEligible(true, -1, c.image.broker(2).bootEvidence(), true, List.of("dir-2"));
     }
 
     @Test
     void sameBootWithTruncationIsNoEvidence() {
-        seatTwo();
-        seatKept(false, -1, c.image.broker(2).bootEvidence(), false, List.of("dir-2"));
+        putTwoIntoElr();
+        staysEligible(false, -1, c.image.broker(2).bootEvidence(), false, List.of("dir-2"));
     }
 
     /** On the same boot, with a clean-shutdown marker or without. */
     @Test
     void olderCopyOfTheDirectoryIsNoEvidence() {
-        seatTwo();
+        putTwoIntoElr();
         long earlier = c.epoch(2) - 1;
         DirectoryState older = new DirectoryState(earlier, List.of());
-        seatKept(false, earlier, c.image.broker(2).bootEvidence(), true, List.of("dir-2"), older);
+        staysEligible(false, earlier, c.image.broker(2).bootEvidence(), true, List.of("dir-2"), older);
         assertThat(c.lastCause.reason()).isEqualTo("new incarnation, logs possibly incomplete");
     }
 
     /** The registered process was killed before the answer to its registration arrived, and so was the next one. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void directoryWithAnEarlierEpochKeepsTheSeatIfItNamesTheRegisteredIncarnation(boolean named) {
-        seatTwo();
+    void directoryWithAnEarlierEpochKeepsEligibilityIfItNamesTheRegisteredIncarnation(boolean named) {
+        putTwoIntoElr();
         String first = named ? c.image.broker(2).incarnationId() : "earlier";
         DirectoryState unanswered = new DirectoryState(c.epoch(2) - 1, List.of(), List.of(first, "never heard of"));
-        seatKept(named, -1, c.image.broker(2).bootEvidence(), true, List.of("dir-2"), unanswered);
+        staysEligible(named, -1, c.image.broker(2).bootEvidence(), true, List.of("dir-2"), unanswered);
     }
 
     @Test
     void doubtedLogIsUnprovenInATrustedDirectory() {
-        seatTwo();
+        putTwoIntoElr();
         DirectoryState missing = new DirectoryState(c.epoch(2), List.of(new LogRef("t", 0), new LogRef("gone", 7)));
-        seatKept(false, c.epoch(2), "", true, List.of("dir-2"), missing);
+        staysEligible(false, c.epoch(2), "", true, List.of("dir-2"), missing);
         assertThat(c.lastCause.reason()).isEqualTo("new incarnation, clean shutdown, but records are missing in t-0");
     }
 
     @Test
     void doubtedLogDoesNotAffectOthers() {
         c.createTopic("u", List.of(List.of(1, 2, 3)), Map.of("min.insync.replicas", "2"));
-        seatTwo();
+        putTwoIntoElr();
         DirectoryState missing = new DirectoryState(c.epoch(2), List.of(new LogRef("u", 0)));
-        seatKept(true, c.epoch(2), "", true, List.of("dir-2"), missing);
+        staysEligible(true, c.epoch(2), "", true, List.of("dir-2"), missing);
         assertThat(c.image.topic("u").partition(0).waitsForFloor(2)).isTrue();
     }
 
@@ -237,10 +237,10 @@ class RegistrationTest {
      * lost.
      */
     @Test
-    void anIntactLogThatEndsBelowAnExactFloorLosesItsSeat() {
+    void anIntactLogThatEndsBelowAnExactFloorLosesEligibility() {
         for (boolean exact : new boolean[] {true, false}) {
             c = TestCluster.baseline(3, 2, false);
-            seatTwo();
+            putTwoIntoElr();
             c.report(Floor.known(100, 0, exact));
             c.register(2, Return.CLEAN, 60, 0, 0);
             assertThat(c.state().elr())
@@ -252,13 +252,13 @@ class RegistrationTest {
 
     @Test
     void anotherBootIsNoEvidence() {
-        seatTwo();
-        seatKept(false, -1, "another boot", true, List.of("dir-2"));
+        putTwoIntoElr();
+        staysEligible(false, -1, "another boot", true, List.of("dir-2"));
     }
 
     /** After a loss of power, a broker vouches for the logs of which it acknowledged only synced records. */
     @Test
-    void anotherBootKeepsTheSeatsOfSyncedLogs() {
+    void anotherBootKeepsEligibilityOfSyncedLogs() {
         for (String doubted : List.of("u", "t")) {
             c = TestCluster.baseline(3, 2, false);
             c.run(TestCluster.registration(2, "first", List.of("dir-2"), -1, "boot 1 since run 1", true));
@@ -278,8 +278,8 @@ class RegistrationTest {
 
     @Test
     void replacedDirectoryIsNoEvidence() {
-        seatTwo();
-        seatKept(false, -1, c.image.broker(2).bootEvidence(), true, List.of("replacement"));
+        putTwoIntoElr();
+        staysEligible(false, -1, c.image.broker(2).bootEvidence(), true, List.of("replacement"));
     }
 
     @Test

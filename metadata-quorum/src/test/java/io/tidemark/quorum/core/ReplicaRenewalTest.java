@@ -38,7 +38,7 @@ class ReplicaRenewalTest {
                 .isNotEqualTo(ErrorCode.NONE);
     }
 
-    /** Otherwise its seat in the ELR would rely on a log that is gone. */
+    /** Otherwise its ELR membership would rely on a log that is gone. */
     @Test
     void replicaThatMinIsrNeedsIsNotRenewed() {
         c.fence(2);

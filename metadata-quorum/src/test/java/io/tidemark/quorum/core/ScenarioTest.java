@@ -72,7 +72,7 @@ class ScenarioTest {
     }
 
     @Test
-    void s2KilledBrokerKeepsItsSeatOnTheSameBoot() {
+    void s2KilledBrokerKeepsEligibilityOnTheSameBoot() {
         TestCluster c = TestCluster.baseline(2, 1, false);
         c.fence(1);
         c.fence(2);
@@ -232,7 +232,7 @@ class ScenarioTest {
     }
 
     @Test
-    void s25TheLastOneToShutDownKeepsItsSeat() {
+    void s25TheLastOneToShutDownKeepsEligibility() {
         TestCluster c = TestCluster.baseline(3, 2, false);
         c.shutDown(3);
         c.shutDown(2);
@@ -275,7 +275,7 @@ class ScenarioTest {
     }
 
     @Test
-    void s32AllDieTogetherAndAllKeepTheirSeats() {
+    void s32AllDieTogetherAndAllKeepEligibility() {
         TestCluster c = TestCluster.baseline(3, 2, false);
         c.fence(1, 2, 3);
         assertThat(c.m()).isEqualTo("M{L=-1 LE=1 PE=1 ISR=[] ELR=[1, 2, 3] LKE=[1]}");

@@ -19,7 +19,7 @@ import io.tidemark.model.metadata.QuorumCommand.IsrMember;
 import io.tidemark.model.metadata.QuorumCommand.IsrProposal;
 import io.tidemark.model.metadata.QuorumQuery;
 import io.tidemark.model.metadata.QuorumReply;
-import io.tidemark.model.metadata.SeatReport;
+import io.tidemark.model.metadata.ReplicaReport;
 import io.tidemark.model.metadata.TopicState;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -129,7 +129,7 @@ final class SideBySide {
                     continue;
                 }
                 if (theirs != null && old == null && mine.equals(IntendedDifferences.created(theirs, state.minIsr()))) {
-                    explained.merge(IntendedDifferences.FIRST_SEATS, 1, Integer::sum);
+                    explained.merge(IntendedDifferences.FIRST_ELR, 1, Integer::sum);
                     kafka.set(topic.name(), state.id().partition(), mine);
                     continue;
                 }
@@ -291,14 +291,14 @@ final class SideBySide {
                 step.evidence() == Step.Evidence.STOPPED_IN_ORDER ? ours.epoch(step.broker()) : -1,
                 boot,
                 true);
-        List<SeatReport> reports = new ArrayList<>();
+        List<ReplicaReport> reports = new ArrayList<>();
         ours.image.partitionsOf(step.broker()).forEach(id -> reports.add(report(step, id)));
         return error(TestCluster.of(plain, reports, new DirectoryState(ours.epoch(step.broker()), List.of())));
     }
 
     /** Returns the broker's report of its log of that partition. */
-    static SeatReport report(Step.Register step, PartitionId id) {
-        return new SeatReport(
+    static ReplicaReport report(Step.Register step, PartitionId id) {
+        return new ReplicaReport(
                 step.broker(), id, 0, step.logEnd(), step.logEnd() == 0 ? EpochHistory.EMPTY : EpochHistory.of(0, 0));
     }
 

@@ -25,7 +25,7 @@ import io.tidemark.model.metadata.QuorumCommand.DirectoryState;
 import io.tidemark.model.metadata.QuorumCommand.IsrMember;
 import io.tidemark.model.metadata.QuorumCommand.IsrProposal;
 import io.tidemark.model.metadata.QuorumReply;
-import io.tidemark.model.metadata.SeatReport;
+import io.tidemark.model.metadata.ReplicaReport;
 import io.tidemark.quorum.core.balance.FullDisks;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -240,12 +240,12 @@ final class TestCluster {
     }
 
     /** Returns the reports of a broker whose logs have every exposed record. */
-    private List<SeatReport> whole(int id) {
-        List<SeatReport> reports = new ArrayList<>();
+    private List<ReplicaReport> whole(int id) {
+        List<ReplicaReport> reports = new ArrayList<>();
         for (PartitionId held : image.partitionsOf(id)) {
             Floor floor = image.partition(held).floor();
             if (floor.kind() == Floor.Kind.KNOWN && floor.offset() > 0) {
-                reports.add(new SeatReport(id, held, 0, floor.offset(), EpochHistory.of(floor.epoch(), 0)));
+                reports.add(new ReplicaReport(id, held, 0, floor.offset(), EpochHistory.of(floor.epoch(), 0)));
             }
         }
         return reports;
@@ -287,7 +287,7 @@ final class TestCluster {
     void register(int id, Return how, long logEnd, long... epochs) {
         incarnations.merge(id, 1, Integer::sum);
         QuorumCommand.RegisterBroker plain = registration(id, how);
-        SeatReport report = new SeatReport(id, partition(), 0, logEnd, EpochHistory.of(epochs));
+        ReplicaReport report = new ReplicaReport(id, partition(), 0, logEnd, EpochHistory.of(epochs));
         assertThat(run(with(plain, List.of(report)))).isInstanceOf(QuorumReply.Registered.class);
     }
 
@@ -297,12 +297,12 @@ final class TestCluster {
         unfence(id);
     }
 
-    static QuorumCommand.RegisterBroker with(QuorumCommand.RegisterBroker plain, List<SeatReport> reports) {
+    static QuorumCommand.RegisterBroker with(QuorumCommand.RegisterBroker plain, List<ReplicaReport> reports) {
         return of(plain, reports, plain.directory());
     }
 
     static QuorumCommand.RegisterBroker of(
-            QuorumCommand.RegisterBroker plain, List<SeatReport> reports, DirectoryState directory) {
+            QuorumCommand.RegisterBroker plain, List<ReplicaReport> reports, DirectoryState directory) {
         return new QuorumCommand.RegisterBroker(
                 plain.clusterId(),
                 plain.brokerId(),
@@ -336,7 +336,7 @@ final class TestCluster {
 
     /** That broker, which is outside the last ISR and ELR of "t", reports a log with that many records of epoch 0. */
     void reportAsOutsider(int id, long logEnd) {
-        SeatReport log = new SeatReport(id, partition(), 0, logEnd, EpochHistory.of(0, 0), logEnd);
+        ReplicaReport log = new ReplicaReport(id, partition(), 0, logEnd, EpochHistory.of(0, 0), logEnd);
         run(new QuorumCommand.ReportLogs(
                 id, epoch(id), List.of(new QuorumCommand.ReportedLog(state().leaderEpoch(), log))));
     }

@@ -79,7 +79,7 @@ class TrapsTest {
     }
 
     @Test
-    void s19AStaleSeatDoesNotOutliveAChangeOfTheReplicaCount() {
+    void s19AStaleEligibilityDoesNotOutliveAChangeOfTheReplicaCount() {
         create(3, List.of(List.of(1, 2, 3), List.of(1, 2, 3)));
         fence(3);
         both(1, "M{L=1 LE=0 PE=1 R=[1, 2, 3] ISR=[1, 2] ELR=[3] LKE=[]}");

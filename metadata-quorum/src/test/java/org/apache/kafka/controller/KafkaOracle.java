@@ -217,23 +217,23 @@ public final class KafkaOracle {
     }
 
     /**
-     * Kafka's replay does not take the seats that it clears out of its index of them: a later unclean return would write a
+     * Kafka's replay does not take the ELR memberships that it clears out of its index of them: a later unclean return would write a
      * partition's change once for each, and fail if the topic is gone. The index is put right here, so that the tests
      * go on.
      */
     private void clear(ClearElrRecord record) {
-        Map<Uuid, Map<Integer, int[]>> seats = new HashMap<>();
+        Map<Uuid, Map<Integer, int[]>> eligible = new HashMap<>();
         for (String topic : topics) {
             Uuid id = replication.getTopicId(topic);
             if (id != null
                     && (record.topicName().isEmpty() || record.topicName().equals(topic))) {
                 for (int i = 0; replication.getPartition(id, i) != null; i++) {
-                    seats.computeIfAbsent(id, none -> new HashMap<>()).put(i, replication.getPartition(id, i).elr);
+                    eligible.computeIfAbsent(id, none -> new HashMap<>()).put(i, replication.getPartition(id, i).elr);
                 }
             }
         }
         replication.replay(record);
-        seats.forEach((id, partitions) ->
+        eligible.forEach((id, partitions) ->
                 partitions.forEach((number, elr) -> replication.brokersToElrs().update(id, number, elr, new int[0])));
     }
 

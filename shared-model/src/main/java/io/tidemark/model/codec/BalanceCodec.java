@@ -13,7 +13,7 @@ import io.tidemark.model.codec.proto.ReplicaLoadP;
 import io.tidemark.model.codec.proto.ReplicaMoveP;
 import io.tidemark.model.metadata.BalanceReport;
 import io.tidemark.model.metadata.MoveReason;
-import io.tidemark.model.metadata.Placing;
+import io.tidemark.model.metadata.PlacementChoice;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumQuery;
 import java.util.List;
@@ -22,7 +22,7 @@ import java.util.List;
 public final class BalanceCodec {
     private BalanceCodec() {}
 
-    static PlacingP of(Placing placing) {
+    static PlacingP of(PlacementChoice placing) {
         return PlacingP.newBuilder()
                 .setPinned(placing.pinned())
                 .setMoveValue(placing.move().ordinal())
@@ -30,8 +30,8 @@ public final class BalanceCodec {
                 .build();
     }
 
-    static Placing placing(PlacingP stored) {
-        Placing placing = new Placing(stored.getPinned(), reason(stored.getMove()), stored.getGrows());
+    static PlacementChoice placing(PlacingP stored) {
+        PlacementChoice placing = new PlacementChoice(stored.getPinned(), reason(stored.getMove()), stored.getGrows());
         return placing.moving() ? placing : placing.atRest();
     }
 

@@ -34,7 +34,7 @@ import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumCommand.DirectoryState;
 import io.tidemark.model.metadata.QuorumReply;
-import io.tidemark.model.metadata.SeatReport;
+import io.tidemark.model.metadata.ReplicaReport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -304,8 +304,8 @@ public final class CommandCodec {
 
     private static QuorumCommand register(RegisterBrokerP register) {
         BrokerState broker = RecordCodec.broker(register.getBroker());
-        List<SeatReport> reports = new ArrayList<>();
-        register.getReportsList().forEach(report -> reports.add(Protos.seatReport(report)));
+        List<ReplicaReport> reports = new ArrayList<>();
+        register.getReportsList().forEach(report -> reports.add(Protos.replicaReport(report)));
         return new QuorumCommand.RegisterBroker(
                 register.getClusterId(),
                 broker.id(),

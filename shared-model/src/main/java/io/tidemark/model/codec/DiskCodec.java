@@ -170,7 +170,7 @@ final class DiskCodec {
                         report.getPreviousBrokerEpoch(),
                         report.getNothingCut(),
                         doubts(report.getDoubts()),
-                        report.getLogsList().stream().map(Protos::seatReport).toList()))
+                        report.getLogsList().stream().map(Protos::replicaReport).toList()))
                 .toList();
     }
 

@@ -27,7 +27,7 @@ final class LogReportCodec {
                 report.getBroker().getBroker(),
                 report.getBroker().getEpoch(),
                 report.getRowsList().stream()
-                        .map(row -> new ReportedLog(row.getLeaderEpoch(), Protos.seatReport(row.getLog())))
+                        .map(row -> new ReportedLog(row.getLeaderEpoch(), Protos.replicaReport(row.getLog())))
                         .toList());
     }
 

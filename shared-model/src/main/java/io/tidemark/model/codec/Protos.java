@@ -20,7 +20,7 @@ import io.tidemark.model.codec.proto.UuidP;
 import io.tidemark.model.metadata.Endpoint;
 import io.tidemark.model.metadata.Floor;
 import io.tidemark.model.metadata.LeaderHistory;
-import io.tidemark.model.metadata.SeatReport;
+import io.tidemark.model.metadata.ReplicaReport;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -169,7 +169,7 @@ final class Protos {
                 election.getEpoch(), election.getLeader(), LeaderHistory.Basis.values()[election.getBasisValue()]);
     }
 
-    static SeatReportP of(SeatReport report) {
+    static SeatReportP of(ReplicaReport report) {
         SeatReportP.Builder builder = SeatReportP.newBuilder()
                 .setBroker(report.brokerId())
                 .setPartition(of(report.partition()))
@@ -187,12 +187,12 @@ final class Protos {
         return builder.build();
     }
 
-    static SeatReport seatReport(SeatReportP report) {
+    static ReplicaReport replicaReport(SeatReportP report) {
         List<EpochAndOffset> entries = new ArrayList<>();
         for (EpochStartP entry : report.getEpochsList()) {
             entries.add(new EpochAndOffset(entry.getEpoch(), entry.getOffset()));
         }
-        return new SeatReport(
+        return new ReplicaReport(
                 report.getBroker(),
                 partitionId(report.getPartition()),
                 report.getLogStart(),

@@ -24,9 +24,9 @@ import io.tidemark.model.metadata.MetadataEntry;
 import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.PartitionState;
-import io.tidemark.model.metadata.Placing;
+import io.tidemark.model.metadata.PlacementChoice;
 import io.tidemark.model.metadata.RackRule;
-import io.tidemark.model.metadata.SeatReport;
+import io.tidemark.model.metadata.ReplicaReport;
 import io.tidemark.model.metadata.Stamp;
 import java.util.ArrayList;
 import java.util.List;
@@ -330,7 +330,7 @@ public final class RecordCodec {
                 .setWaivedMs(state.racks().waivedMs());
         state.unproven().forEach(report -> builder.addUnproven(Protos.of(report)));
         state.history().elections().forEach(election -> builder.addElections(Protos.of(election)));
-        if (!state.placing().equals(Placing.FREE)) {
+        if (!state.placing().equals(PlacementChoice.FREE)) {
             builder.setPlacing(BalanceCodec.of(state.placing()));
         }
         if (!state.copy().isNone()) {
@@ -349,8 +349,8 @@ public final class RecordCodec {
     }
 
     static PartitionState partition(PartitionStateP state) {
-        List<SeatReport> unproven = new ArrayList<>();
-        state.getUnprovenList().forEach(report -> unproven.add(Protos.seatReport(report)));
+        List<ReplicaReport> unproven = new ArrayList<>();
+        state.getUnprovenList().forEach(report -> unproven.add(Protos.replicaReport(report)));
         return new PartitionState(
                 Protos.partitionId(state.getId()),
                 state.getReplicasList(),
@@ -371,7 +371,7 @@ public final class RecordCodec {
                         state.hasUncommittedFrom() ? state.getUncommittedFrom() : -1,
                         state.hasEarlierLoss() ? state.getEarlierLoss() : -1,
                         state.hasEarlierUnclean() ? state.getEarlierUnclean() : -1),
-                state.hasPlacing() ? BalanceCodec.placing(state.getPlacing()) : Placing.FREE,
+                state.hasPlacing() ? BalanceCodec.placing(state.getPlacing()) : PlacementChoice.FREE,
                 state.hasCopy() ? MirrorCodec.copy(state.getCopy()) : CopyState.NONE,
                 state.getWaivedTo() == 0
                         ? RackRule.NONE
@@ -422,10 +422,10 @@ public final class RecordCodec {
     }
 
     private static MetadataRecord.PartitionChanged changed(PartitionChangedP change) {
-        List<SeatReport> unproven = null;
+        List<ReplicaReport> unproven = null;
         if (change.hasUnproven()) {
-            List<SeatReport> reports = new ArrayList<>();
-            change.getUnproven().getReportsList().forEach(report -> reports.add(Protos.seatReport(report)));
+            List<ReplicaReport> reports = new ArrayList<>();
+            change.getUnproven().getReportsList().forEach(report -> reports.add(Protos.replicaReport(report)));
             unproven = reports;
         }
         return new MetadataRecord.PartitionChanged(

@@ -14,14 +14,14 @@ public record DiskReport(
         long previousBrokerEpoch,
         boolean nothingCut,
         QuorumCommand.DirectoryState doubts,
-        List<SeatReport> logs) {
+        List<ReplicaReport> logs) {
     /** @param complete true if the broker could read every directory of {@code log.dirs} (D6) */
     public record All(List<DiskReport> disks, boolean complete) {
         public static final All NONE = new All(List.of(), true);
     }
 
     /** Reports without evidence, so that no log counts as intact. */
-    public DiskReport(DiskState disk, List<SeatReport> logs) {
+    public DiskReport(DiskState disk, List<ReplicaReport> logs) {
         this(disk, -1, false, QuorumCommand.DirectoryState.UNKNOWN, logs);
     }
 }

@@ -573,15 +573,15 @@ public final class ImageBuilder {
         for (int member : state.isr()) {
             Check.that(!state.elr().contains(member), "ISR and ELR are disjoint (I5): %s", state);
         }
-        for (SeatReport report : state.unproven()) {
-            boolean seated = state.elr().contains(report.brokerId());
+        for (ReplicaReport report : state.unproven()) {
+            boolean wasMember = state.elr().contains(report.brokerId());
             Check.that(
                     report.isOfOutsider()
-                            ? !seated && state.isr().isEmpty()
-                            : seated
+                            ? !wasMember && state.isr().isEmpty()
+                            : wasMember
                                     ? state.floor().kind() == Floor.Kind.UNKNOWN
                                     : state.lastKnownElr().contains(report.brokerId()),
-                    "whose log is doubted waits for the floor or has lost its seat (B1), and outsiders report only"
+                    "whose log is doubted waits for the floor or has lost its eligibility (B1), and outsiders report only"
                             + " while the ISR is empty (R7.73): %s, %s",
                     state,
                     report);

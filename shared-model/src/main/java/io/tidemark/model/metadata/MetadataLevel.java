@@ -20,7 +20,10 @@ public final class MetadataLevel {
 
     /** The lowest level whose stored metadata this version reads. */
     public static final int OLDEST = 1;
-    /** The lowest level at which this version runs a cluster: the highest one of the previous release, 0.5. */
+    /**
+     * The lowest level at which this version runs a cluster. Level 6 is that of release 0.5. It has the rules for racks, the logs that
+     * all replicas report before an unclean election, the notices of lost records, and the brokers' registered defaults.
+     */
     public static final int LOWEST = 6;
     /** The highest level that this version reads; new clusters start with it. */
     public static final int LATEST = 7;

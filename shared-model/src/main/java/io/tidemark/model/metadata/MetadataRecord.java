@@ -115,9 +115,9 @@ public sealed interface MetadataRecord {
             List<Integer> adding,
             List<Integer> removing,
             Floor floor,
-            List<SeatReport> unproven,
+            List<ReplicaReport> unproven,
             boolean longerLog,
-            Placing placing,
+            PlacementChoice placing,
             int waivedTo)
             implements MetadataRecord {
         public PartitionChanged(
@@ -131,7 +131,7 @@ public sealed interface MetadataRecord {
                 List<Integer> adding,
                 List<Integer> removing,
                 Floor floor,
-                List<SeatReport> unproven) {
+                List<ReplicaReport> unproven) {
             this(
                     id,
                     leader,

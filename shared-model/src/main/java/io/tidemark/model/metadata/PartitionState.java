@@ -8,10 +8,9 @@ import java.util.List;
  *
  * @param replicas assigned brokers in order of preference; the first is the preferred leader (R1.6)
  * @param isr committed in-sync replicas, in stored order; contains the leader if there is one (I11)
- * @param elr eligible leader replicas; disjoint from the ISR and, like it, a subset of the replicas (I5, B2). The place
- *     of a replica in the ELR is called its seat
+ * @param elr eligible leader replicas; disjoint from the ISR and, like it, a subset of the replicas (I5, B2)
  * @param lastKnownElr while the partition has no leader, the last one it had (R7.44). While the ISR is not enough, also the
- *     replicas that lost their seat because their logs miss records below the floor (B1)
+ *     replicas that lost their eligibility because their logs miss records below the floor (B1)
  * @param leader broker id, or -1
  * @param leaderEpoch LE: +1 exactly when a change sets a leader (R1.7)
  * @param partitionEpoch PE: +1 on every change (R1.7)
@@ -19,9 +18,9 @@ import java.util.List;
  * @param adding the replicas that a reassignment in progress has added; {@code removing} those that it will remove.
  *     Both are empty if there is none (R7.60)
  * @param floor see {@link Floor}; NONE exactly when the ISR {@link #isEnough}
- * @param unproven reports of replicas that had a seat and are not known to hold all exposed records. Those in the ELR
- *     wait for the floor; the others have lost their seat and are in {@code lastKnownElr} (B1). While an unclean
- *     election is due, also the reports of the replicas that had no seat (R7.73)
+ * @param unproven reports of replicas that was eligible and are not known to hold all exposed records. Those in the ELR
+ *     wait for the floor; the others have lost their eligibility and are in {@code lastKnownElr} (B1). While an unclean
+ *     election is due, also the reports of the replicas that was not eligible (R7.73)
  * @param minIsr effective min ISR, which the fold derives from the topic's and the cluster's configuration and the
  *     number of target replicas; never stored in records (B3)
  * @param history the newest elections, which the fold derives too; only snapshots store them
@@ -40,10 +39,10 @@ public record PartitionState(
         List<Integer> adding,
         List<Integer> removing,
         Floor floor,
-        List<SeatReport> unproven,
+        List<ReplicaReport> unproven,
         int minIsr,
         LeaderHistory history,
-        Placing placing,
+        PlacementChoice placing,
         CopyState copy,
         RackRule racks) {
 
@@ -73,7 +72,7 @@ public record PartitionState(
             List<Integer> adding,
             List<Integer> removing,
             Floor floor,
-            List<SeatReport> unproven,
+            List<ReplicaReport> unproven,
             int minIsr) {
         this(
                 id,
@@ -91,7 +90,7 @@ public record PartitionState(
                 unproven,
                 minIsr,
                 LeaderHistory.NONE,
-                Placing.FREE,
+                PlacementChoice.FREE,
                 CopyState.NONE,
                 RackRule.NONE);
     }
@@ -202,8 +201,8 @@ public record PartitionState(
     }
 
     /** The report on that replica's log if it is not known to hold all exposed records; else null. */
-    public SeatReport report(int broker) {
-        for (SeatReport report : unproven) {
+    public ReplicaReport report(int broker) {
+        for (ReplicaReport report : unproven) {
             if (report.brokerId() == broker) {
                 return report;
             }
@@ -222,11 +221,11 @@ public record PartitionState(
     }
 
     /**
-     * True if the controllers want to know what the log of that replica holds: it had no seat and has not reported yet
+     * True if the controllers want to know what the log of that replica holds: it was not eligible and has not reported yet
      * (R7.73), or its report is outdated (R7.76).
      */
     public boolean wantsReportOf(int broker) {
-        SeatReport known = report(broker);
+        ReplicaReport known = report(broker);
         return dependsOnReports() && replicas.contains(broker) && (known == null || known.outdated());
     }
 
@@ -241,7 +240,7 @@ public record PartitionState(
     public List<Integer> eligible() {
         return unproven.isEmpty()
                 ? elr
-                : elr.stream().filter(seat -> !waitsForFloor(seat)).toList();
+                : elr.stream().filter(member -> !waitsForFloor(member)).toList();
     }
 
     /** The members of the ELR whose logs are still to be judged by the floor. */
@@ -280,7 +279,7 @@ public record PartitionState(
                 rule.following(orElse(change.isr(), isr), targets));
     }
 
-    public PartitionState withPlacing(Placing value) {
+    public PartitionState withPlacing(PlacementChoice value) {
         return rebuilt(leaderEpoch, history, value, copy);
     }
 
@@ -294,7 +293,7 @@ public record PartitionState(
     }
 
     private PartitionState rebuilt(
-            int newLeaderEpoch, LeaderHistory newHistory, Placing newPlacing, CopyState newCopy) {
+            int newLeaderEpoch, LeaderHistory newHistory, PlacementChoice newPlacing, CopyState newCopy) {
         return new PartitionState(
                 id,
                 replicas,
@@ -351,7 +350,7 @@ public record PartitionState(
      *
      * @param configuredMinIsr the value of the topic or the cluster; null if neither has one
      */
-    public PartitionState withFirstSeats(String configuredMinIsr, int level, RackRule rule) {
+    public PartitionState withFirstElr(String configuredMinIsr, int level, RackRule rule) {
         if (rule.isEnough(isr, ClusterImage.minIsr(configuredMinIsr, level, replicas.size(), replicas.size()))) {
             return this;
         }
@@ -383,11 +382,11 @@ public record PartitionState(
      * <p>An empty ISR is the exception: the ELR, the reports and the floor stay. Without them no replica could be
      * elected cleanly, and clearing them would protect nothing. An empty ISR is below the old min and below the new
      * one. There is no leader, so neither min exposes any record. A former leader is bound by earlier states, whose min
-     * and seats do not change. The next leader has a proven seat, so it has all exposed records, and it applies the new
+     * and the ELR do not change. The next leader is a proven member of the ELR, so it has all exposed records, and it applies the new
      * min from the start.
      *
      * <p>A partition that wants several racks also keeps them if its ISR is not enough before and after. The high
-     * watermark stands all the while, and the seats may be the only proven copies in the other site (RK2).
+     * watermark stands all the while, and the members of the ELR may be the only proven copies in the other site (RK2).
      */
     PartitionState minimumChanged(int value, RackRule rule) {
         boolean waits =

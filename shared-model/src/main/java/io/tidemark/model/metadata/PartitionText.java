@@ -61,7 +61,7 @@ public final class PartitionText {
     }
 
     /** Describes each report: its broker and the offsets in the broker's log. */
-    public static List<String> reports(List<SeatReport> reports) {
+    public static List<String> reports(List<ReplicaReport> reports) {
         return reports.stream()
                 .map(report -> "broker " + report.brokerId() + ": " + report.logStart() + ".." + report.logEnd()
                         + (report.outdated() ? " (outdated)" : ""))

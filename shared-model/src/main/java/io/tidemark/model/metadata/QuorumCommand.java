@@ -41,7 +41,7 @@ public sealed interface QuorumCommand {
      *     the run since which the broker knows of every loss. "" if unknown
      * @param nothingCut true if recovery found everything that the last run had acknowledged, except in the doubted logs
      *     of {@code directory}
-     * @param reports describe the broker's logs, for seats that wait for a floor; may be empty
+     * @param reports describe the broker's logs, for members of the ELR that wait for a floor; may be empty
      * @param directory evidence against the data directory
      * @param disks replaces the evidence and the reports above if {@code log.dirs} has several directories
      */
@@ -57,7 +57,7 @@ public sealed interface QuorumCommand {
             boolean nothingCut,
             int minLevel,
             int maxLevel,
-            List<SeatReport> reports,
+            List<ReplicaReport> reports,
             DirectoryState directory,
             DiskReport.All disks,
             FileDefaults fileDefaults)
@@ -80,7 +80,7 @@ public sealed interface QuorumCommand {
                 boolean nothingCut,
                 int minLevel,
                 int maxLevel,
-                List<SeatReport> reports) {
+                List<ReplicaReport> reports) {
             this(
                     clusterId,
                     brokerId,
@@ -110,7 +110,7 @@ public sealed interface QuorumCommand {
                 boolean nothingCut,
                 int minLevel,
                 int maxLevel,
-                List<SeatReport> reports,
+                List<ReplicaReport> reports,
                 DirectoryState directory) {
             this(
                     clusterId,
@@ -520,7 +520,7 @@ public sealed interface QuorumCommand {
      * @param leaderEpoch the epoch without a leader in which the replica was; its log does not change in that epoch.
      *     The winner of an election names its own epoch, and the high watermark with which it began that epoch
      */
-    record ReportedLog(int leaderEpoch, SeatReport log) {}
+    record ReportedLog(int leaderEpoch, ReplicaReport log) {}
 
     /** Elects the leaders of these partitions without waiting for further reports (R7.73). */
     record ElectFromReports(List<PartitionId> partitions) implements QuorumCommand, Duty {}

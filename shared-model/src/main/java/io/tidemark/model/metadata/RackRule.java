@@ -37,7 +37,7 @@ public record RackRule(int configured, int wanted, Map<Integer, String> racks, i
 
     /**
      * The one test of a set of replicas: true if records may commit while these are the ISR. The high watermark, the
-     * seats in the ELR and every forecast use it. It allocates nothing.
+     * the ELR and every forecast use it. It allocates nothing.
      */
     public boolean isEnough(List<Integer> members, int minIsr) {
         return members.size() >= minIsr && !isLackedBy(members);

@@ -45,7 +45,7 @@ public final class RackText {
                 + "; the waiver ends when a replica there is in sync again";
     }
 
-    /** Describes a waiver: {@code commits in east alone}. Without an ISR, the seats show where it has committed. */
+    /** Describes a waiver: {@code commits in east alone}. Without an ISR, the ELR shows where it has committed. */
     public static String waiver(PartitionState state) {
         return "commits in " + names(state.racks().racksOf(state.isr().isEmpty() ? state.elr() : state.isr()))
                 + " alone";

@@ -372,7 +372,7 @@ final class StateDigest {
         hasher.putInt(bytes.length).putBytes(bytes);
     }
 
-    private static void put(Hasher hasher, SeatReport report) {
+    private static void put(Hasher hasher, ReplicaReport report) {
         hasher.putInt(report.brokerId())
                 .putLong(report.partition().topicId().high())
                 .putLong(report.partition().topicId().low())

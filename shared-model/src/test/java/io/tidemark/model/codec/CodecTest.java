@@ -22,7 +22,7 @@ import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumQuery;
 import io.tidemark.model.metadata.QuorumReply;
-import io.tidemark.model.metadata.SeatReport;
+import io.tidemark.model.metadata.ReplicaReport;
 import io.tidemark.model.metadata.Stamp;
 import java.io.InputStream;
 import java.util.Arrays;
@@ -320,18 +320,18 @@ class CodecTest {
     void randomValuesCoverNestedAndNullFields() {
         // This tests the generator itself: it must fill nested lists and sometimes leave out nullable fields.
         boolean endpoints = false;
-        boolean seats = false;
+        boolean eligible = false;
         boolean unchanged = false;
         for (int seed = 0; seed < VALUES_PER_KIND; seed++) {
             RandomValues values = new RandomValues(seed);
             List<Endpoint> some =
                     values.of(MetadataRecord.BrokerRegistered.class).endpoints();
             MetadataRecord.PartitionChanged change = values.of(MetadataRecord.PartitionChanged.class);
-            List<SeatReport> unproven = change.unproven();
+            List<ReplicaReport> unproven = change.unproven();
             endpoints |= !some.isEmpty();
-            seats |= unproven != null && !unproven.isEmpty();
+            eligible |= unproven != null && !unproven.isEmpty();
             unchanged |= change.leader() == null && change.isr() != null;
         }
-        assertThat(endpoints && seats && unchanged).isTrue();
+        assertThat(endpoints && eligible && unchanged).isTrue();
     }
 }

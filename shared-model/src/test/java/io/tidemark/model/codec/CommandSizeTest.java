@@ -9,7 +9,7 @@ import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.fuzz.Proportion;
 import io.tidemark.model.metadata.QuorumCommand;
-import io.tidemark.model.metadata.SeatReport;
+import io.tidemark.model.metadata.ReplicaReport;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.List;
@@ -58,8 +58,8 @@ class CommandSizeTest {
 
     @Test
     void brokerWithManyPartitionsCanRegister() {
-        List<SeatReport> reports = IntStream.range(0, CommandCodec.MAX_COMMAND_BYTES / 100)
-                .mapToObj(partition -> new SeatReport(
+        List<ReplicaReport> reports = IntStream.range(0, CommandCodec.MAX_COMMAND_BYTES / 100)
+                .mapToObj(partition -> new ReplicaReport(
                         1,
                         new PartitionId(new TopicId(Long.MAX_VALUE, partition), partition),
                         1_000_000,

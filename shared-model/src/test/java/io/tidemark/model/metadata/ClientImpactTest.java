@@ -125,7 +125,7 @@ class ClientImpactTest {
         }
         happen("back 1 08:00:01, back 2 08:00:01, back 3 08:00:01, stop 3 17:53:06");
         PartitionState lost = partition(-1, List.of(), List.of(1, 2));
-        List<SeatReport> reports = List.of(SeatReport.nothing(1, lost.id()), SeatReport.nothing(2, lost.id()));
+        List<ReplicaReport> reports = List.of(ReplicaReport.nothing(1, lost.id()), ReplicaReport.nothing(2, lost.id()));
         PartitionState reported = lost.with(new MetadataRecord.PartitionChanged(
                 lost.id(), null, null, null, null, null, null, null, null, null, reports));
         assertThat(ClientImpact.of(reported, departures.in(image)).orElseThrow().why())

@@ -256,8 +256,8 @@ class ClusterImageTest {
     void digestIsReproducibleAndCoversEveryField() {
         ClusterImage image = cluster();
         assertThat(cluster().digest()).isEqualTo(image.digest());
-        SeatReport seat = new SeatReport(2, P0, 0, 5, EpochHistory.of(0, 0));
-        SeatReport otherSeat = new SeatReport(2, P0, 0, 5, EpochHistory.of(0, 0, 1, 5));
+        ReplicaReport member = new ReplicaReport(2, P0, 0, 5, EpochHistory.of(0, 0));
+        ReplicaReport otherReport = new ReplicaReport(2, P0, 0, 5, EpochHistory.of(0, 0, 1, 5));
         List<MetadataRecord> changes = List.of(
                 change(P0, 1, null, null),
                 change(P0, null, List.of(1, 2), null),
@@ -277,9 +277,9 @@ class ClusterImageTest {
                 new MetadataRecord.PartitionChanged(
                         P0, null, List.of(1), List.of(2), null, null, null, null, null, Floor.known(5, 0, false), null),
                 new MetadataRecord.PartitionChanged(
-                        P0, null, List.of(1), List.of(2), null, null, null, null, null, null, List.of(seat)),
+                        P0, null, List.of(1), List.of(2), null, null, null, null, null, null, List.of(member)),
                 new MetadataRecord.PartitionChanged(
-                        P0, null, List.of(1), List.of(2), null, null, null, null, null, null, List.of(otherSeat)),
+                        P0, null, List.of(1), List.of(2), null, null, null, null, null, null, List.of(otherReport)),
                 new MetadataRecord.BrokerUnfenced(1, 0),
                 new MetadataRecord.BrokerShuttingDown(1, 0),
                 broker(1),
@@ -322,7 +322,7 @@ class ClusterImageTest {
                         null,
                         null,
                         Floor.known(9, 0, true),
-                        List.of(new SeatReport(3, P0, 0, 5, EpochHistory.of(0, 0)))),
+                        List.of(new ReplicaReport(3, P0, 0, 5, EpochHistory.of(0, 0)))),
                 change(P1, -1, List.of(), List.of(2, 3)),
                 new MetadataRecord.ProducerIdsAllocated(1, 0, 1000));
         image = image.apply(image.index() + 3, entry(-7));
@@ -341,9 +341,9 @@ class ClusterImageTest {
     }
 
     @Test
-    void doubtedReplicaWaitsForTheFloorOrLosesItsSeat() {
+    void doubtedReplicaWaitsForTheFloorOrLosesEligibility() {
         ClusterImage image = after(cluster(), minIsr(ConfigResource.topic("t"), "3"));
-        List<SeatReport> doubted = List.of(new SeatReport(2, P0, 0, 5, EpochHistory.of(0, 0)));
+        List<ReplicaReport> doubted = List.of(new ReplicaReport(2, P0, 0, 5, EpochHistory.of(0, 0)));
         PartitionState waits =
                 after(image, belowMin(List.of(2), List.of(), null, doubted)).partition(P0);
         assertThat(waits.waitsForFloor(2)).isTrue();
@@ -365,7 +365,7 @@ class ClusterImageTest {
     }
 
     private static MetadataRecord belowMin(
-            List<Integer> elr, List<Integer> lastKnownElr, Floor floor, List<SeatReport> reports) {
+            List<Integer> elr, List<Integer> lastKnownElr, Floor floor, List<ReplicaReport> reports) {
         return new MetadataRecord.PartitionChanged(
                 P0, null, List.of(1), elr, lastKnownElr, null, null, null, null, floor, reports);
     }

@@ -37,7 +37,7 @@ class PartitionTextTest {
                 List.of(3),
                 List.of(2),
                 Floor.known(100, 3, false),
-                List.of(new SeatReport(2, ID, 10, 90, EpochHistory.EMPTY)),
+                List.of(new ReplicaReport(2, ID, 10, 90, EpochHistory.EMPTY)),
                 2);
         assertThat(PartitionText.of(state))
                 .isEqualTo("leader none, leader epoch 4, ISR [], ELR [1, 2], min ISR 2, replicas [1, 2, 3],"

@@ -39,7 +39,7 @@ class StoredDigestsTest {
     }
 
     private static List<MetadataRecord> brokersAndPartitions() {
-        SeatReport report = new SeatReport(2, FIRST, 3, 9, EpochHistory.of(0, 0, 3, 5), 7, true, true, true);
+        ReplicaReport report = new ReplicaReport(2, FIRST, 3, 9, EpochHistory.of(0, 0, 3, 5), 7, true, true, true);
         return List.of(
                 new MetadataRecord.LevelFinalized(MetadataLevel.STAMPS),
                 broker(1, "east"),
@@ -66,7 +66,7 @@ class StoredDigestsTest {
                         Floor.known(5, 0, true),
                         null,
                         false,
-                        new Placing(true, MoveReason.EVEN),
+                        new PlacementChoice(true, MoveReason.EVEN),
                         1),
                 new MetadataRecord.PartitionChanged(
                         FIRST, -1, List.of(), List.of(1), List.of(1), null, null, null, null, null, List.of(report)),

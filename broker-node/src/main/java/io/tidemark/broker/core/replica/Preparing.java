@@ -1,7 +1,7 @@
 package io.tidemark.broker.core.replica;
 
 import io.tidemark.model.metadata.PartitionState;
-import io.tidemark.model.metadata.SeatReport;
+import io.tidemark.model.metadata.ReplicaReport;
 import io.tidemark.model.metadata.TierPointer;
 import java.util.Map;
 
@@ -43,7 +43,7 @@ final class Preparing extends Role {
     private static long highestStartOfMembers(PartitionState leaderless) {
         return leaderless.unproven().stream()
                 .filter(report -> !report.isOfOutsider())
-                .mapToLong(SeatReport::logStart)
+                .mapToLong(ReplicaReport::logStart)
                 .max()
                 .orElse(0);
     }

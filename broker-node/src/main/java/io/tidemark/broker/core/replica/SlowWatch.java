@@ -18,7 +18,8 @@ final class SlowWatch {
     private static final long ASK_AGAIN_MS = 60_000;
 
     /** @param follower null for the leader itself */
-    private record Watched(Integer id, FollowerProgress follower, boolean member, boolean dispensable, Delays delays) {}
+    private record Watched(
+            Integer id, FollowerProgress follower, boolean member, boolean dispensable, ReplicaDelays delays) {}
 
     private final LeaderState leader;
     private final LogView log;
@@ -70,7 +71,7 @@ final class SlowWatch {
                     .filter(one -> one.id == id)
                     .findAny()
                     .orElse(null);
-            Delays delays = old == null ? new Delays(limits) : old.delays;
+            ReplicaDelays delays = old == null ? new ReplicaDelays(limits) : old.delays;
             if (old != null && old.dispensable != dispensable) {
                 delays.forgive(nowMs);
             }
@@ -229,12 +230,12 @@ final class SlowWatch {
 
     private void judge(Watched replica, long nowMs) {
         long noiseMs = noiseMs(replica, nowMs);
-        Delays.Verdict verdict = replica.delays.verdict(toleranceMs(replica), noiseMs, nowMs);
-        if (verdict == Delays.Verdict.NONE) {
+        ReplicaDelays.Verdict verdict = replica.delays.verdict(toleranceMs(replica), noiseMs, nowMs);
+        if (verdict == ReplicaDelays.Verdict.NONE) {
             return;
         }
         String evidence = " alone held back the high watermark "
-                + (verdict == Delays.Verdict.REPEATEDLY ? "again and again, last " : "") + "for "
+                + (verdict == ReplicaDelays.Verdict.REPEATEDLY ? "again and again, last " : "") + "for "
                 + replica.delays.lateness().totalMs(nowMs) + " ms, the others need " + usual.meanMs() + " ms";
         if (replica.follower == null) {
             handOver("its disk" + evidence, nowMs);
@@ -244,11 +245,11 @@ final class SlowWatch {
         }
     }
 
-    private static SlowReplicas.Kind kind(FollowerProgress follower, Delays.Verdict verdict) {
+    private static SlowReplicas.Kind kind(FollowerProgress follower, ReplicaDelays.Verdict verdict) {
         if (!follower.connected()) {
             return SlowReplicas.Kind.DISCONNECTED;
         }
-        return verdict == Delays.Verdict.ONCE ? SlowReplicas.Kind.ONCE : SlowReplicas.Kind.OFTEN;
+        return verdict == ReplicaDelays.Verdict.ONCE ? SlowReplicas.Kind.ONCE : SlowReplicas.Kind.OFTEN;
     }
 
     private void handOver(String reason, long nowMs) {

@@ -34,7 +34,10 @@ public record GroupLag(String id, String type, String state, boolean known, List
                     unknown + other.unknown);
         }
 
-        /** False if the figures are 0 although a partition may lag. Other figures are at least a lower bound. */
+        /**
+         * True if these figures may be shown. A lag of 0 beside a partition whose lag is unknown would pass for a group that has
+         * caught up. Any other lag is at least a lower bound.
+         */
         public boolean telling() {
             return unknown == 0 || records > 0;
         }

@@ -9,7 +9,7 @@ import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.QuorumCommand.ReportLogs;
 import io.tidemark.model.metadata.QuorumCommand.ReportedLog;
-import io.tidemark.model.metadata.SeatReport;
+import io.tidemark.model.metadata.ReplicaReport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -62,7 +62,7 @@ public final class LogReports {
         List<ReportedLog> logs = new ArrayList<>();
         for (PartitionHost host : loop.hosts()) {
             if (logs.size() < MOST && canReport(host) && isWanted(image, host.state())) {
-                SeatReport log = OpenedLog.report(host.log(), brokerId, host.id());
+                ReplicaReport log = OpenedLog.report(host.log(), brokerId, host.id());
                 logs.add(new ReportedLog(
                         host.state().leaderEpoch(),
                         log.asOutsider(host.replica().role().committedBeforeLeading())));

@@ -5,7 +5,7 @@ import io.tidemark.broker.storage.log.LogName;
 import io.tidemark.broker.storage.log.SegmentLog;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
-import io.tidemark.model.metadata.SeatReport;
+import io.tidemark.model.metadata.ReplicaReport;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -46,7 +46,7 @@ public record SpareFolder(Kind kind, Path path, PartitionId id, String move, Com
         }
 
         /** True if that log has these records, or has deleted them. */
-        public boolean areIn(SeatReport log) {
+        public boolean areIn(ReplicaReport log) {
             return end <= Math.max(logStart, log.logStart())
                     || end <= log.logEnd() && log.epochs().epochAt(end - 1) == epoch;
         }

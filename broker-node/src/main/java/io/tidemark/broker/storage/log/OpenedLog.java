@@ -1,7 +1,7 @@
 package io.tidemark.broker.storage.log;
 
 import io.tidemark.model.PartitionId;
-import io.tidemark.model.metadata.SeatReport;
+import io.tidemark.model.metadata.ReplicaReport;
 
 /**
  * A log after recovery. {@code highWatermark} is the stored one, brought into the log's bounds (R3.16).
@@ -17,13 +17,13 @@ public record OpenedLog(SegmentLog log, long highWatermark, boolean cut) {
     private static final int REPORTED_EPOCHS = 100;
 
     /** B1, rule 5: reports what the log holds. Call this before the log is appended to or truncated. */
-    public SeatReport report(int brokerId, PartitionId id) {
+    public ReplicaReport report(int brokerId, PartitionId id) {
         return report(log, brokerId, id);
     }
 
     /** Reports what a log holds now. A compacted log counts only as far as it is complete (G1.37). */
-    public static SeatReport report(SegmentLog log, int brokerId, PartitionId id) {
-        return new SeatReport(
+    public static ReplicaReport report(SegmentLog log, int brokerId, PartitionId id) {
+        return new ReplicaReport(
                 brokerId,
                 id,
                 log.logStartOffset(),

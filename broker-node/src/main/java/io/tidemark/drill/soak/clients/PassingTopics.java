@@ -134,7 +134,7 @@ record PassingTopics(Breaches breaches, LongPredicate diskWasFullSince, LongAdde
             group.run(new Stint(stint.bootstrap(), stint.id(), stint.random(), behind, stint.progress()));
         } catch (KafkaException e) {
             // The topic must still be deleted.
-            if (!Crew.isExcused(e)) {
+            if (!ClientThreads.isExcused(e)) {
                 throw e;
             }
         }

@@ -85,7 +85,7 @@ final class SoakGroup {
         try {
             member.commitSync(records.nextOffsets());
         } catch (KafkaException e) {
-            if (Crew.isExcused(e)) {
+            if (ClientThreads.isExcused(e)) {
                 return;
             }
             throw e;

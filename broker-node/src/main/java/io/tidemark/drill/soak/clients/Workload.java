@@ -40,8 +40,8 @@ public final class Workload {
     private final String bootstrap;
     private final TransactionOutcomes.Seen paymentsSeen;
     private final List<Reading> followed = new ArrayList<>();
-    private final Crew writers;
-    private final Crew readers;
+    private final ClientThreads writers;
+    private final ClientThreads readers;
     private final LongAdder passedTopics = new LongAdder();
     private final LongAdder restoredTopics = new LongAdder();
     private final LongAdder reread = new LongAdder();
@@ -54,8 +54,8 @@ public final class Workload {
                 new SoakGroup("analysis", "consumer", clicks, breaches));
         queue = new JobQueue(jobs.get(0), breaches);
         paymentsSeen = payments.new Seen("the follower", breaches);
-        writers = new Crew(bootstrap, seed, breaches, tell);
-        readers = new Crew(bootstrap, seed, breaches, tell);
+        writers = new ClientThreads(bootstrap, seed, breaches, tell);
+        readers = new ClientThreads(bootstrap, seed, breaches, tell);
     }
 
     /** Returns the partitions of the topics that stay, but for those of the transactional producer. */

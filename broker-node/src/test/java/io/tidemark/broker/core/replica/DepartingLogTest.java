@@ -10,7 +10,7 @@ import io.tidemark.model.metadata.Floor;
 import io.tidemark.model.metadata.LeaderHistory;
 import io.tidemark.model.metadata.LeaderHistory.Basis;
 import io.tidemark.model.metadata.PartitionState;
-import io.tidemark.model.metadata.Placing;
+import io.tidemark.model.metadata.PlacementChoice;
 import io.tidemark.model.metadata.RackRule;
 import java.util.List;
 import java.util.stream.Stream;
@@ -49,7 +49,7 @@ class DepartingLogTest {
                 List.of(),
                 1,
                 history,
-                Placing.FREE,
+                PlacementChoice.FREE,
                 CopyState.NONE,
                 RackRule.NONE);
     }

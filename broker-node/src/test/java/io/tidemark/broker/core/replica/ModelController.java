@@ -5,7 +5,7 @@ import io.tidemark.model.metadata.Floor;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.QuorumCommand.IsrMember;
 import io.tidemark.model.metadata.QuorumCommand.IsrProposal;
-import io.tidemark.model.metadata.SeatReport;
+import io.tidemark.model.metadata.ReplicaReport;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -16,8 +16,7 @@ import java.util.TreeMap;
 
 /**
  * Decides as the controller of one partition, as simply as possible: clean elections from the ISR or proven ELR
- * members, the ELR below the min ISR by floor and report (B1, B21), the checks of a proposal, and the history. A
- * <i>seat</i> is a place in the ISR or ELR.
+ * members, the ELR below the min ISR by floor and report (B1, B21), the checks of a proposal, and the history.
  */
 final class ModelController {
     /** The metadata at one index. */
@@ -65,19 +64,19 @@ final class ModelController {
      * A new incarnation leaves the ISR. Without an intact log, its place in the ELR depends on the floor before this
      * change (B1).
      */
-    void register(int broker, long epoch, boolean intact, SeatReport report) {
+    void register(int broker, long epoch, boolean intact, ReplicaReport report) {
         view(broker, epoch, false);
         PartitionState old = state();
-        boolean seated = old.isr().contains(broker) || old.elr().contains(broker);
+        boolean wasMember = old.isr().contains(broker) || old.elr().contains(broker);
         boolean doubted =
-                seated && (!intact || old.waitsForFloor(broker)) && fault != RandomHistory.Fault.SEAT_NOT_JUDGED;
+                wasMember && (!intact || old.waitsForFloor(broker)) && fault != RandomHistory.Fault.RETURN_NOT_JUDGED;
         boolean judged = doubted && old.floor().kind() == Floor.Kind.KNOWN;
         List<Integer> isr = minus(old.isr(), broker);
-        List<Integer> elr = seats(old, isr);
+        List<Integer> elr = eligible(old, isr);
         if (judged && !report.holds(old.floor())) {
             elr = minus(elr, broker);
         }
-        List<SeatReport> reports = new ArrayList<>(old.unproven());
+        List<ReplicaReport> reports = new ArrayList<>(old.unproven());
         reports.removeIf(known -> known.brokerId() == broker);
         if (doubted && !judged) {
             reports.add(report);
@@ -119,14 +118,14 @@ final class ModelController {
             return old;
         }
         List<Integer> isr = minus(old.isr(), broker);
-        List<Integer> elr = seats(old, isr);
+        List<Integer> elr = eligible(old, isr);
         return old.leader() == broker
                 ? elected(old, isr, elr, old.unproven())
                 : change(old, isr, elr, old.leader(), old.leaderEpoch(), old.floor(), old.unproven());
     }
 
     /** The ELR below the min ISR: all members of the former ISR and ELR that are not in the ISR now. */
-    private static List<Integer> seats(PartitionState old, List<Integer> isr) {
+    private static List<Integer> eligible(PartitionState old, List<Integer> isr) {
         Set<Integer> elr = new LinkedHashSet<>();
         if (isr.size() < old.minIsr()) {
             elr.addAll(old.elr());
@@ -136,7 +135,8 @@ final class ModelController {
         return List.copyOf(elr);
     }
 
-    private PartitionState elected(PartitionState old, List<Integer> isr, List<Integer> elr, List<SeatReport> reports) {
+    private PartitionState elected(
+            PartitionState old, List<Integer> isr, List<Integer> elr, List<ReplicaReport> reports) {
         List<Integer> candidates = new ArrayList<>(isr.isEmpty() ? elr : isr);
         reports.forEach(report -> candidates.remove(Integer.valueOf(report.brokerId())));
         if (fault == RandomHistory.Fault.UNCLEAN_ELECTION) {
@@ -161,7 +161,7 @@ final class ModelController {
             int leader,
             int leaderEpoch,
             Floor floor,
-            List<SeatReport> reports) {
+            List<ReplicaReport> reports) {
         boolean below = isr.size() < old.minIsr();
         Floor kept = floor.kind() == Floor.Kind.NONE ? Floor.UNKNOWN : floor;
         boolean outlives = fault == RandomHistory.Fault.FLOOR_OUTLIVES_ITS_PERIOD && floor.kind() == Floor.Kind.KNOWN;
@@ -220,8 +220,8 @@ final class ModelController {
         boolean better = old.floor().kind() != Floor.Kind.KNOWN
                 || said.offset() < old.floor().offset();
         Floor floor = held && better && isr.size() < old.minIsr() ? said : old.floor();
-        List<Integer> elr = new ArrayList<>(seats(old, isr));
-        List<SeatReport> reports = old.unproven();
+        List<Integer> elr = new ArrayList<>(eligible(old, isr));
+        List<ReplicaReport> reports = old.unproven();
         if (floor.kind() == Floor.Kind.KNOWN) {
             reports.stream()
                     .filter(report -> !report.holds(floor))

@@ -3,7 +3,7 @@ package io.tidemark.broker.core.replica;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.metadata.MetadataRecord;
 import io.tidemark.model.metadata.MoveReason;
-import io.tidemark.model.metadata.Placing;
+import io.tidemark.model.metadata.PlacementChoice;
 import java.util.List;
 
 /** Metadata records for the tests of the balancer's moves. */
@@ -26,7 +26,7 @@ public final class Moves {
                 null,
                 null,
                 false,
-                new Placing(false, reason),
+                new PlacementChoice(false, reason),
                 0);
     }
 }

@@ -4,7 +4,7 @@ import io.tidemark.model.EpochHistory;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.Floor;
 import io.tidemark.model.metadata.PartitionState;
-import io.tidemark.model.metadata.SeatReport;
+import io.tidemark.model.metadata.ReplicaReport;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -34,7 +34,7 @@ final class RandomHistory {
          */
         PARTITION_EPOCH_MADE_UP,
         /** A replica whose log lost its end stays in the ELR unchecked (B1). */
-        SEAT_NOT_JUDGED,
+        RETURN_NOT_JUDGED,
         /** The floor of one period below the min ISR is used for the next period too (C4). */
         FLOOR_OUTLIVES_ITS_PERIOD
     }
@@ -337,7 +337,7 @@ final class RandomHistory {
         log("restart %d as %d%s", node.id, epoch, powerLoss ? " with a log up to " + log.end() : "");
         long mark = random.nextLong(Math.min(node.mark(), log.end()) + 1);
         world.restart(node.id, log, mark, epoch);
-        SeatReport report = new SeatReport(node.id, World.PARTITION, log.start(), log.end(), log.epochs());
+        ReplicaReport report = new ReplicaReport(node.id, World.PARTITION, log.start(), log.end(), log.epochs());
         controller.register(node.id, epoch, !powerLoss, report);
         learned.put(node.id, -1);
         learn(node.id, controller.index());

@@ -13,7 +13,7 @@ import io.tidemark.model.metadata.Floor;
 import io.tidemark.model.metadata.LeaderHistory;
 import io.tidemark.model.metadata.MoveReason;
 import io.tidemark.model.metadata.PartitionState;
-import io.tidemark.model.metadata.Placing;
+import io.tidemark.model.metadata.PlacementChoice;
 import io.tidemark.model.metadata.QuorumCommand.IsrProposal;
 import io.tidemark.model.metadata.RackRule;
 import java.util.ArrayList;
@@ -88,7 +88,7 @@ class SlowReplicasTest {
                 List.of(),
                 minIsr,
                 LeaderHistory.NONE,
-                Placing.FREE,
+                PlacementChoice.FREE,
                 CopyState.NONE,
                 minRacks == 1
                         ? RackRule.NONE

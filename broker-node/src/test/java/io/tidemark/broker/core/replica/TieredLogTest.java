@@ -12,7 +12,7 @@ import io.tidemark.model.TopicId;
 import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.Floor;
 import io.tidemark.model.metadata.PartitionState;
-import io.tidemark.model.metadata.SeatReport;
+import io.tidemark.model.metadata.ReplicaReport;
 import io.tidemark.model.metadata.TierPointer;
 import java.util.Arrays;
 import java.util.List;
@@ -148,7 +148,7 @@ class TieredLogTest {
                 List.of(),
                 List.of(),
                 Floor.UNKNOWN,
-                List.of(new SeatReport(FOLLOWER, ID, 45, 45, EpochHistory.EMPTY)),
+                List.of(new ReplicaReport(FOLLOWER, ID, 45, 45, EpochHistory.EMPTY)),
                 2);
         leader.step(NOW, new ReplicaEvent.MetadataChanged(leaderless, Map.of(), 0));
         leader.step(NOW, election(LEADER, EPOCH));

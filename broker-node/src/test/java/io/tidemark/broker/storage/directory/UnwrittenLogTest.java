@@ -12,7 +12,7 @@ import io.tidemark.broker.storage.log.SegmentLog;
 import io.tidemark.broker.storage.log.SimDisk;
 import io.tidemark.model.PartitionId;
 import io.tidemark.model.TopicId;
-import io.tidemark.model.metadata.SeatReport;
+import io.tidemark.model.metadata.ReplicaReport;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -34,10 +34,10 @@ class UnwrittenLogTest {
     private DataDirectory directory;
 
     /** Starts on that boot, and returns the reports of the logs that are found. */
-    private List<SeatReport> start(String boot) throws IOException {
+    private List<ReplicaReport> start(String boot) throws IOException {
         directory = DataDirectory.open(disk, ROOT, new MemoryOffsetIndex(), boot, "run on " + boot);
         directory.startLoading();
-        List<SeatReport> reports = new ArrayList<>();
+        List<ReplicaReport> reports = new ArrayList<>();
         for (DataDirectory.FoundLog found : directory.logs()) {
             reports.add(directory.openLog(found, LogSettings.DEFAULTS).report(1, ID));
         }
@@ -70,7 +70,7 @@ class UnwrittenLogTest {
         log.truncation().to(0);
         log.announceEpochs(log.epochs().assign(5, 0));
         disk.losePower();
-        assertThat(start("second")).singleElement().matches(SeatReport::unwritten);
+        assertThat(start("second")).singleElement().matches(ReplicaReport::unwritten);
     }
 
     @Test
@@ -80,7 +80,7 @@ class UnwrittenLogTest {
             write(create(seed));
             for (String boot : List.of("second", "third")) {
                 disk.losePower();
-                SeatReport report = start(boot).get(0);
+                ReplicaReport report = start(boot).get(0);
                 assertThat(report.unwritten())
                         .as("seed %d, %s boot", seed, boot)
                         .isFalse();

@@ -8,7 +8,7 @@ import io.tidemark.broker.storage.log.TransactionalLog.Stop;
 import io.tidemark.model.EpochHistory;
 import io.tidemark.model.OffsetRange;
 import io.tidemark.model.metadata.Floor;
-import io.tidemark.model.metadata.SeatReport;
+import io.tidemark.model.metadata.ReplicaReport;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -81,9 +81,9 @@ class RemoteBaseTest {
         rig.log.truncation().startOver(new LogBase(50, epochs, rig.log.producers()), 10);
         rig.restart(Stop.POWER_LOST, 0);
 
-        SeatReport report = new OpenedLog(rig.log, 50, false).report(1, LogRig.ID);
+        ReplicaReport report = new OpenedLog(rig.log, 50, false).report(1, LogRig.ID);
 
-        assertThat(report).isEqualTo(new SeatReport(1, LogRig.ID, 10, 50, epochs));
+        assertThat(report).isEqualTo(new ReplicaReport(1, LogRig.ID, 10, 50, epochs));
         assertThat(report.holds(Floor.known(50, 5, true))).isTrue();
         assertThat(report.lacks(Floor.known(40, 4, true))).isTrue();
     }

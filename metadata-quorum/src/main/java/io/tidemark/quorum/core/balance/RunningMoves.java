@@ -23,7 +23,7 @@ public final class RunningMoves {
     /** A restart of the target takes less, and keeps what it has copied. */
     static final long TARGET_LOST_MS = 2 * 60_000L;
     /** The longest wait for an absent member of the ELR, so that a retirement ends even if repairs are put off. */
-    static final long SEAT_KEPT_MS = 15 * 60_000L;
+    static final long ELR_KEPT_MS = 15 * 60_000L;
     /** For so long, a replica whose move was cancelled for lack of room needs a margin. */
     private static final long FAILED_FOR_ROOM_MS = 60 * 60_000L;
 
@@ -148,12 +148,12 @@ public final class RunningMoves {
             }
             for (Node other : part.replicas) {
                 boolean retires = other.retiring && !other.present;
-                if ((retires || lost.test(other)) && !keepsSeat(part, other) && racksCanBeKept(move, other)) {
+                if ((retires || lost.test(other)) && !staysEligible(part, other) && racksCanBeKept(move, other)) {
                     return Optional.of(
                             new Move(part, other, move.to(), retires ? MoveReason.RETIRE : MoveReason.REPAIR));
                 }
             }
-            if (part.state.elr().contains(move.from().id) && !keepsSeat(part, move.from())) {
+            if (part.state.elr().contains(move.from().id) && !staysEligible(part, move.from())) {
                 return Optional.of(move);
             }
         }
@@ -167,8 +167,8 @@ public final class RunningMoves {
      * True if the broker is in the ELR, and may only be restarting, has the only second copy (R7.66), or may stand for a
      * missing rack (RK3).
      */
-    private boolean keepsSeat(PlannedPartition part, Node node) {
-        long keptMs = Math.min(SEAT_KEPT_MS, BalanceSettings.of(layout.image).replaceAfterMs());
+    private boolean staysEligible(PlannedPartition part, Node node) {
+        long keptMs = Math.min(ELR_KEPT_MS, BalanceSettings.of(layout.image).replaceAfterMs());
         boolean secondCopy = part.state.isr().size() + part.state.elr().size() <= 2;
         return part.state.elr().contains(node.id)
                 && (secondCopy || part.state.lacksRacks() || node.present || timers.absentMs(node, nowMs) < keptMs);

@@ -16,7 +16,7 @@ import io.tidemark.model.metadata.FileDefaults;
 import io.tidemark.model.metadata.MoveReason;
 import io.tidemark.model.metadata.NodeHeap;
 import io.tidemark.model.metadata.PartitionState;
-import io.tidemark.model.metadata.Placing;
+import io.tidemark.model.metadata.PlacementChoice;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumQuery;
 import io.tidemark.model.metadata.QuorumReply;
@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Checks on a small cluster which replicas the balancer moves and within which limits (R7.110 to R7.113), and when it
- * purges deleted topics (R7.87). A seat is a place in the ISR or ELR.
+ * purges deleted topics (R7.87).
  */
 @Tag("cluster")
 class BalancerTest {
@@ -204,7 +204,7 @@ class BalancerTest {
         assertObstacle("counts as lost in 2 min");
         c.minutes(4);
         assertThat(c.replicas()).containsExactly(0, 46, 46, 46);
-        assertThat(first().placing()).isEqualTo(Placing.PINNED);
+        assertThat(first().placing()).isEqualTo(PlacementChoice.PINNED);
         c.back(1);
         c.minutes(2);
         assertThat(c.replicas().get(0)).isGreaterThan(27);
@@ -403,7 +403,7 @@ class BalancerTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void sourceOfAWaitingMoveKeepsItsSeatDuringARestart(boolean returns) {
+    void sourceOfAWaitingMoveKeepsEligibilityDuringARestart(boolean returns) {
         brokers("aaaaaaaaa");
         c.topic("t", 1, GIB, 1, 2, 3);
         c.lose(2);
@@ -449,7 +449,7 @@ class BalancerTest {
 
     @ParameterizedTest
     @CsvSource({"2, false", "3, false", "2, true", "3, true"})
-    void seatsOfTwoBrokersThatAreGoneHoldUpNoRepairOrRetirement(int minIsr, boolean retires) {
+    void eligibleReplicasOfTwoBrokersThatAreGoneHoldUpNoRepairOrRetirement(int minIsr, boolean retires) {
         c.set("min.insync.replicas", minIsr);
         brokers("aaaaaa");
         c.topic("t", 1, GIB, 1, 2, 3);
@@ -584,7 +584,7 @@ class BalancerTest {
                 List.of(new QuorumCommand.Reassignment(first().id(), List.of(5, 2, 3))), false, ""));
         c.minutes(30);
         assertThat(first().adding()).containsExactly(5);
-        assertThat(first().placing()).isEqualTo(Placing.PINNED);
+        assertThat(first().placing()).isEqualTo(PlacementChoice.PINNED);
     }
 
     @Test

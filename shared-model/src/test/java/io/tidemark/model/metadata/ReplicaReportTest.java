@@ -11,9 +11,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Checks which logs hold the records below a floor (B1, rule 5). The logs have the epochs {0:0, 2:10, 5:20}. */
 @Tag("core")
-class SeatReportTest {
-    private static SeatReport log(long start, long end) {
-        return new SeatReport(
+class ReplicaReportTest {
+    private static ReplicaReport log(long start, long end) {
+        return new ReplicaReport(
                 1,
                 new PartitionId(new TopicId(1, 1), 0),
                 start,
@@ -57,9 +57,9 @@ class SeatReportTest {
         "5, -1, false"
     })
     void unreportedEpochsCountAsMissing(long offset, int epoch, boolean expected) {
-        SeatReport whole = log(0, 30);
-        SeatReport newest =
-                new SeatReport(1, whole.partition(), 0, 30, whole.epochs().newest(2));
+        ReplicaReport whole = log(0, 30);
+        ReplicaReport newest =
+                new ReplicaReport(1, whole.partition(), 0, 30, whole.epochs().newest(2));
         assertThat(newest.holds(Floor.known(offset, epoch, true))).isEqualTo(expected);
         assertThat(newest.lastEpoch()).isEqualTo(whole.lastEpoch());
     }

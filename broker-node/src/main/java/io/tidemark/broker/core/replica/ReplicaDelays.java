@@ -5,7 +5,7 @@ package io.tidemark.broker.core.replica;
  * sum falls by a quarter of the time in which the replica keeps up. Noise is the longest recent delay of the other
  * replicas. Times are monotonic milliseconds.
  */
-final class Delays {
+final class ReplicaDelays {
     enum Verdict {
         NONE,
         /** The replica has stood still once, for long. */
@@ -24,7 +24,7 @@ final class Delays {
 
     private long summedMs;
 
-    Delays(SlowLimits limits) {
+    ReplicaDelays(SlowLimits limits) {
         this.limits = limits;
         this.lateness = new Lateness(limits.repeatedMs());
         this.peak = limits.newPeak();

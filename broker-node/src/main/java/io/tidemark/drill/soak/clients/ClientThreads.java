@@ -23,7 +23,7 @@ import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.TransactionAbortableException;
 
 /** Keeps some clients running, each on its own thread and in one {@link Stint} after the other, until they end together. */
-final class Crew {
+final class ClientThreads {
     private static final int SHORTEST_S = 10;
     private static final int LONGEST_S = 50;
 
@@ -48,7 +48,7 @@ final class Crew {
     private final LongAdder interruptions = new LongAdder();
     private volatile boolean ending;
 
-    Crew(String bootstrap, long seed, Breaches breaches, Consumer<String> tell) {
+    ClientThreads(String bootstrap, long seed, Breaches breaches, Consumer<String> tell) {
         this.bootstrap = bootstrap;
         this.seed = seed;
         this.breaches = breaches;

@@ -8,7 +8,7 @@ import io.tidemark.model.metadata.ErrorCode;
 import io.tidemark.model.metadata.Floor;
 import io.tidemark.model.metadata.QuorumCommand;
 import io.tidemark.model.metadata.QuorumReply;
-import io.tidemark.model.metadata.SeatReport;
+import io.tidemark.model.metadata.ReplicaReport;
 import io.tidemark.quorum.core.TestCluster.Return;
 import java.util.List;
 import java.util.Map;
@@ -18,9 +18,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Seats judged by reported logs and by floors, and elections without a proven replica (B1). */
+/** ELR memberships judged by reported logs and by floors, and elections without a proven replica (B1). */
 @Tag("core")
-class SeatsTest {
+class ElrRulesTest {
     private static final Floor FIVE = Floor.known(5, 0, true);
 
     private static TestCluster ledByOneAlone(Floor floor) {
@@ -48,7 +48,7 @@ class SeatsTest {
         "UNCLEAN,   4, false, true,  '', 2, ''",
         "CLEAN,     4, false, true,  2, '', ''"
     })
-    void returnedLogDecidesTheSeat(
+    void returnedLogDecidesEligibility(
             Return how, long end, boolean before, boolean after, String elr, String lke, String unproven) {
         TestCluster c = ledByOneAlone(before ? FIVE : null);
         c.comeBack(2, how, end, 0, 0);
@@ -61,7 +61,7 @@ class SeatsTest {
         assertThat(c.state().leader()).isEqualTo(elr.isEmpty() || !unproven.isEmpty() ? -1 : 2);
     }
 
-    /** With min ISR 1 the other replicas have no seat, and the last one in sync may return with an empty disk. */
+    /** With min ISR 1 the other replicas are not eligible, and the last one in sync may return with an empty disk. */
     @Test
     void brokerWithoutALogDoesNotLeadIfAnotherHasOne() {
         TestCluster c = TestCluster.baseline(3, 1, false);
@@ -114,7 +114,7 @@ class SeatsTest {
     }
 
     @Test
-    void returnGivesNoSeatWhileTheIsrReachesMin() {
+    void returnGivesNoEligibilityWhileTheIsrReachesMin() {
         TestCluster c = TestCluster.baseline(3, 2, false);
         c.register(2, Return.UNCLEAN, 5, 0, 0);
         assertThat(c.m()).isEqualTo("M{L=1 LE=0 PE=1 ISR=[1, 3] ELR=[] LKE=[]}");
@@ -136,7 +136,7 @@ class SeatsTest {
         TestCluster c = ledByOneAlone(FIVE);
         c.register(2, Return.UNCLEAN);
         assertThat(c.m()).isEqualTo("M{L=1 LE=0 PE=4 ISR=[1] ELR=[] LKE=[2]}");
-        assertThat(c.state().report(2)).isEqualTo(SeatReport.nothing(2, c.partition()));
+        assertThat(c.state().report(2)).isEqualTo(ReplicaReport.nothing(2, c.partition()));
         TestCluster empty = ledByOneAlone(Floor.known(0, -1, true));
         empty.register(2, Return.UNCLEAN);
         assertThat(empty.m()).as("nothing was exposed").isEqualTo("M{L=1 LE=0 PE=3 ISR=[1] ELR=[2] LKE=[]}");
@@ -167,7 +167,7 @@ class SeatsTest {
     }
 
     @Test
-    void lostSeatIsListedUntilTheIsrReachesMin() {
+    void lostEligibilityIsListedUntilTheIsrReachesMin() {
         TestCluster c = ledByOneAlone(FIVE);
         c.comeBack(2, Return.UNCLEAN, 3, 0, 0);
         assertThat(c.m()).isEqualTo("M{L=1 LE=0 PE=4 ISR=[1] ELR=[] LKE=[2]}");
@@ -181,16 +181,16 @@ class SeatsTest {
     }
 
     @Test
-    void newerReportReplacesThatOfALostSeat() {
+    void newerReportReplacesThatOfALostEligibility() {
         TestCluster c = ledByOneAlone(FIVE);
         c.comeBack(2, Return.UNCLEAN, 3, 0, 0);
         c.comeBack(2, Return.CLEAN, 4, 0, 0);
         assertThat(c.state().report(2).logEnd()).isEqualTo(4);
-        assertThat(c.m()).as("a seat does not come back").contains("ELR=[] LKE=[2]");
+        assertThat(c.m()).as("an ELR membership does not come back").contains("ELR=[] LKE=[2]");
     }
 
     @Test
-    void newMinIsrEndsSeatsAndFloor() {
+    void newMinIsrEndsEligibilityAndFloor() {
         TestCluster c = ledByOneAlone(null);
         c.comeBack(2, Return.UNCLEAN, 3, 0, 0);
         c.setTopicConfig("t", "min.insync.replicas", "3");

@@ -5,19 +5,19 @@ import io.tidemark.model.PartitionId;
 
 /**
  * Describes the log of one partition on a broker that has returned, as it was after recovery and before any append,
- * truncation or fetch (B1, rule 5). The controllers decide with it whether the broker keeps its seat, which is the
- * replica's place in the ELR. An <em>outsider</em>, a replica that had no seat, describes its log in the same way when
+ * truncation or fetch (B1, rule 5). The controllers decide with it whether the broker stays eligible, which is the
+ * replica's place in the ELR. An <em>outsider</em>, a replica that was not eligible, describes its log in the same way when
  * an unclean election is due (R7.73).
  *
  * @param epochs at least the newest epochs in the log; the log is not known to hold records before the first of them
- * @param highWatermark of an outsider; -1 in the report of a replica that has or had a seat
+ * @param highWatermark of an outsider; -1 in the report of a replica that is or was eligible
  * @param unwritten true if the log's files prove that it has never had a record. An empty log alone does not, because
  *     a loss of power can take all its records (R7.74)
  * @param outdated true if the replica may have followed a leader since this report, and so has to report again (R7.76)
  * @param olderCopy true if the broker has returned with an older copy of its directory. The log may then end with
  *     records that the replica had truncated since, and others may have been committed at their offsets (R7.74)
  */
-public record SeatReport(
+public record ReplicaReport(
         int brokerId,
         PartitionId partition,
         long logStart,
@@ -29,7 +29,7 @@ public record SeatReport(
         boolean olderCopy) {
 
     /** Describes a log as it is now. */
-    public SeatReport(
+    public ReplicaReport(
             int brokerId,
             PartitionId partition,
             long logStart,
@@ -41,26 +41,26 @@ public record SeatReport(
     }
 
     /** Describes a log that may have had records. */
-    public SeatReport(
+    public ReplicaReport(
             int brokerId, PartitionId partition, long logStart, long logEnd, EpochHistory epochs, long highWatermark) {
         this(brokerId, partition, logStart, logEnd, epochs, highWatermark, false);
     }
 
-    /** Describes the log of a replica that has or had a seat. */
-    public SeatReport(int brokerId, PartitionId partition, long logStart, long logEnd, EpochHistory epochs) {
+    /** Describes the log of a replica that is or was eligible. */
+    public ReplicaReport(int brokerId, PartitionId partition, long logStart, long logEnd, EpochHistory epochs) {
         this(brokerId, partition, logStart, logEnd, epochs, -1);
     }
 
     /** Returns this report as that of an outsider, which knows its records below that offset to be committed. */
-    public SeatReport asOutsider(long committed) {
-        return new SeatReport(brokerId, partition, logStart, logEnd, epochs, Math.min(committed, logEnd), unwritten);
+    public ReplicaReport asOutsider(long committed) {
+        return new ReplicaReport(brokerId, partition, logStart, logEnd, epochs, Math.min(committed, logEnd), unwritten);
     }
 
     /** Returns this report in place of an earlier one: a member stays a member, and an outsider an outsider. */
-    public SeatReport replacing(SeatReport earlier) {
+    public ReplicaReport replacing(ReplicaReport earlier) {
         return earlier.isOfOutsider()
                 ? asOutsider(earlier.highWatermark)
-                : new SeatReport(
+                : new ReplicaReport(
                         brokerId,
                         partition,
                         logStart,
@@ -72,18 +72,20 @@ public record SeatReport(
                         olderCopy || earlier.olderCopy);
     }
 
-    public SeatReport asOutdated() {
-        return new SeatReport(brokerId, partition, logStart, logEnd, epochs, highWatermark, unwritten, true, olderCopy);
+    public ReplicaReport asOutdated() {
+        return new ReplicaReport(
+                brokerId, partition, logStart, logEnd, epochs, highWatermark, unwritten, true, olderCopy);
     }
 
-    public SeatReport ofOlderCopy() {
-        return new SeatReport(brokerId, partition, logStart, logEnd, epochs, highWatermark, unwritten, outdated, true);
+    public ReplicaReport ofOlderCopy() {
+        return new ReplicaReport(
+                brokerId, partition, logStart, logEnd, epochs, highWatermark, unwritten, outdated, true);
     }
 
     /** Returns this report without the claim that the log has never had a record. */
-    public SeatReport maybeWritten() {
+    public ReplicaReport maybeWritten() {
         return unwritten
-                ? new SeatReport(
+                ? new ReplicaReport(
                         brokerId, partition, logStart, logEnd, epochs, highWatermark, false, outdated, olderCopy)
                 : this;
     }
@@ -93,8 +95,8 @@ public record SeatReport(
     }
 
     /** Reports that the broker has no log of the partition. */
-    public static SeatReport nothing(int brokerId, PartitionId partition) {
-        return new SeatReport(brokerId, partition, 0, 0, EpochHistory.EMPTY);
+    public static ReplicaReport nothing(int brokerId, PartitionId partition) {
+        return new ReplicaReport(brokerId, partition, 0, 0, EpochHistory.EMPTY);
     }
 
     /**

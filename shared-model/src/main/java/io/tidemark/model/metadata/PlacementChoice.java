@@ -9,12 +9,12 @@ package io.tidemark.model.metadata;
  * @param grows true if the partition began with fewer than its {@link DefaultReplicas} for lack of brokers, or if the
  *     controllers have added a replica to it (R7.134)
  */
-public record Placing(boolean pinned, MoveReason move, boolean grows) {
-    public static final Placing FREE = new Placing(false, MoveReason.NONE);
-    public static final Placing PINNED = new Placing(true, MoveReason.NONE);
-    public static final Placing GROWING = new Placing(false, MoveReason.NONE, true);
+public record PlacementChoice(boolean pinned, MoveReason move, boolean grows) {
+    public static final PlacementChoice FREE = new PlacementChoice(false, MoveReason.NONE);
+    public static final PlacementChoice PINNED = new PlacementChoice(true, MoveReason.NONE);
+    public static final PlacementChoice GROWING = new PlacementChoice(false, MoveReason.NONE, true);
 
-    public Placing(boolean pinned, MoveReason move) {
+    public PlacementChoice(boolean pinned, MoveReason move) {
         this(pinned, move, false);
     }
 
@@ -22,7 +22,7 @@ public record Placing(boolean pinned, MoveReason move, boolean grows) {
         return move != MoveReason.NONE;
     }
 
-    public Placing atRest() {
-        return grows ? new Placing(pinned, MoveReason.NONE, true) : pinned ? PINNED : FREE;
+    public PlacementChoice atRest() {
+        return grows ? new PlacementChoice(pinned, MoveReason.NONE, true) : pinned ? PINNED : FREE;
     }
 }
