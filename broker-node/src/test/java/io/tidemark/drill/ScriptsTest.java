@@ -28,6 +28,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ScriptsTest {
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
 
+    /** Some scripts leave their arguments to Java. */
+    private static final Map<String, String> CLASSES =
+            Map.of("TIDEMARK_CLASSPATH", System.getProperty("java.class.path"));
+
     static Stream<Path> scripts() throws IOException {
         try (Stream<Path> files = Files.walk(ROOT.resolve("scripts"), 2)) {
             return files.filter(file -> file.toString().endsWith(".sh") && Files.isExecutable(file)).toList().stream();
@@ -37,16 +41,17 @@ class ScriptsTest {
     @ParameterizedTest
     @MethodSource("scripts")
     void answersHelp(Path script) throws Exception {
-        Result result = run(List.of(script.toString(), "--help"));
+        Result result = run(List.of(script.toString(), "--help"), CLASSES);
         assertThat(result.status).isZero();
-        assertThat(result.out).contains("usage: " + ROOT.relativize(script));
+        assertThat(result.out)
+                .containsAnyOf("usage: " + ROOT.relativize(script), "Usage: tidemark log", "Usage: tidemark metadata");
         assertThat(result.err).isEmpty();
     }
 
     @ParameterizedTest
     @MethodSource("scripts")
     void refusesUnknownOptions(Path script) throws Exception {
-        Result result = run(List.of(script.toString(), "--no-such-option"));
+        Result result = run(List.of(script.toString(), "--no-such-option"), CLASSES);
         assertThat(result.status).isNotZero();
         assertThat(result.out).isEmpty();
         assertThat(result.err).isNotEmpty();

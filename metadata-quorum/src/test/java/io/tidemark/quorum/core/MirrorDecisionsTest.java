@@ -389,9 +389,12 @@ class MirrorDecisionsTest {
     @Test
     void m5_topicOfAProviderThatHasACopyIsCopiedAnewAfterARewind() {
         String topic = "_confluent-command";
-        start("*");
+        start("*", topic);
         assertThat(give(new MirrorOrder.Follow(OLD, version(), List.of(source(topic, 1, 0)))))
                 .isEqualTo(NONE);
+        // A mirror of 0.4 has such a copy without a pattern that names it.
+        assertThat(start("*")).isEqualTo(NONE);
+        assertThat(mirror().matches(topic)).isFalse();
         assertThat(give(new MirrorOrder.Rewind(OLD, version(), List.of(), List.of(topic))))
                 .isEqualTo(NONE);
         assertThat(mirror().matches(topic)).isTrue();
@@ -678,18 +681,17 @@ class MirrorDecisionsTest {
         assertThat(c.image.topic(name).partition(0).leaderEpoch()).isEqualTo(epoch);
     }
 
-    @ParameterizedTest
-    @CsvSource({"5,-1", "6,7"})
-    void m16_rejoinNotesTheEpochOfTheTakeoverFromLevel6On(int level, int noted) {
+    @Test
+    void m16_rejoinNotesTheEpochOfTheTakeover() {
         c = new TestCluster();
-        c.run(new QuorumCommand.Bootstrap(level, Map.of()));
+        c.run(new QuorumCommand.Bootstrap(MetadataLevel.LOWEST, Map.of()));
         List.of(1, 2, 3).forEach(c::start);
         c.createTopic("a", List.of(List.of(1, 2, 3)), Map.of());
         seal("a", "east", 1, true);
 
         assertThat(rejoin("a", 7)).isEqualTo(NONE);
 
-        assertThat(c.image.mirrors().topic(a().id()).takeoverEpoch(0)).isEqualTo(noted);
+        assertThat(c.image.mirrors().topic(a().id()).takeoverEpoch(0)).isEqualTo(7);
     }
 
     @Test

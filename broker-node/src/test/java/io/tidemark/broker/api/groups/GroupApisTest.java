@@ -327,8 +327,9 @@ class GroupApisTest {
             assertThat(found.host()).isEqualTo("one");
             assertThat(found.port()).isEqualTo(1001);
         }
-        // The fake quorum's brokers read only metadata level 1, which has no transactions.
-        assertThat(findCoordinator((short) 6, (byte) 1).errorCode()).isEqualTo(Errors.UNSUPPORTED_VERSION.code());
+        assertThat(findCoordinator((short) 6, (byte) 1).errorCode())
+                .as("the topic of transactions does not exist yet")
+                .isEqualTo(Errors.COORDINATOR_NOT_AVAILABLE.code());
         assertThat(findCoordinator((short) 6, (byte) 7).errorCode()).isEqualTo(Errors.INVALID_REQUEST.code());
     }
 

@@ -311,7 +311,7 @@ class HealthOfLoopsTest {
         assertThat(lines(warnings()))
                 .containsExactly("only 512.0 MiB of the data disk are free, less than its reserve of 2.0 GiB"
                         + " (log.dir.reserve.bytes): this broker refuses records from clients until there is more room."
-                        + " Largest topics here: orders 0.0 MiB (retention.ms=604800000). Lower the retention of a"
+                        + " Largest topics here: orders 0 B (retention.ms=604800000). Lower the retention of a"
                         + " topic or delete topics: that frees space within seconds");
         room.update(100L << 30, 3L << 30);
         assertThat(lines(warnings())).noneMatch(line -> line.contains("reserve"));
