@@ -3,9 +3,11 @@ package io.tidemark.released;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.broker.coordinator.share.QueueClients;
+import io.tidemark.node.HttpProbe;
 import io.tidemark.quorum.FreePorts;
 import io.tidemark.server.NodeClasses;
 import io.tidemark.server.ProcessCluster;
+import io.tidemark.server.Scrape;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -46,6 +48,11 @@ class MigrateCommandTest {
             cluster.succeeds("down");
             assertThat(fails(cluster, "up")).contains(ADVICE);
             assertThat(fails(cluster, "health")).contains(ADVICE);
+            String address = cluster.succeeds("health-address 101").output().strip();
+            HttpProbe.Reply probe =
+                    Scrape.get(Integer.parseInt(address.substring(address.lastIndexOf(':') + 1)), "/insyncz");
+            assertThat(probe.status()).as(probe.body()).isEqualTo(503);
+            assertThat(probe.body()).contains(ADVICE);
             cluster.succeeds("down");
             cluster.succeeds("up", release);
             assertThat(content.values("trimmed")).hasSize(15);

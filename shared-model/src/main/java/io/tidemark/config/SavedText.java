@@ -1,5 +1,7 @@
 package io.tidemark.config;
 
+import com.google.common.base.CharMatcher;
+import com.google.common.base.Utf8;
 import com.google.common.primitives.Bytes;
 import java.io.ByteArrayInputStream;
 import java.io.File;
@@ -11,12 +13,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.PropertyResourceBundle;
 import java.util.ResourceBundle;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 
 /** Reads the text files that users name. They are in UTF-8, and properties may also be in Latin-1. */
 public final class SavedText {
@@ -24,7 +26,7 @@ public final class SavedText {
     private static final int MOST_BYTES = 1 << 20;
 
     /** Windows' editors begin a file in UTF-8 with this mark, which would become part of the first key or of a password. */
-    private static final byte[] MARK = "\uFEFF".getBytes(StandardCharsets.UTF_8);
+    private static final Pattern MARK = Pattern.compile("(?m)^\\xEF\\xBB\\xBF");
 
     /** A file's bytes are not text in the expected encoding. The message has the remedy. */
     public static final class EncodingException extends IOException {
@@ -71,10 +73,21 @@ public final class SavedText {
     }
 
     static Map<String, String> properties(byte[] text) throws IOException {
-        ResourceBundle parsed = new PropertyResourceBundle(new ByteArrayInputStream(text));
+        if (!Utf8.isWellFormed(text)
+                && new String(text, StandardCharsets.ISO_8859_1).lines().anyMatch(SavedText::isBeyondAsciiInUtf8)) {
+            throw new IOException("it has lines in UTF-8 and lines in another encoding; save all of it as UTF-8");
+        }
+        // Without a last line end, the decoder would take a last letter in Latin-1 for half a character.
+        ResourceBundle parsed =
+                new PropertyResourceBundle(new ByteArrayInputStream(Bytes.concat(text, new byte[] {'\n'})));
         Map<String, String> values = new TreeMap<>();
         parsed.keySet().forEach(key -> values.put(key, parsed.getString(key).strip()));
         return values;
+    }
+
+    private static boolean isBeyondAsciiInUtf8(String bytes) {
+        return !CharMatcher.ascii().matchesAllOf(bytes)
+                && Utf8.isWellFormed(bytes.getBytes(StandardCharsets.ISO_8859_1));
     }
 
     /** Refuses a file with a zero byte, as UTF-16 has them, because it would pass for properties with unknown keys. */
@@ -83,7 +96,9 @@ public final class SavedText {
         if (Bytes.contains(bytes, (byte) 0)) {
             throw new EncodingException(file);
         }
-        return Bytes.indexOf(bytes, MARK) == 0 ? Arrays.copyOfRange(bytes, MARK.length, bytes.length) : bytes;
+        return MARK.matcher(new String(bytes, StandardCharsets.ISO_8859_1))
+                .replaceAll("")
+                .getBytes(StandardCharsets.ISO_8859_1);
     }
 
     /** Returns the line of a properties file that gives the key this value. */

@@ -86,6 +86,8 @@ public final class FormatMain {
                 FormatMain options = new FormatMain();
                 new CommandLine(options)
                         .setExpandAtFiles(false)
+                        // A cluster's id may begin like an option.
+                        .setAllowOptionsAsOptionParameters(true)
                         .setOverwrittenOptionsAllowed(true)
                         .setPosixClusteredShortOptionsAllowed(false)
                         .parseArgs(arguments.subList(1, arguments.size()).toArray(String[]::new));
@@ -100,8 +102,11 @@ public final class FormatMain {
             err.println(e.getMessage());
             return 1;
         } catch (UnmatchedArgumentException e) {
-            // The words after a wrong option may be a password.
-            err.println("unknown option " + e.getUnmatched().getFirst().replaceFirst("=.*", "")
+            // A stray word may be a part of a password.
+            String word = e.getUnmatched().getFirst().replaceFirst("=.*", "");
+            err.println((word.startsWith("-")
+                            ? "unknown option " + word
+                            : "an argument belongs to no option; quote values with spaces")
                     + " (format --help explains the options)");
             return 2;
         } catch (IllegalArgumentException | ParameterException e) {

@@ -38,13 +38,14 @@ public final class Uuids {
 
     /**
      * Returns {@code text} if it can be the id of a cluster. As in Kafka that need not be a UUID. Throws
-     * IllegalArgumentException for a text that scripts and files could not hold, or that is probably an option.
+     * IllegalArgumentException for a text that scripts and files could not hold, or that is probably an option. The
+     * message leaves out the value of an option, which may be a password.
      */
     public static String requireOfCluster(String text) {
         if (!text.matches("[\\w-]{22}|(?!-)[\\w.:@+/=-]{1,249}")) {
-            throw new IllegalArgumentException(
-                    "'" + text + "' is no id for a cluster: use letters, digits, '.', '_' and '-', or take one from: "
-                            + OwnCommand.of("random-uuid"));
+            throw new IllegalArgumentException("'" + text.replaceFirst("(?s)^(-.*?=).*", "$1...")
+                    + "' is no id for a cluster: use letters, digits, '.', '_' and '-', or take one from: "
+                    + OwnCommand.of("random-uuid"));
         }
         return text;
     }

@@ -9,6 +9,7 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -53,6 +54,18 @@ class NodeConfigTest {
                         load(CLEAN, StandardCharsets.ISO_8859_1)))
                 .containsOnly(clean);
         assertThatThrownBy(() -> load(CLEAN, StandardCharsets.UTF_16)).hasMessageContaining("save it as UTF-8");
+    }
+
+    @Test
+    void noValueOfAPropertiesFileChangesInSilence() throws IOException {
+        Path file = folder.resolve("f");
+
+        assertThat(SavedText.properties(Files.writeString(file, "a=café", StandardCharsets.ISO_8859_1)))
+                .isEqualTo(Map.of("a", "café"));
+        assertThat(SavedText.properties(Files.writeString(file, "\uFEFFa=ü\n\uFEFFb=2\n")))
+                .isEqualTo(Map.of("a", "ü", "b", "2"));
+        Files.writeString(file, "# geändert\n", StandardCharsets.ISO_8859_1, StandardOpenOption.APPEND);
+        assertThatThrownBy(() -> SavedText.properties(file)).hasMessageContaining("save all of it as UTF-8");
     }
 
     @Test

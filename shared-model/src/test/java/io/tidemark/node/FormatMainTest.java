@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("core")
 class FormatMainTest {
@@ -94,6 +95,26 @@ class FormatMainTest {
         assertThat(run("format", "--config", config.toString(), "--cluster-id", CLUSTER))
                 .isEqualTo(1);
         assertThat(text(err)).contains("node.id = 'x'", "log.dirs is missing");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"-c", "-S", "-t", "--"})
+    void idMayBeginLikeAnOption(String beginning) {
+        assertThat(run("format", "-c", config.toString(), "-t", beginning + "U3OEVBNTcwNTJENDM2Qg"))
+                .as(text(err))
+                .isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "-t --add-scram=SCRAM-SHA-256=[name=a,password=hunter2]",
+                "-r --add-scram=SCRAM-SHA-256=[name=a,password=hunter2]",
+                "-t id -S SCRAM-SHA-256=[name=a,password=my hunter2]"
+            })
+    void mistakeShowsNoPassword(String words) {
+        assertThat(run(("format -c none " + words).split(" "))).isEqualTo(2);
+        assertThat(text(err)).isNotEmpty().doesNotContain("hunter2");
     }
 
     @Test

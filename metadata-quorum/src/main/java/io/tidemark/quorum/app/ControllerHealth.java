@@ -3,6 +3,7 @@ package io.tidemark.quorum.app;
 import io.tidemark.model.metadata.BrokerState;
 import io.tidemark.model.metadata.ClusterImage;
 import io.tidemark.model.metadata.LastBackup;
+import io.tidemark.model.metadata.MetadataLevel;
 import io.tidemark.model.metadata.PartitionState;
 import io.tidemark.model.metadata.PossibleLoss;
 import io.tidemark.model.metadata.QuorumQuery;
@@ -48,10 +49,17 @@ final class ControllerHealth {
         this.raft = new RaftMetrics(server);
     }
 
-    /** Ready if this node is the active controller or follows one, and no majority has outvoted it. */
+    /**
+     * Ready if this node is the active controller or follows one, and no majority has outvoted it. A controller that awaits a migration is
+     * not ready, so that a rolling restart which knows no levels, as that of Kubernetes, ends while the old release has the majority.
+     */
     Readiness readiness() {
         if (server.difference().filter(Difference::outvoted).isPresent()) {
             return OUTVOTED;
+        }
+        int level = server.image().level();
+        if (MetadataLevel.needsMigration(level)) {
+            return Readiness.of(false, MetadataLevel.migrationAdvice(level), Map.of());
         }
         QuorumQuery.StatusAnswer status = server.status();
         boolean acts = server.leads();

@@ -73,11 +73,12 @@ public record MigrationOrder(
             }
         }
         List<String> old = MetadataLevel.nodesBelow(MetadataLevel.LOWEST, levels, Map.of());
-if (!old.isEmpty()) {
-// An old active controller would refuse in its own words.
-throw new IOException("stop the cluster first, because these run an old release: " + String.join(", ", old));
-}
-report.add("migrated the metadata from level " + members.level() + " to level " + MetadataLevel.LOWEST);
+        if (!old.isEmpty()) {
+            // An old active controller would refuse in its own words.
+            throw new IOException(
+                    "stop the cluster first, because these run an old release: " + String.join(", ", old));
+        }
+        report.add("migrated the metadata from level " + members.level() + " to level " + MetadataLevel.LOWEST);
         QuorumCommand order =
                 new QuorumCommand.FinalizeLevel(MetadataLevel.FEATURE, MetadataLevel.LOWEST, levels, false, "migrate");
         if (quorum.submit(order) instanceof QuorumReply.Refused refused) {
