@@ -40,8 +40,8 @@
 #   safe-to-stop N... [--json]  exit status 0 only if, without these nodes, every partition still has a leader that
 #                     accepts acks=all, and the controllers still have a majority; shows the affected partitions.
 #                     With --node-file it also takes --wait and --settle (docs/operating/monitoring.md)
-#   roll [--only brokers|controllers] [--timeout S] [N...]  restarts all nodes, or the nodes N, one at a time and the
-#                     active controller last. Stops at a node that is not safe to stop, or if the cluster is not healthy
+#   roll [--only brokers|controllers] [--timeout S] [N...]  restarts all nodes, or the nodes N, one at a time: first the
+#                     controllers, with the active one last, and then the brokers. Stops at a node that is not safe to stop, or if the cluster is not healthy
 #                     again within S, such as 90 or 2m (60). Exit status 1 if a node was not restarted
 #   migrate [--timeout S]  prepares a stopped cluster whose metadata level is below 6 for this version: starts its
 #                     controllers, and writes level 6. No release before 0.5 can run the cluster afterwards. Retries for S (60)

@@ -57,6 +57,9 @@ final class LogSources {
     /** @param strict true if a missing disk of this machine is returned too, so that the command reports it and fails */
     Found find(Optional<ResolvedCluster> cluster, boolean strict, Consumer<String> notes) throws IOException {
         if (!directories.isEmpty()) {
+            if (!nodes.isEmpty()) {
+                notes.accept("note: --node does not count beside --dir; name each directory with --dir");
+            }
             return new Found(directories, Map.of());
         }
         ResolvedCluster listed = cluster.orElseThrow(() -> new IOException("name a broker's directory with --dir"));

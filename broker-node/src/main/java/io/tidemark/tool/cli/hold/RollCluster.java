@@ -2,6 +2,7 @@ package io.tidemark.tool.cli.hold;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.tidemark.node.ClusterCommand;
 import io.tidemark.node.ResolvedCluster;
 import io.tidemark.node.TerminalStream;
 import io.tidemark.quorum.status.StatusTool;
@@ -38,6 +39,9 @@ public final class RollCluster implements Callable<Integer>, Roll.Cluster {
     private ResolvedCluster cluster;
     private ClusterHold hold;
 
+    /** The node between its stop and its start; null if there is none. */
+    private volatile String restarting;
+
     @Override
     public Integer call() throws IOException, InterruptedException {
         cluster = ResolvedCluster.ofProcess().orElseThrow();
@@ -47,9 +51,18 @@ public final class RollCluster implements Callable<Integer>, Roll.Cluster {
             hold.requireMajority();
             cluster.noteUnasked(System.err);
             requireFitCluster();
+            Runtime.getRuntime().addShutdownHook(new Thread(this::noteStoppedNode));
             new Roll(this, out, () -> TimeUnit.NANOSECONDS.toSeconds(System.nanoTime())).run(order());
         }
         return 0;
+    }
+
+    /** Runs however the roll ends, also after Ctrl-C. */
+    private void noteStoppedNode() {
+        if (restarting != null) {
+            System.err.println(
+                    "node " + restarting + " may be stopped; to start it: " + ClusterCommand.of("start " + restarting));
+        }
     }
 
     private void requireFitCluster() {
@@ -59,12 +72,14 @@ public final class RollCluster implements Callable<Integer>, Roll.Cluster {
         if (StatusTool.run(cluster, out, question) != 0) {
             throw new Failure("nothing was restarted");
         }
+        out.println("waiting until the cluster is healthy (--timeout " + timeout + ")");
         int health = awaitHealth();
         if (health != 0) {
             throw new Failure("nothing was restarted: "
                     + (health == 2
                             ? "--timeout " + timeout + " is wrong"
-                            : "a cluster that is not healthy is not rolled"));
+                            : "a cluster that is not healthy is not rolled; to start stopped nodes: "
+                                    + ClusterCommand.of("up")));
         }
     }
 
@@ -98,12 +113,15 @@ public final class RollCluster implements Callable<Integer>, Roll.Cluster {
 
     @Override
     public boolean stop(int node) throws IOException {
-        return cluster.inventory().orElseThrow().run(out, "stop", String.valueOf(node), "--force") == 0;
+        restarting = String.valueOf(node);
+        return cluster.inventory().orElseThrow().run(out, "stop", restarting, "--force") == 0;
     }
 
     @Override
     public boolean start(int node) throws IOException {
-        return cluster.inventory().orElseThrow().run(out, "launch", String.valueOf(node)) == 0;
+        boolean started = cluster.inventory().orElseThrow().run(out, "launch", String.valueOf(node)) == 0;
+        restarting = started ? null : restarting;
+        return started;
     }
 
     @Override
