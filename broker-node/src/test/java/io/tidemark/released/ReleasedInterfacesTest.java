@@ -71,7 +71,9 @@ class ReleasedInterfacesTest {
                 .allSatisfy(script -> {
                     Build.Result help = thisBuild().bash(script + " --help", work);
                     assertThat(help.status()).as(help.err()).isZero();
-                    assertThat(help.out()).contains("usage: " + script);
+                    // Two scripts only start their command, which has its help in Java.
+                    String command = script.replaceFirst("scripts/(log|metadata).*", "tidemark $1");
+                    assertThat(help.out()).containsIgnoringCase("usage: " + command);
                 });
     }
 

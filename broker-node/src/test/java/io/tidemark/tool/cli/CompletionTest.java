@@ -114,7 +114,9 @@ class CompletionTest {
             add(command, help(command + ".sh", usage));
         }
         addCommands("tidemark log", LogTool.class);
-        add("log", "--inventory FILE --data DIR --node N --dir DIR");
+        for (String command : List.of("log", "log inspect", "log verify", "log compare")) {
+            add(command, "--inventory FILE --data DIR --node N --dir DIR");
+        }
         addCommands("tidemark metadata", MetadataTool.class);
         add(
                 "metadata",
