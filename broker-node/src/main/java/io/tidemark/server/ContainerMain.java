@@ -154,6 +154,9 @@ public final class ContainerMain {
     private static Optional<String> clusterId(Map<String, String> environment, Optional<String> stored) {
         Map<String, String> given = new TreeMap<>();
         environment.forEach((variable, value) -> given.put(ContainerVariables.clean(variable), value));
+        // The chart of the previous release repeats that id in Bitnami's variable, also for a cluster that has drawn
+        // its own.
+        given.remove("KAFKA_KRAFT_CLUSTER_ID", environment.get(FORMER_ID));
         return Stream.of(
                         given.get("CLUSTER_ID"),
                         given.get("KAFKA_CLUSTER_ID"),

@@ -79,7 +79,7 @@ class ContainerFormatTest {
 
     @Test
     void newClustersGetDifferentIdsAndKeepThem() throws Exception {
-        Map<String, String> ofTheChart = Map.of("TIDEMARK_FORMER_CLUSTER_ID", "old");
+        Map<String, String> ofTheChart = Map.of("KAFKA_KRAFT_CLUSTER_ID", "old", "TIDEMARK_FORMER_CLUSTER_ID", "old");
         List<String> ids = List.of(
                 startAlone("c", Map.of()),
                 startAlone("d", Map.of()),

@@ -170,9 +170,8 @@ class HelmChartTest {
         assertThat(sets).isEqualTo(objects("StatefulSet", "brokers=3", "--name-template=prod"));
         assertThat(sets)
                 .allSatisfy(set -> assertThat(variables(set))
-                        .doesNotContainKeys("CLUSTER_ID", "KAFKA_CLUSTER_ID")
-                        .containsEntry("TIDEMARK_FORMER_CLUSTER_ID", former)
-                        .containsEntry("KAFKA_KRAFT_CLUSTER_ID", former));
+                        .doesNotContainKeys("CLUSTER_ID", "KAFKA_CLUSTER_ID", "KAFKA_KRAFT_CLUSTER_ID")
+                        .containsEntry("TIDEMARK_FORMER_CLUSTER_ID", former));
         assertThat(objects("StatefulSet", "clusterId=shop"))
                 .map(set -> variables(set).get("CLUSTER_ID"))
                 .containsExactly("shop", "shop");
