@@ -90,7 +90,14 @@ final class ComparedCluster {
     }
 
     List<Shrinks.Shrink> shrinks() {
-        return Shrinks.read(scripts.resolve("metadata-log.sh"), folder.resolve("controller-101"));
+        return Shrinks.parse(Tool.output(List.of(
+                "env",
+                "TIDEMARK_CLASSPATH=" + build.classPath,
+                scripts.resolve("metadata-log.sh").toString(),
+                "dump",
+                "--json",
+                "--dir",
+                folder.resolve("controller-101").toString())));
     }
 
     /** Kills the nodes and removes their data. May be called again, and on any thread. */
