@@ -153,8 +153,8 @@ class SecuredFilesTest {
                 .contains("wants a login");
         try (Admin admin = admin("servers", 1, SASL)) {
             assertThat(admin.describeCluster().clusterId().get()).isEqualTo("kafka_cluster");
-            assertThat(levels(admin, OpType.SET, "io.tidemark.broker", "DEBUG")).containsExactly("DEBUG", "ERROR");
-            assertThat(levels(admin, OpType.DELETE, "io.tidemark.broker", "")).containsExactly("INFO", "ERROR");
+            assertThat(levels(admin, OpType.SET, "io.tidemark", "DEBUG")).containsExactly("DEBUG", "ERROR");
+            assertThat(levels(admin, OpType.DELETE, "io.tidemark", "")).containsExactly("INFO", "ERROR");
             assertThatThrownBy(() -> levels(admin, OpType.SET, "root", "LOUD")).hasMessageContaining("no log level");
             assertThatThrownBy(() -> levels(admin, OpType.SET, "absent", "INFO"))
                     .hasMessageContaining("does not exist");

@@ -122,7 +122,7 @@ class CommandsTest {
         cluster.createTopic("json:2");
         String lines = """
                 {"topic":"json","partition":1,"offset":0,"timestamp":NOW,"key":null,"valueBase64":"/wA=","headers":[]}
-                {"topic":"json","partition":1,"offset":1,"timestamp":NOW,"key":"","value":"ä\\n\\u001b😀","headers":[]}
+                {"topic":"json","partition":1,"offset":1,"timestamp":NOW,"key":"","value":"ä\\u000a\\u001b😀","headers":[]}
                 {"topic":"json","partition":1,"offset":2,"timestamp":NOW,"keyBase64":"gA==","value":null,"headers":[{"key":"h","value":null},{"key":"h","valueBase64":"/g=="}]}
                 """.replace("NOW", String.valueOf(System.currentTimeMillis() - 1_000));
         run(0, "produce json --json --keep-partitions -z zstd -X request.timeout.ms=60000", lines);

@@ -34,6 +34,11 @@ class JsonTest {
     }
 
     @Test
+    void controlCharactersAreNumbered() {
+        assertThat(Json.of("ä\n\033\\")).isEqualTo("\"ä\\u000a\\u001b\\\\\"");
+    }
+
+    @Test
     void onlyAWholeObjectHasNumbers() {
         assertThat(Json.numbersIn("{\"a\": 0, \"b\": {\"c\": 1}, \"d\": 7}".getBytes(UTF_8)))
                 .isEqualTo(Map.of("a", 0L, "d", 7L));
