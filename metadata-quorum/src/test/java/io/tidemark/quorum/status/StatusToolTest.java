@@ -3,6 +3,7 @@ package io.tidemark.quorum.status;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.config.HealthConfig;
+import io.tidemark.config.QuorumVoter;
 import io.tidemark.model.metadata.BackupOrder;
 import io.tidemark.model.metadata.Endpoint;
 import io.tidemark.model.metadata.MetadataLevel;
@@ -12,6 +13,7 @@ import io.tidemark.node.HealthServer;
 import io.tidemark.node.NodeFacts;
 import io.tidemark.node.Page;
 import io.tidemark.node.Readiness;
+import io.tidemark.node.ResolvedCluster;
 import io.tidemark.quorum.ratis.HarnessClient;
 import io.tidemark.quorum.ratis.QuorumHarness;
 import java.io.ByteArrayOutputStream;
@@ -126,12 +128,12 @@ class StatusToolTest {
                     query -> Page.Answer.text(
                             200,
                             new NodeFacts("0.5", null, seconds.addAndGet(10) * 1_000L, 0, 0, 0, List.of()).text()));
-            String nodes = "--nodes=1@127.0.0.1:" + broker.port();
-            assertThat(run(quorum, "--safe-to-stop", toStop, nodes, "--wait=60", "--settle=30")
+            String nodes = "1@127.0.0.1:" + broker.port();
+            assertThat(run(withPorts(quorum, nodes), "--safe-to-stop", toStop, "--wait=60", "--settle=30")
                             .exit())
                     .isZero();
             assertThat(seconds).hasValue(30);
-            assertThat(run(quorum, "--safe-to-stop", toStop, nodes, "--wait=1", "--settle=3600")
+            assertThat(run(withPorts(quorum, nodes), "--safe-to-stop", toStop, "--wait=1", "--settle=3600")
                             .exit())
                     .as("a young broker makes no stop unsafe")
                     .isZero();
@@ -143,9 +145,9 @@ class StatusToolTest {
         try (HealthServer broker = HealthServer.start(new HealthConfig("127.0.0.1", 0, false), "broker")) {
             broker.ready(() -> Readiness.of(true, "ready", Map.of()));
             String nodes = "1@127.0.0.1:" + broker.port();
-            assertThat(run(quorum, "--health", "--nodes", nodes).exit()).isZero();
+            assertThat(run(withPorts(quorum, nodes), "--health").exit()).isZero();
             broker.add("/livez", query -> Page.Answer.json(503, Map.of("alive", false)));
-            Run stuck = run(quorum, "--health", "--nodes", nodes);
+            Run stuck = run(withPorts(quorum, nodes), "--health");
             assertThat(stuck.exit()).isEqualTo(1);
             assertThat(stuck.output()).startsWith("node 1 is not alive: {\"alive\":false}");
         }
@@ -163,7 +165,7 @@ class StatusToolTest {
                 }
                 return Readiness.of(true, "ready", Map.of());
             });
-            Run busy = run(quorum, "--health", "--nodes", "1@127.0.0.1:" + broker.port());
+            Run busy = run(withPorts(quorum, "1@127.0.0.1:" + broker.port()), "--health");
             assertThat(busy.output()).startsWith("healthy");
             assertThat(asked).hasValue(2);
         }
@@ -177,9 +179,18 @@ class StatusToolTest {
         }
     }
 
+    private static ResolvedCluster withPorts(QuorumHarness quorum, String healthPorts) {
+        return ResolvedCluster.of(
+                quorum.clusterId(), quorum.rpc(), quorum.voters(), QuorumVoter.parseList(healthPorts));
+    }
+
     private static Run run(QuorumHarness quorum, String... options) {
+        return run(quorum.resolved(), options);
+    }
+
+    private static Run run(ResolvedCluster cluster, String... options) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        int exit = StatusTool.run(quorum.resolved(), new PrintStream(bytes, true, StandardCharsets.UTF_8), options);
+        int exit = StatusTool.run(cluster, new PrintStream(bytes, true, StandardCharsets.UTF_8), options);
         return new Run(exit, bytes.toString(StandardCharsets.UTF_8));
     }
 
