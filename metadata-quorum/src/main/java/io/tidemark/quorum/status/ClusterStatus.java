@@ -196,6 +196,13 @@ public record ClusterStatus(
                                 nodes.stream().anyMatch(node -> node.id() == controller.id() && node.answered()));
     }
 
+    /** True if no controller is active, although a majority answers and nothing keeps it from electing one. */
+    boolean mayBeElecting() {
+        return leaderId < 0
+                && controllers.stream().filter(Controller::reachable).count() > controllers.size() / 2
+                && !MetadataLevel.needsMigration(image.level());
+    }
+
     /** Returns this status with later answers in place of the earlier ones from the same nodes. */
     ClusterStatus with(List<NodeAnswer> later) {
         Map<Integer, NodeAnswer> byId = later.stream().collect(Collectors.toMap(NodeAnswer::id, answer -> answer));

@@ -50,6 +50,10 @@ public final class StatusTool implements Callable<Integer> {
     private static final long HEALTH_TIMEOUT_MS = 3_000;
 
     private static final long LOOK_AGAIN_MS = 200;
+
+    /** A live majority elects an active controller in a fraction of this time. */
+    private static final long ELECTION_MS = 5_000;
+
     private static final long ASK_ABOUT_STOP_AGAIN_MS = 1_000;
     /** Limit for the search of the metadata log for how brokers left. */
     private static final long SEARCH_TIMEOUT_MS = 3_000;
@@ -337,7 +341,18 @@ public final class StatusTool implements Callable<Integer> {
         }
     }
 
+    /** Outlasts an election, such as the one with which a controller hands over to another some seconds after a restart. */
     private ClusterStatus look(long timeoutMs) throws InterruptedException {
+        ClusterStatus status = lookOnce(timeoutMs);
+        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(ELECTION_MS);
+        while (status.mayBeElecting() && System.nanoTime() < deadline) {
+            TimeUnit.MILLISECONDS.sleep(LOOK_AGAIN_MS);
+            status = lookOnce(timeoutMs);
+        }
+        return status;
+    }
+
+    private ClusterStatus lookOnce(long timeoutMs) throws InterruptedException {
         List<QuorumVoter> asked = cluster.healthPorts();
         CompletableFuture<List<NodeAnswer>> told = CompletableFuture.supplyAsync(() -> NodeAnswer.ask(asked));
         List<StatusProbe.Result> answers = ask(timeoutMs);

@@ -2,6 +2,7 @@ package io.tidemark.quorum.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.concurrent.CompletableFuture;
 import io.tidemark.config.HealthConfig;
 import io.tidemark.config.QuorumVoter;
 import io.tidemark.model.metadata.BackupOrder;
@@ -66,6 +67,7 @@ class StatusToolTest {
                     .isEqualTo(new Run(0, "healthy: 3 controllers, 1 broker, 2 partitions" + System.lineSeparator()));
             stuckBroker(quorum);
             busyBroker(quorum);
+            handOvers(quorum);
             int leader = quorum.leader().nodeId();
             assertThat(run(quorum).output())
                     .contains(
@@ -117,6 +119,18 @@ class StatusToolTest {
                     .isEqualTo(1);
             assertThat(quorum.failures()).isEmpty();
         }
+    }
+
+    /** The tool looks again and again while the controllers hand over, and so meets the moments without an active one. */
+    private static void handOvers(QuorumHarness quorum) throws Exception {
+        for (int round = 0; round < 5; round++) {
+            CompletableFuture<?> handedOver = CompletableFuture.runAsync(quorum::handOver);
+            do {
+                assertThat(run(quorum, "--safe-to-stop", "2").output()).doesNotContain("no active controller");
+            } while (!handedOver.isDone());
+            handedOver.join();
+        }
+        quorum.converged();
     }
 
     /** A broker that has just started, and is ten seconds older at each question. */
